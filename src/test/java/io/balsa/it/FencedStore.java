@@ -4,58 +4,32 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A file that several processes write to. It refuses a fence below the highest that it has seen, and keeps a line for
- * each attempt.
+ * A file that several processes append to. A write counts unless a higher fence stands before it.
+ *
+ * <p>A write is one system call. The store must have no lock of its own: a writer that is paused while it holds that
+ * lock would keep all others out.
  */
 final class FencedStore {
-    private final Path newest;
-    private final Path attempts;
+    private final Path file;
 
-    /**
-     * An attempt to write.
-     *
-     * @param nanos monotonic time, which all processes of a machine share
-     */
-    record Attempt(long nanos, long fence, String writer, boolean accepted) {
-        static Attempt parse(String line) {
-            String[] part = line.split(" ", -1);
-            return new Attempt(
-                    Long.parseLong(part[0]), Long.parseLong(part[1]), part[2], Boolean.parseBoolean(part[3]));
-        }
-
-        private String line() {
-            return nanos + " " + fence + " " + writer + " " + accepted + "\n";
-        }
-    }
+    /** An attempt to write. */
+    record Attempt(long fence, String writer, boolean accepted) {}
 
     FencedStore(Path folder) {
-        this.newest = folder.resolve("newest-fence");
-        this.attempts = folder.resolve("attempts");
+        this.file = folder.resolve("attempts");
     }
 
-    /** Returns false when a newer holder has written before. */
-    boolean write(long fence, String writer) {
-        try (FileChannel file = FileChannel.open(
-                        newest, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
-                FileLock lock = file.lock()) {
-            ByteBuffer seen = ByteBuffer.allocate(Long.BYTES);
-            file.read(seen, 0);
-            boolean accepted = lock.isValid() && fence >= seen.getLong(0);
-            if (accepted) {
-                file.write(ByteBuffer.allocate(Long.BYTES).putLong(0, fence), 0);
-            }
-            Attempt attempt = new Attempt(System.nanoTime(), fence, writer, accepted);
-            Files.writeString(attempts, attempt.line(), UTF_8, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
-            return accepted;
+    void write(long fence, String writer) {
+        try {
+            Files.writeString(
+                    file, fence + " " + writer + "\n", UTF_8, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -63,13 +37,30 @@ final class FencedStore {
 
     /** Returns all attempts, in their order. */
     List<Attempt> attempts() throws IOException {
-        if (Files.notExists(attempts)) {
-            return List.of();
+        String text = Files.exists(file) ? Files.readString(file) : "";
+        List<Attempt> attempts = new ArrayList<>();
+        long newest = 0;
+        for (String line : text.substring(0, text.lastIndexOf('\n') + 1).lines().toList()) {
+            int space = line.indexOf(' ');
+            long fence = Long.parseLong(line, 0, space, 10);
+            attempts.add(new Attempt(fence, line.substring(space + 1), fence >= newest));
+            newest = Math.max(newest, fence);
         }
-        String text = Files.readString(attempts);
-        return text.substring(0, text.lastIndexOf('\n') + 1)
-                .lines()
-                .map(Attempt::parse)
-                .toList();
+        return attempts;
+    }
+
+    /** Returns the last write that counts. */
+    Attempt newest() throws IOException {
+        return attempts().stream()
+                .filter(Attempt::accepted)
+                .reduce((earlier, later) -> later)
+                .orElseThrow();
+    }
+
+    /** Waits for the next attempt, and returns the last write that counts. */
+    Attempt awaitWrite() throws Exception {
+        int before = attempts().size();
+        Waiting.await("a write", () -> attempts().size() > before);
+        return newest();
     }
 }
