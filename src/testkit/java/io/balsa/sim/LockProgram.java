@@ -114,7 +114,8 @@ final class LockProgram extends ClientProgram {
         submit(
                 wanted,
                 new LockCommand.Acquire(wanted.lock(), wanted.number(), 1, 1, waits, bytes(wanted.owner())),
-                reply -> onAcquired(wanted, reply));
+                reply -> onAcquired(wanted, reply),
+                () -> release(wanted));
     }
 
     private void onAcquired(Hold wanted, LockReply reply) {
@@ -179,8 +180,12 @@ final class LockProgram extends ClientProgram {
         if (open.contains(own)) {
             checks.released(own);
             open.remove(own);
-            submit(own, new LockCommand.Release(own.lock(), own.number()), reply -> finish(own));
+            sendRelease(own);
         }
+    }
+
+    private void sendRelease(Hold own) {
+        submit(own, new LockCommand.Release(own.lock(), own.number()), reply -> finish(own), () -> sendRelease(own));
     }
 
     private void finish(Hold own) {
@@ -244,12 +249,19 @@ final class LockProgram extends ClientProgram {
         return bytes(name() + "/" + ++writes);
     }
 
-    private void submit(Hold hold, LockCommand command, Consumer<LockReply> next) {
+    /**
+     * @param onUnknown runs when the session is alive, but the cluster has dropped the reply for lack of memory
+     */
+    private void submit(Hold hold, LockCommand command, Consumer<LockReply> next, Runnable onUnknown) {
         process()
                 .await(
                         hold.session().submit(CoordinationMachines.LOCKS, command.encode()),
                         applied -> next.accept(decode(applied.reply())),
-                        () -> {});
+                        () -> {
+                            if (hold.session().isAlive()) {
+                                onUnknown.run();
+                            }
+                        });
     }
 
     private static LockReply decode(byte[] reply) {
