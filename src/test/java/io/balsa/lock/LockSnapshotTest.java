@@ -9,6 +9,8 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryMXBean;
 import java.util.Arrays;
 import java.util.Random;
 import java.util.function.Consumer;
@@ -21,11 +23,22 @@ final class LockSnapshotTest {
     @Test
     void aMillionNamesThatAreFreeAgainTakeNoSpace() throws Exception {
         int size = locks.snapshot().length;
+        long heap = liveBytes();
         for (int i = 0; i < 1_000_000; i++) {
             locks.lock(1 + i % 3, "invoice-" + i);
             locks.release(1 + i % 3, "invoice-" + i);
         }
+        long growth = liveBytes() - heap;
+        System.out.println("after a million names the heap has grown by " + growth + " bytes");
+
         assertThat(locks.snapshot()).hasSize(size);
+        assertThat(growth).as("less than the smallest object for each name").isLessThan(16_000_000);
+    }
+
+    private static long liveBytes() {
+        MemoryMXBean memory = ManagementFactory.getMemoryMXBean();
+        memory.gc();
+        return memory.getHeapMemoryUsage().getUsed();
     }
 
     /** A server that was restarted applies the rest of the log like the others. */
