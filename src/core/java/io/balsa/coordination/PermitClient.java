@@ -140,7 +140,7 @@ final class PermitClient {
     private Attempt begin(Wanted wanted, Deadline deadline) throws InterruptedException {
         try {
             return new Attempt(deadline.await(session.get()), wanted, owners.incrementAndGet());
-        } catch (TimeoutException late) {
+        } catch (TimeoutException | OutcomeUnknownException late) {
             throw new UnavailableException("the cluster does not answer, so " + wanted.name() + " was not acquired");
         }
     }

@@ -37,6 +37,7 @@ public final class InMemoryMachines {
     private final List<Waiting> waiting = new ArrayList<>();
     private final Semaphore asked = new Semaphore(0);
     private boolean letsNoneWait;
+    private int unansweredOpenings;
     private long index = 1;
 
     private record Waiting(BooleanSupplier ready, RaftClient.Await request) {}
@@ -65,13 +66,21 @@ public final class InMemoryMachines {
         letsNoneWait = true;
     }
 
+    /** The next requests for a session end with an unknown outcome, as when the client is cut off. */
+    public synchronized void leaveOpeningsUnanswered(int count) {
+        unansweredOpenings = count;
+    }
+
     /** Waits until so many waiting queries have come since the last call. Returns false when they do not come. */
     public boolean isAsked(int times) throws InterruptedException {
         return asked.tryAcquire(times, 30, TimeUnit.SECONDS);
     }
 
     private synchronized void receive(RaftClient.Command message) {
-        if (message instanceof RaftClient.OpenKept open) {
+        if (message instanceof RaftClient.OpenKept open && unansweredOpenings > 0) {
+            unansweredOpenings--;
+            open.answer().accept(new Outcome.Unknown<>("no server answers"));
+        } else if (message instanceof RaftClient.OpenKept open) {
             sessions.add(++index);
             Optional<Long> expireAfter = Optional.of(open.expireAfter().toMillis());
             open.answer().accept(new Outcome.Done<>(new SessionOpened(0, index, expireAfter)));

@@ -61,6 +61,14 @@ final class WaitingForPermitsTest {
         assertThat(one.lock("a").acquire(LONG).isHeld()).isTrue();
     }
 
+    @Test
+    void withoutASessionTheLockIsCertainlyNotAcquired() {
+        cluster.leaveOpeningsUnanswered(1);
+
+        assertThatThrownBy(() -> one.lock("a").acquire(LONG)).isInstanceOf(UnavailableException.class);
+        assertThat(one.lock("a").acquire(LONG).isHeld()).as("the next attempt").isTrue();
+    }
+
     /** Such threads would keep a process from ending. */
     @Test
     void closingTheClientEndsTheWaitForALock() throws InterruptedException {
