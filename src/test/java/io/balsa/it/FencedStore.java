@@ -1,6 +1,7 @@
 package io.balsa.it;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -8,7 +9,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * A file that several processes append to. A write counts unless a higher fence stands before it.
@@ -55,6 +58,24 @@ final class FencedStore {
                 .filter(Attempt::accepted)
                 .reduce((earlier, later) -> later)
                 .orElseThrow();
+    }
+
+    void assertOneWriterAtATime(int leastFences) throws IOException {
+        Map<Long, String> writers = new HashMap<>();
+        List<Attempt> attempts = attempts();
+        for (Attempt attempt : attempts) {
+            assertThat(writers.merge(attempt.fence(), attempt.writer(), (first, other) -> first))
+                    .as("one writer for each fence")
+                    .isEqualTo(attempt.writer());
+        }
+        assertThat(attempts.stream().filter(attempt -> !attempt.accepted()))
+                .as("only the one write comes too late for which the holder had looked at the lock before its pause")
+                .doesNotHaveDuplicates();
+        assertThat(writers).hasSizeGreaterThanOrEqualTo(leastFences);
+    }
+
+    long lateWrites() throws IOException {
+        return attempts().stream().filter(attempt -> !attempt.accepted()).count();
     }
 
     /** Waits for the next attempt, and returns the last write that counts. */

@@ -1,12 +1,8 @@
 package io.balsa.it;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -24,12 +20,14 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 final class LockHoldersIT {
     private static final int ROUNDS = Integer.getInteger("balsa.holders.rounds", 3);
-    private static final long TIME_TO_LIVE = 1000;
+
+    /** In ms. When these nine JVMs share one core with other tests, a round trip takes up to half a second. */
+    private static final long TIME_TO_LIVE = Long.getLong("balsa.holders.ttl", 6000);
+
     private static final List<String> HOLDERS = List.of("h1", "h2", "h3", "h4", "h5", "h6");
     private static final Map<String, String> NODES = Map.of("db1", "db1:7051", "db2", "db2:7051", "db3", "db3:7051");
     private static final String ADDRESSES = "pekko://raft@db1:7051/user/raft,pekko://raft@db2:7051/user/raft";
 
-    private final Map<String, Process> running = new HashMap<>();
     private final List<Long> waits = new ArrayList<>();
 
     @TempDir
@@ -45,44 +43,42 @@ final class LockHoldersIT {
     @Test
     void anotherHolderFollowsAndTheStoreHasOneWriterAtATime() throws Exception {
         try (NamespaceHosts machines = NamespaceHosts.start("db1", "db2", "db3", "h1", "h2", "h3", "h4", "h5", "h6");
-                NamedNodes nodes = new NamedNodes(folder, new TreeMap<>(NODES), "")) {
+                NamedNodes nodes = new NamedNodes(folder, new TreeMap<>(NODES), "");
+                JavaPrograms programs = new JavaPrograms(folder)) {
             for (String node : NODES.keySet()) {
                 nodes.start(node, machines.on(node));
             }
             nodes.awaitAllUp();
             for (String holder : HOLDERS) {
-                start(holder, machines);
+                start(holder, machines, programs);
             }
             for (int round = 0; round < ROUNDS; round++) {
-                play(Trouble.values()[round % Trouble.values().length], machines);
+                play(Trouble.values()[round % Trouble.values().length], machines, programs);
             }
-        } finally {
-            running.values().forEach(Process::destroyForcibly);
-            Waiting.awaitEnd(running.values());
         }
         long[] sorted = waits.stream().mapToLong(wait -> wait).sorted().toArray();
         System.out.println(
                 "lock holders: " + ROUNDS + " rounds, the next writes after a median of " + sorted[sorted.length / 2]
                         + " ms, at most " + LongStream.of(sorted).max().orElseThrow() + " ms");
-        judge();
+        new FencedStore(folder).assertOneWriterAtATime(ROUNDS + 1);
     }
 
-    private void play(Trouble trouble, NamespaceHosts machines) throws Exception {
+    private void play(Trouble trouble, NamespaceHosts machines, JavaPrograms programs) throws Exception {
         FencedStore store = new FencedStore(folder);
         Waiting.await("five programs wait", () -> allOthersWait(machines));
         FencedStore.Attempt last = store.awaitWrite();
         String holder = last.writer();
         long since = System.nanoTime();
         switch (trouble) {
-            case KILLED -> running.remove(holder).destroyForcibly().onExit().join();
-            case PAUSED -> signal(holder, "STOP");
+            case KILLED -> programs.kill(holder);
+            case PAUSED -> programs.signal(holder, "STOP");
             case CUT_OFF -> machines.disconnect(holder);
         }
         Waiting.await("another holder than " + last, () -> store.newest().fence() > last.fence());
         waits.add(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - since));
         switch (trouble) {
-            case KILLED -> start(holder, machines);
-            case PAUSED -> signal(holder, "CONT");
+            case KILLED -> start(holder, machines, programs);
+            case PAUSED -> programs.signal(holder, "CONT");
             case CUT_OFF -> machines.reconnect(holder);
         }
     }
@@ -92,46 +88,9 @@ final class LockHoldersIT {
         return Shell.run(ask.toArray(String[]::new)).text().contains("\"waitingCount\":" + (HOLDERS.size() - 1));
     }
 
-    private void judge() throws IOException {
-        Map<Long, String> writers = new HashMap<>();
-        List<FencedStore.Attempt> attempts = new FencedStore(folder).attempts();
-        for (FencedStore.Attempt attempt : attempts) {
-            assertThat(writers.merge(attempt.fence(), attempt.writer(), (first, other) -> first))
-                    .as("one writer for each fence")
-                    .isEqualTo(attempt.writer());
-        }
-        assertThat(attempts.stream().filter(attempt -> !attempt.accepted()))
-                .as("only the one write comes too late for which the holder had looked at the lock before its pause")
-                .doesNotHaveDuplicates();
-        assertThat(writers).hasSizeGreaterThan(ROUNDS);
-    }
-
-    private void start(String holder, NamespaceHosts machines) throws IOException {
-        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        String[] program = {
-            java,
-            "-XX:TieredStopAtLevel=1",
-            "-Xmx64m",
-            "-cp",
-            System.getProperty("java.class.path"),
-            LockingProgram.class.getName(),
-            holder,
-            folder.toString(),
-            Long.toString(TIME_TO_LIVE),
-            ADDRESSES
-        };
-        List<String> line = machines.on(holder, program);
-        running.put(
-                holder,
-                Shell.builder(line.toArray(String[]::new))
-                        .redirectErrorStream(true)
-                        .redirectOutput(ProcessBuilder.Redirect.appendTo(Files.createDirectories(folder.resolve("logs"))
-                                .resolve(holder)
-                                .toFile()))
-                        .start());
-    }
-
-    private void signal(String holder, String name) throws IOException, InterruptedException {
-        Shell.run("kill", "-" + name, Long.toString(running.get(holder).pid()));
+    private void start(String holder, NamespaceHosts machines, JavaPrograms programs) throws IOException {
+        List<String> program = JavaPrograms.command(
+                LockingProgram.class, List.of(), holder, folder.toString(), Long.toString(TIME_TO_LIVE), ADDRESSES);
+        programs.start(holder, machines.on(holder, program.toArray(String[]::new)));
     }
 }
