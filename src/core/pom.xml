@@ -68,6 +68,7 @@
             <sourceFileInclude>io/balsa/client/ConnectionSource.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/client/Delivered.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/client/KeptSession.java</sourceFileInclude>
+            <sourceFileInclude>io/balsa/client/LogGapException.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/client/MachineClient.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/client/OutcomeUnknownException.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/client/RaftClient.java</sourceFileInclude>

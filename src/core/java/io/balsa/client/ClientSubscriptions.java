@@ -14,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 
@@ -67,6 +68,15 @@ final class ClientSubscriptions {
         this.stop = stop;
     }
 
+    /** Returns a subscription whose entries are processed when its function returns, and that is never cancelled. */
+    static RaftClient.Follow withBlockingConsumer(RaftClient.Subscribe request) {
+        EntrySubscriber.EntryConsumer consumer = (entries, commitIndex) -> {
+            request.subscriber().accept(new Delivered(entries, commitIndex));
+            return CompletableFuture.completedFuture(null);
+        };
+        return new RaftClient.Follow(request.from(), consumer, new CompletableFuture<>(), request.ended());
+    }
+
     /**
      * @param deadline time by which a server must have started to deliver; later deliveries have no deadline
      * @param ended called when there will be no more entries
@@ -75,7 +85,7 @@ final class ClientSubscriptions {
         subscriptions.put(subscriber, new SubscriptionState(deadline, ended));
     }
 
-    /** Handles a report of a subscriber: it has received its first delivery, or needs a server. */
+    /** Handles a report of a subscriber: it has received its first delivery, needs a server, or is cancelled. */
     void onReport(EntrySubscriber.Report report, AdminRequests adminRequests) {
         SubscriptionState state = subscriptions.get(report.subscriber());
         if (state != null && report instanceof EntrySubscriber.Resume resume) {
@@ -83,6 +93,11 @@ final class ClientSubscriptions {
             state.next = resume.next();
             state.waiting = true;
             subscribe(adminRequests);
+        } else if (state != null && report instanceof EntrySubscriber.Cancelled) {
+            ClientRequest last =
+                    new ClientRequest.Subscribe(adminRequests.target(), --requests, client, 0, report.subscriber());
+            state.server.ifPresent(server -> server.send(last, 0));
+            end(report.subscriber(), new Outcome.Done<>(null));
         } else if (state != null) {
             state.begun = true;
         }
@@ -118,6 +133,11 @@ final class ClientSubscriptions {
         if (answering.isEmpty() && unserved) {
             endpoints.all().forEach(adminRequests::askWhoLeads);
         }
+    }
+
+    /** Returns the addresses of all servers that may deliver entries. */
+    List<String> servers() {
+        return endpoints.all().stream().map(Endpoint::address).toList();
     }
 
     /** Returns whether all subscriptions are running. */

@@ -351,8 +351,8 @@ public final class Connection implements ConnectionSource, AutoCloseable {
     static RefusedException tooOld() {
         return new RefusedException(
                 Outcome.Refusal.UNSUPPORTED,
-                "a node of the cluster is too old for this, or holds back the format of the others: upgrade all nodes,"
-                        + " and remove raft.format-level from their configuration");
+                "a node of the cluster is too old for this, has never run, or holds back the format of the others:"
+                        + " upgrade and start all nodes, and remove raft.format-level from their configuration");
     }
 
     private <T extends AdminReply> CompletionStage<T> ask(
@@ -361,7 +361,7 @@ public final class Connection implements ConnectionSource, AutoCloseable {
                 .thenApply(kind::cast);
     }
 
-    private <T> CompletionStage<T> ask(Function<OutcomeFuture<T>, RaftClient.Command> command) {
+    <T> CompletionStage<T> ask(Function<OutcomeFuture<T>, RaftClient.Command> command) {
         return futures.open(future -> client.tell(command.apply(future)));
     }
 

@@ -43,6 +43,7 @@ public final class KeptSession implements AutoCloseable {
     private final Timers timers;
     private final long id;
     private final long lifetime;
+    private final long renewAfter;
     private final CompletableFuture<String> ended = new CompletableFuture<>();
 
     /** Futures that complete together with {@link #ended}. */
@@ -91,11 +92,18 @@ public final class KeptSession implements AutoCloseable {
         }
     }
 
-    private KeptSession(ActorRef<RaftClient.Command> client, Timers timers, long id, long lifetime, long openedAt) {
+    private KeptSession(
+            ActorRef<RaftClient.Command> client,
+            Timers timers,
+            long id,
+            long lifetime,
+            long renewAfter,
+            long openedAt) {
         this.client = client;
         this.timers = timers;
         this.id = id;
         this.lifetime = lifetime;
+        this.renewAfter = renewAfter;
         this.renewedAt = openedAt;
     }
 
@@ -114,6 +122,17 @@ public final class KeptSession implements AutoCloseable {
     /** Opens a session that uses another clock and other timers than those of this machine. */
     @InternalApi
     public static CompletionStage<KeptSession> open(ConnectionSource cluster, Duration timeToLive, Timers timers) {
+        return open(cluster, timeToLive, timeToLive, timers);
+    }
+
+    /** Opens a session that is renewed after {@code interval}, if that is earlier than usual. */
+    @InternalApi
+    public static CompletionStage<KeptSession> open(ConnectionSource cluster, Duration timeToLive, Duration interval) {
+        return open(cluster, timeToLive, interval, new SystemTimers());
+    }
+
+    private static CompletionStage<KeptSession> open(
+            ConnectionSource cluster, Duration timeToLive, Duration interval, Timers timers) {
         if (timeToLive.compareTo(Duration.ofSeconds(1)) < 0) {
             throw new IllegalArgumentException("a time to live of " + timeToLive + " is less than a second");
         }
@@ -122,7 +141,9 @@ public final class KeptSession implements AutoCloseable {
         return connection.openSession(timeToLive).thenApply(opened -> {
             long lifetime =
                     connection.certain(Duration.ofMillis(expiry(opened))).toNanos();
-            KeptSession session = new KeptSession(connection.client(), timers, opened.session(), lifetime, openedAt);
+            long renewAfter = Math.min(lifetime / 3, TimeUnit.NANOSECONDS.convert(interval));
+            KeptSession session =
+                    new KeptSession(connection.client(), timers, opened.session(), lifetime, renewAfter, openedAt);
             session.scheduleRenewal();
             session.scheduleLoss();
             return session;
@@ -236,6 +257,12 @@ public final class KeptSession implements AutoCloseable {
         return closed;
     }
 
+    /** Stops renewing. The session is lost for this process at once, and ends in the cluster after its time to live. */
+    @InternalApi
+    public void abandon() {
+        end("it is no longer renewed");
+    }
+
     private void send(long sequence) {
         long sentAt = timers.nanos();
         RaftClient.SubmitKept message;
@@ -302,7 +329,7 @@ public final class KeptSession implements AutoCloseable {
     private void scheduleRenewal() {
         long due;
         synchronized (this) {
-            due = renewedAt + lifetime / 3 - timers.nanos();
+            due = renewedAt + renewAfter - timers.nanos();
         }
         after(Math.max(RETRY_MILLIS, TimeUnit.NANOSECONDS.toMillis(due)), this::renewIfDue);
     }
@@ -313,7 +340,7 @@ public final class KeptSession implements AutoCloseable {
             if (!reason.isEmpty()) {
                 return;
             }
-            due = !renewing && timers.nanos() - renewedAt >= lifetime / 3;
+            due = !renewing && timers.nanos() - renewedAt >= renewAfter;
             renewing |= due;
         }
         if (due) {

@@ -10,6 +10,7 @@ import io.balsa.client.delivery.SingleRequest;
 import io.balsa.client.link.Dialer;
 import io.balsa.client.link.Endpoints;
 import io.balsa.client.link.EntrySubscriber;
+import io.balsa.client.link.EntrySubscriber.EntryConsumer;
 import io.balsa.client.link.RemoteDialer;
 import io.balsa.config.ClientSettings;
 import io.balsa.protocol.AdminRequest;
@@ -23,6 +24,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -159,6 +161,13 @@ public final class RaftClient extends AbstractBehavior<RaftClient.Command> {
     public record Subscribe(long from, Consumer<Delivered> subscriber, Consumer<? super Outcome<Void>> ended)
             implements Command {}
 
+    /** Subscribes a consumer that need not block, until {@code cancelled} completes. */
+    record Follow(
+            long from, EntryConsumer consumer, CompletionStage<?> cancelled, Consumer<? super Outcome<Void>> ended)
+            implements Command {}
+
+    record ListServers(Consumer<? super Outcome<List<String>>> answer) implements Command {}
+
     private enum Signal implements Command {
         WAKE,
         SEND,
@@ -258,7 +267,9 @@ public final class RaftClient extends AbstractBehavior<RaftClient.Command> {
                 .onMessage(AskTransfer.class, this::onAskTransfer)
                 .onMessage(AskServer.class, this::onAskServer)
                 .onMessage(AdminReplied.class, this::onAdminReplied)
-                .onMessage(Subscribe.class, this::onSubscribe)
+                .onMessage(Subscribe.class, request -> onFollow(ClientSubscriptions.withBlockingConsumer(request)))
+                .onMessage(Follow.class, this::onFollow)
+                .onMessage(ListServers.class, this::onListServers)
                 .onMessage(Reported.class, this::onReported)
                 .onSignal(Terminated.class, this::onSubscriberEnded)
                 .onSignal(PostStop.class, this::onStop)
@@ -398,16 +409,19 @@ public final class RaftClient extends AbstractBehavior<RaftClient.Command> {
         return sendPending();
     }
 
-    private Behavior<Command> onSubscribe(Subscribe request) {
-        Behavior<Deliver> behavior = EntrySubscriber.create(
-                request.from(),
-                (entries, commitIndex) -> request.subscriber().accept(new Delivered(entries, commitIndex)),
-                reports);
+    private Behavior<Command> onFollow(Follow request) {
+        Behavior<Deliver> behavior = EntrySubscriber.create(request.from(), request.consumer(), reports);
         ActorRef<Deliver> subscriber =
                 getContext().spawn(behavior, SUBSCRIBER + ++subscriberCount, DispatcherSelector.blocking());
         getContext().watch(subscriber);
         subscriptions.add(subscriber, requestQueue.deadline(), guarded(request.ended()));
+        request.cancelled().thenRun(() -> reports.tell(new EntrySubscriber.Cancelled(subscriber)));
         return sendPending();
+    }
+
+    private Behavior<Command> onListServers(ListServers request) {
+        request.answer().accept(new Outcome.Done<>(subscriptions.servers()));
+        return this;
     }
 
     private Behavior<Command> onReported(Reported reported) {

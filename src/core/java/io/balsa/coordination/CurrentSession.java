@@ -11,12 +11,18 @@ import java.util.concurrent.CompletionStage;
 final class CurrentSession implements AutoCloseable {
     private final Connection connection;
     private final Duration timeToLive;
+    private final Duration renewalInterval;
     private CompletableFuture<KeptSession> current;
     private boolean closed;
 
     CurrentSession(Connection connection, Duration timeToLive) {
+        this(connection, timeToLive, timeToLive);
+    }
+
+    CurrentSession(Connection connection, Duration timeToLive, Duration renewalInterval) {
         this.connection = connection;
         this.timeToLive = timeToLive;
+        this.renewalInterval = renewalInterval;
     }
 
     /** Returns a session that is alive. Threads that ask at the same time get the same one. */
@@ -25,7 +31,7 @@ final class CurrentSession implements AutoCloseable {
             return CompletableFuture.failedFuture(new UnavailableException("the coordination client is closed"));
         }
         if (current == null || hasEnded(current)) {
-            current = KeptSession.open(connection, timeToLive).toCompletableFuture();
+            current = KeptSession.open(connection, timeToLive, renewalInterval).toCompletableFuture();
         }
         return current;
     }
@@ -45,13 +51,22 @@ final class CurrentSession implements AutoCloseable {
         session.thenAcceptAsync(KeptSession::close, ListenerThreads.UNLIMITED);
     }
 
+    /** Stops renewing, and opens no other session. */
+    void abandon() {
+        CompletionStage<KeptSession> last = stopOpening();
+        if (last != null) {
+            last.thenAccept(KeptSession::abandon);
+        }
+    }
+
+    private synchronized CompletableFuture<KeptSession> stopOpening() {
+        closed = true;
+        return current;
+    }
+
     @Override
     public void close() {
-        CompletableFuture<KeptSession> last;
-        synchronized (this) {
-            closed = true;
-            last = current;
-        }
+        CompletableFuture<KeptSession> last = stopOpening();
         if (last != null && last.isDone() && !last.isCompletedExceptionally()) {
             last.join().close();
         } else if (last != null) {

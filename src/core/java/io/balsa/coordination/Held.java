@@ -7,6 +7,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * A lock, or permits of a semaphore, that this program holds until it closes this object or loses its session.
@@ -67,6 +68,9 @@ public final class Held implements AutoCloseable {
                 },
                 ListenerThreads.UNLIMITED);
         session.addListener(lost);
+        if (released.get()) {
+            session.removeListener(lost);
+        }
         return this;
     }
 
@@ -76,12 +80,8 @@ public final class Held implements AutoCloseable {
      */
     @Override
     public void close() {
-        session.removeListener(lost);
-        if (released.getAndSet(true) || !session.isAlive()) {
-            return;
-        }
         try {
-            Deadline.after(RELEASE_TIMEOUT).await(PermitClient.release(session, name, owner));
+            Deadline.after(RELEASE_TIMEOUT).await(release());
         } catch (TimeoutException unconfirmed) {
             // The session repeats the command.
         } catch (InterruptedException interrupted) {
@@ -89,6 +89,16 @@ public final class Held implements AutoCloseable {
         } catch (RuntimeException ended) {
             // With the session, everything that it held has ended.
         }
+    }
+
+    /** Releases it without waiting. Completes with false when it was released or lost before. */
+    @InternalApi
+    public CompletionStage<Boolean> release() {
+        session.removeListener(lost);
+        if (released.getAndSet(true) || !session.isAlive()) {
+            return CompletableFuture.completedFuture(false);
+        }
+        return PermitClient.release(session, name, owner).thenApply(confirmed -> true);
     }
 
     @Override

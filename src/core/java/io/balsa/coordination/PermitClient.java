@@ -62,7 +62,7 @@ final class PermitClient {
             return example.name();
         }
 
-        private LockCommand.Acquire by(long owner, boolean waits) {
+        LockCommand.Acquire by(long owner, boolean waits) {
             return new LockCommand.Acquire(
                     example.name(), owner, example.limit(), example.permits(), waits, example.value());
         }
@@ -241,7 +241,7 @@ final class PermitClient {
         }
     }
 
-    private static RuntimeException refusal(Wanted wanted, LockReply reply) {
+    static RuntimeException refusal(Wanted wanted, LockReply reply) {
         return switch (reply.status()) {
             case WAITING, TAKEN -> new TakenException(wanted.name() + " is held by another owner");
             case OTHER_LIMIT ->
@@ -256,7 +256,7 @@ final class PermitClient {
                 + " was granted: the cluster did not answer in time. If it was, it is released";
     }
 
-    private static LockReply decode(Applied applied) {
+    static LockReply decode(Applied applied) {
         try {
             return LockReply.decode(applied.reply());
         } catch (LockFormatException e) {

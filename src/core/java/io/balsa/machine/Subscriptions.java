@@ -52,11 +52,13 @@ final class Subscriptions {
         this.timeout = limits.timeout().plus(tick).minusNanos(1).dividedBy(tick);
     }
 
-    /** Starts a subscription, or restarts that of the same subscriber. An empty delivery confirms it. */
+    /** Starts a subscription, or restarts or ends that of the same subscriber. An empty delivery confirms a start. */
     void add(ClientRequest.Subscribe request) {
         SubscriberWindow subscriber = new SubscriberWindow(request, limits.windowBytes(), confirmTo);
         boolean isNew = !subscribers.containsKey(request.subscriber());
-        if (request.from() < 1 || request.from() > applied + 1) {
+        if (request.from() == 0 && !isNew) {
+            drop(subscriber, Reason.OUT_OF_RANGE);
+        } else if (request.from() < 1 || request.from() > applied + 1) {
             subscriber.reject(Reason.OUT_OF_RANGE);
         } else if (isNew && subscribers.size() >= limits.max()) {
             subscriber.reject(Reason.BUSY);

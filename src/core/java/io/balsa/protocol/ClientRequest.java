@@ -111,7 +111,8 @@ public sealed interface ClientRequest extends RaftMessage {
     /**
      * Asks for all committed entries from {@code from} on, in {@link Subscription.Deliver} messages.
      *
-     * @param from the first index wanted, 1 and up; must still be in the log
+     * @param from the first index wanted, 1 and up; must still be in the log. 0 is rejected, and ends the
+     *     subscription that this subscriber has
      * @param subscriber must confirm what it has processed with {@link Subscription.Processed}
      */
     record Subscribe(Target target, long request, Client client, long from, ActorRef<Subscription.Deliver> subscriber)

@@ -9,9 +9,11 @@ import io.balsa.kv.KeyValueMachine;
 import io.balsa.machine.NamedMachines;
 import io.balsa.machine.SessionMachine.Origin;
 import io.balsa.model.FormatLevel;
+import io.balsa.protocol.MachineAddress;
 import io.balsa.protocol.reply.ClientReply.SessionOpened;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -39,6 +41,10 @@ public final class InMemoryMachines {
     private boolean letsNoneWait;
     private int unansweredOpenings;
     private long index = 1;
+    private int renewals;
+    private int failingRenewals;
+    private Outcome<Applied> renewalFailure;
+    private Optional<List<Runnable>> heldBack = Optional.empty();
 
     private record Waiting(BooleanSupplier ready, RaftClient.Await request) {}
 
@@ -71,6 +77,28 @@ public final class InMemoryMachines {
         unansweredOpenings = count;
     }
 
+    /** Applies the commands of sessions, but keeps their answers until {@link #deliverAnswers}. */
+    public synchronized void holdAnswersBack() {
+        heldBack = Optional.of(new ArrayList<>());
+    }
+
+    public synchronized void deliverAnswers() {
+        List<Runnable> answers = heldBack.orElseThrow();
+        heldBack = Optional.empty();
+        answers.forEach(Runnable::run);
+    }
+
+    /** Lets the next renewals end in this way. */
+    public synchronized void failRenewals(int count, Outcome<Applied> failure) {
+        failingRenewals = count;
+        renewalFailure = failure;
+    }
+
+    /** Returns how many renewals have arrived. */
+    public synchronized int renewals() {
+        return renewals;
+    }
+
     /** Waits until so many waiting queries have come since the last call. Returns false when they do not come. */
     public boolean isAsked(int times) throws InterruptedException {
         return asked.tryAcquire(times, 30, TimeUnit.SECONDS);
@@ -85,7 +113,7 @@ public final class InMemoryMachines {
             Optional<Long> expireAfter = Optional.of(open.expireAfter().toMillis());
             open.answer().accept(new Outcome.Done<>(new SessionOpened(0, index, expireAfter)));
         } else if (message instanceof RaftClient.SubmitKept submit) {
-            submit.answer().accept(apply(submit));
+            onSubmit(submit);
         } else if (message instanceof RaftClient.Await request) {
             waiting.add(new Waiting(machines.readyFor(request.query()), request));
             asked.release();
@@ -96,6 +124,15 @@ public final class InMemoryMachines {
             throw new IllegalArgumentException("this cluster does not know " + message);
         }
         answerWaiting();
+    }
+
+    private void onSubmit(RaftClient.SubmitKept submit) {
+        Outcome<Applied> outcome = apply(submit);
+        boolean isRenewal = Arrays.equals(submit.command(), MachineAddress.renewal());
+        renewals += isRenewal ? 1 : 0;
+        boolean fails = isRenewal && failingRenewals-- > 0;
+        Runnable answer = () -> submit.answer().accept(fails ? renewalFailure : outcome);
+        heldBack.ifPresentOrElse(answers -> answers.add(answer), answer);
     }
 
     private Outcome<Applied> apply(RaftClient.SubmitKept submit) {

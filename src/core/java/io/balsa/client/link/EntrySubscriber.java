@@ -5,7 +5,8 @@ import io.balsa.protocol.Subscription.Deliver;
 import io.balsa.protocol.Subscription.Processed;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.function.ObjLongConsumer;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
@@ -17,6 +18,9 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 /**
  * The actor that receives committed entries. It passes each entry to its consumer once and in order, and confirms it to
  * the server. When the server is silent or a delivery was lost, it asks to be subscribed again from the next index.
+ *
+ * <p>A slow consumer either blocks, or returns a stage that it completes later. Entries are confirmed only then, so the
+ * server sends no more than its window.
  */
 public final class EntrySubscriber extends AbstractBehavior<Deliver> {
     /**
@@ -31,12 +35,20 @@ public final class EntrySubscriber extends AbstractBehavior<Deliver> {
     private static final Deliver TIMED_OUT = new Deliver(new byte[0], 0, null);
 
     private final TimerScheduler<Deliver> timers;
-    private final ObjLongConsumer<Entries> consumer;
+    private final EntryConsumer consumer;
     private final ActorRef<Report> reports;
     private Optional<ActorRef<Processed>> source = Optional.empty();
+    private CompletionStage<?> processed = CompletableFuture.completedFuture(null);
     private long next;
     private boolean begun;
     private boolean lost;
+
+    /** Receives entries. */
+    @FunctionalInterface
+    public interface EntryConsumer {
+        /** Returns a stage that completes when these entries and all before them are processed. */
+        CompletionStage<?> accept(Entries entries, long commitIndex);
+    }
 
     /** A report to the client that subscribes this actor. */
     public sealed interface Report {
@@ -53,10 +65,13 @@ public final class EntrySubscriber extends AbstractBehavior<Deliver> {
      */
     public record Resume(ActorRef<Deliver> subscriber, long next) implements Report {}
 
+    /** The consumer wants no more entries. */
+    public record Cancelled(ActorRef<Deliver> subscriber) implements Report {}
+
     private EntrySubscriber(
             ActorContext<Deliver> context,
             TimerScheduler<Deliver> timers,
-            ObjLongConsumer<Entries> consumer,
+            EntryConsumer consumer,
             ActorRef<Report> reports) {
         super(context);
         this.timers = timers;
@@ -69,7 +84,7 @@ public final class EntrySubscriber extends AbstractBehavior<Deliver> {
      * @param consumer receives entries and the commit index; may block
      * @param reports receives the reports, and subscribes the actor when one asks for it
      */
-    public static Behavior<Deliver> create(long from, ObjLongConsumer<Entries> consumer, ActorRef<Report> reports) {
+    public static Behavior<Deliver> create(long from, EntryConsumer consumer, ActorRef<Report> reports) {
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
             EntrySubscriber entrySubscriber = new EntrySubscriber(context, timers, consumer, reports);
             entrySubscriber.next = from;
@@ -80,7 +95,7 @@ public final class EntrySubscriber extends AbstractBehavior<Deliver> {
     @Override
     public Receive<Deliver> createReceive() {
         return newReceiveBuilder()
-                .onMessageEquals(TIMED_OUT, this::resume)
+                .onMessageEquals(TIMED_OUT, this::onSilence)
                 .onMessage(Deliver.class, this::onDeliver)
                 .build();
     }
@@ -96,7 +111,8 @@ public final class EntrySubscriber extends AbstractBehavior<Deliver> {
             return onLoss();
         }
         consume(entries.from(next), deliver.commitIndex());
-        deliver.feed().tell(new Processed(next - 1, getContext().getSelf()));
+        Processed confirmation = new Processed(next - 1, getContext().getSelf());
+        processed.thenRun(() -> deliver.feed().tell(confirmation));
         awaitNext();
         return this;
     }
@@ -118,9 +134,18 @@ public final class EntrySubscriber extends AbstractBehavior<Deliver> {
 
     private void consume(Entries entries, long commitIndex) {
         if (!entries.isEmpty()) {
-            consumer.accept(entries, commitIndex);
+            processed = consumer.accept(entries, commitIndex);
             next = entries.last().index() + 1;
         }
+    }
+
+    /** A server that waits for the consumer is silent too. Another one would send a further window of entries. */
+    private Behavior<Deliver> onSilence() {
+        if (processed.toCompletableFuture().isDone()) {
+            return resume();
+        }
+        awaitNext();
+        return this;
     }
 
     private Behavior<Deliver> resume() {

@@ -9,6 +9,8 @@ import io.balsa.model.Payload;
 import io.balsa.protocol.Subscription.Deliver;
 import io.balsa.protocol.Subscription.Processed;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.stream.LongStream;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.ManualTime;
@@ -30,6 +32,7 @@ final class EntrySubscriberTest {
     private final TestProbe<EntrySubscriber.Report> reports = KIT.createTestProbe();
     private final TestProbe<Processed> server = KIT.createTestProbe();
     private final TestProbe<Processed> former = KIT.createTestProbe();
+    private volatile CompletableFuture<Void> processed = CompletableFuture.completedFuture(null);
     private ActorRef<Deliver> feed;
 
     @AfterAll
@@ -39,9 +42,30 @@ final class EntrySubscriberTest {
 
     @BeforeEach
     void aFeedFromIndexThree() {
-        feed = KIT.spawn(EntrySubscriber.create(
-                3, (entries, commit) -> entries.forEach(entry -> seen.getRef().tell(entry.index())), reports.getRef()));
+        feed = KIT.spawn(EntrySubscriber.create(3, this::consume, reports.getRef()));
         assertThat(resumedAt(Duration.ofSeconds(3))).isEqualTo(3);
+    }
+
+    private CompletionStage<Void> consume(Entries entries, long commitIndex) {
+        entries.forEach(entry -> seen.getRef().tell(entry.index()));
+        return processed;
+    }
+
+    @Test
+    void aSlowConsumerGetsNoFurtherWindow() {
+        processed = new CompletableFuture<>();
+        deliver(server, 3, 4);
+        expectSeen(3, 4);
+        expectBegun();
+
+        for (int i = 0; i < 3; i++) {
+            TIME.timePasses(EntrySubscriber.SILENCE);
+            reports.expectNoMessage(Duration.ofMillis(30));
+        }
+        server.expectNoMessage(Duration.ZERO);
+        processed.complete(null);
+
+        assertThat(server.receiveMessage()).isEqualTo(new Processed(4, feed));
     }
 
     @Test
