@@ -33,6 +33,7 @@
   <modules>
     <module>src/core</module>
     <module>src/server</module>
+    <module>src/pekko</module>
     <module>src/testkit</module>
     <module>src/test</module>
   </modules>
@@ -113,6 +114,11 @@
       <dependency>
         <groupId>io.balsa</groupId>
         <artifactId>balsa</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.balsa</groupId>
+        <artifactId>balsa-pekko</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

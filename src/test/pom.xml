@@ -50,6 +50,11 @@
     </dependency>
     <dependency>
       <groupId>io.balsa</groupId>
+      <artifactId>balsa-pekko</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.balsa</groupId>
       <artifactId>balsa-testkit</artifactId>
       <scope>test</scope>
     </dependency>
@@ -304,10 +309,12 @@
                         <classfiles>
                           <fileset dir="${build.folder}/core/classes"/>
                           <fileset dir="${build.folder}/server/classes"/>
+                          <fileset dir="${build.folder}/pekko/classes"/>
                         </classfiles>
                         <sourcefiles encoding="UTF-8">
                           <fileset dir="${maven.multiModuleProjectDirectory}/src/core/java"/>
                           <fileset dir="${maven.multiModuleProjectDirectory}/src/server/java"/>
+                          <fileset dir="${maven.multiModuleProjectDirectory}/src/pekko/java"/>
                         </sourcefiles>
                       </structure>
                       <html destdir="${project.build.directory}/coverage"/>

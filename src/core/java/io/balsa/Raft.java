@@ -62,6 +62,7 @@ public final class Raft implements ConnectionSource, AutoCloseable {
     private final NodeView view;
     private final RequestQueue requestQueue;
     private final CompletableFuture<Connection> connection;
+    private volatile boolean closed;
 
     private Raft(
             ActorSystem<EmbeddedGuardian.Command> system,
@@ -187,6 +188,11 @@ public final class Raft implements ConnectionSource, AutoCloseable {
         return view.appliedIndex();
     }
 
+    /** Completes when the server has stopped: with true after {@link #close}, and with false after a failure. */
+    public CompletionStage<Boolean> whenStopped() {
+        return system.getWhenTerminated().thenApply(ended -> closed);
+    }
+
     /**
      * Waits up to a second for outstanding answers and closes the client's session. Transfers leadership if this server
      * is the leader, writes everything to disk, and stops. Requests without an answer then fail, and new requests are
@@ -194,6 +200,9 @@ public final class Raft implements ConnectionSource, AutoCloseable {
      */
     @Override
     public void close() {
+        if (!system.whenTerminated().isCompleted()) {
+            closed = true;
+        }
         system.tell(EmbeddedGuardian.Order.CLOSE);
         try {
             system.getWhenTerminated().toCompletableFuture().get(CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);

@@ -1,7 +1,7 @@
 /**
  * Raft for Apache Pekko: a replicated log and state machine as an actor cluster.
  *
- * <p>The sources have four modules. Packages are below {@code io.balsa}:
+ * <p>The sources have five modules. Packages are below {@code io.balsa}:
  *
  * <pre>
  * src/core      consensus, log, host of the state machine, client, and {@link io.balsa.Raft}; packages model, protocol,
@@ -9,6 +9,7 @@
  *               machines kv and lock, with their client coordination
  * src/server    the programs: command line (cli), HTTP, metrics and dashboard (http), node process (launcher), and what
  *               the command line and HTTP both show (show)
+ * src/pekko     for Pekko applications (pekko): the extension, Pekko's Lease, streams, and examples
  * src/testkit   the simulator (sim): whole clusters in one thread and virtual time, repeated from a seed
  * src/test      the tests of all modules; paper has one class for each section of the paper
  * </pre>
@@ -64,6 +65,7 @@
  *                                             for each chunk
  * a session ends                              machine.Sessions: closed, expired, or too many
  * a lock is granted, or lost                  lock.LockTable; client.KeptSession tells the holder of the loss
+ * a Pekko Lease is acquired                   pekko.BalsaLease, on a lock of coordination.AsyncLocks
  * a key expires                               kv.Expiries; role.Leader#appendForExpiry, when no client writes
  * add a verb to the command line              cli.Verbs has the list; cli.KeyValueVerbs is an example
  * add a metric                                http.metrics.NodeMeters; measure.Measures if the core must measure it

@@ -35,7 +35,19 @@ public record ClientConfig(
      * @throws BadConfigException naming every problem at once
      */
     public static ClientConfig load(Path file, Map<String, String> environment) {
-        ConfigReader configReader = new ConfigReader(ConfigFiles.load(file, environment), file.toString());
+        return read(new ConfigReader(ConfigFiles.load(file, environment), file.toString()), environment);
+    }
+
+    /**
+     * Reads the configuration of an application.
+     *
+     * @throws BadConfigException naming every problem at once
+     */
+    public static ClientConfig ofApplication(Config config) {
+        return read(new ConfigReader(ConfigFiles.withDefaults(config), "configuration"), Map.of());
+    }
+
+    private static ClientConfig read(ConfigReader configReader, Map<String, String> environment) {
         UnknownKeys.report(configReader);
         UnknownKeys.report(configReader, environment);
         SettingsReader reader = new SettingsReader(configReader);
@@ -44,6 +56,7 @@ public record ClientConfig(
         SortedMap<NodeId, String> members = reader.peers();
         ClientSettings settings = reader.client();
         reader.tls();
+        configReader.read("raft.extension.survive-downing", ValueType.SWITCH);
         configReader.throwIfInvalid();
         return new ClientConfig(clusterId, group, members, settings, configReader.config());
     }

@@ -92,9 +92,12 @@ final class UnknownKeys {
         }
     }
 
-    /** Returns whether a section may have any key: names of nodes, or Pekko's settings of a dispatcher. */
+    /** Returns whether a section may have any key: names of nodes, or settings of Pekko. */
     private static boolean isOpen(String name) {
-        return name.equals("raft.peers") || name.equals("raft.http.peers") || name.endsWith("-dispatcher");
+        return name.equals("raft.peers")
+                || name.equals("raft.http.peers")
+                || name.equals("raft.extension.pekko")
+                || name.endsWith("-dispatcher");
     }
 
     /** Returns a hint with all keys of the same section. */

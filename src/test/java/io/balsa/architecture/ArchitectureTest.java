@@ -10,7 +10,9 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.junit.jupiter.api.Assertions.assertAll;
 
+import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.properties.HasName;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
@@ -80,7 +82,7 @@ final class ArchitectureTest {
                             "measure")));
 
     /** The entry points, which may import everything. */
-    private static final List<String> ENTRY_POINTS = List.of("io.balsa", "io.balsa.launcher..");
+    private static final List<String> ENTRY_POINTS = List.of("io.balsa", "io.balsa.launcher..", "io.balsa.pekko..");
 
     @ArchTest
     static final ArchRule noCycles =
@@ -117,6 +119,15 @@ final class ArchitectureTest {
             .should()
             .dependOnClassesThat()
             .resideInAPackage("io.balsa.role..");
+
+    /** The wall clocks of two machines may differ by any amount. */
+    @ArchTest
+    static final ArchRule locksAndLeasesNeverReadTheWallClock = noClasses()
+            .that()
+            .resideInAnyPackage("io.balsa.pekko..", "io.balsa.coordination", "io.balsa.lock..", "io.balsa.client..")
+            .should()
+            .accessTargetWhere(JavaAccess.Predicates.target(
+                    HasName.Predicates.nameMatching("currentTimeMillis|systemUTC|systemDefaultZone|now")));
 
     @ArchTest
     static void importsRunOneWay(JavaClasses balsa) {

@@ -3,7 +3,7 @@ package io.balsa.architecture;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.core.importer.Location;
 
-/** Selects the classes of the core and the server, without tests and simulator. */
+/** Selects the classes of the published modules, without tests and simulator. */
 final class Production implements ImportOption {
     @Override
     public boolean includes(Location location) {

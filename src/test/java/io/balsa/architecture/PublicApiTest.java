@@ -42,7 +42,7 @@ final class PublicApiTest {
     @ArchTest
     static void everyPublicClassHasJavadocOrIsMarkedAsInternal(JavaClasses balsa) throws IOException {
         List<String> documented = DOCUMENTED
-                .matcher(Files.readString(Path.of("src/core/pom.xml")))
+                .matcher(Files.readString(Path.of("src/core/pom.xml")) + Files.readString(Path.of("src/pekko/pom.xml")))
                 .results()
                 .map(file -> file.group(1).replace('/', '.'))
                 .filter(name -> !name.endsWith("package-info"))
@@ -50,7 +50,7 @@ final class PublicApiTest {
 
         assertThat(balsa.stream().filter(JavaClass::isTopLevelClass).filter(PublicApiTest::isPublic))
                 .extracting(JavaClass::getName)
-                .as("public classes: list one for programs in src/core/pom.xml, and mark any other @InternalApi")
+                .as("public classes: list one for programs in its module's POM, and mark any other @InternalApi")
                 .containsExactlyInAnyOrderElementsOf(documented);
     }
 

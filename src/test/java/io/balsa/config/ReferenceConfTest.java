@@ -46,7 +46,7 @@ final class ReferenceConfTest {
                 .allSatisfy(key -> assertThat(keys).containsKey(key));
     }
 
-    /** Pekko reads the keys of dispatchers. The file balsa-pekko.conf refers to other keys. */
+    /** Pekko reads the keys of dispatchers and of the lease. The file balsa-pekko.conf refers to other keys. */
     @Test
     void everyKeyIsRead() throws IOException {
         String readers = readers();
@@ -62,7 +62,7 @@ final class ReferenceConfTest {
 
     private static boolean isRead(String key, ConfigValue value) {
         boolean isSection = value instanceof ConfigObject && !isEmpty(value);
-        return isSection ? key.endsWith("-dispatcher") : !key.contains("-dispatcher.");
+        return isSection ? key.endsWith("-dispatcher") : !key.contains("-dispatcher.") && !key.startsWith("raft.lease.");
     }
 
     private static String readers() {

@@ -59,7 +59,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class ApplicationIT {
     private static final Path SOURCE = Path.of("src/test/java/io/balsa/it/ApplicationIT.java");
     private static final Path PAGE = Path.of("src/site/markdown/embedding.md");
-    private static final Pattern CONF = Pattern.compile("```hocon\\n(.*?)```", Pattern.DOTALL);
+    private static final Pattern CONF = Pattern.compile("```hocon\\n(# application.conf.*?)```", Pattern.DOTALL);
     private static final List<String> SUBSCRIBERS = List.of("subscriber", "subscribers/prices", "stock/subscriber");
     private static final int LARGE = 900_000;
 

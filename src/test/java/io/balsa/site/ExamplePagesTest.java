@@ -13,6 +13,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class ExamplePagesTest {
     @ParameterizedTest
     @CsvSource({
+        "embedding.md, ../it/PekkoPageIT, start",
+        "pekko.md, ../it/PekkoPageIT, actors",
+        "pekko.md, ../it/PekkoPageIT, streams",
         "tutorial.md, LockMachine, machine",
         "tutorial.md, LockMachine, sessions",
         "tutorial.md, LockMachine, snapshot",
@@ -35,7 +38,7 @@ final class ExamplePagesTest {
         String code = String.join("\n", source.subList(begin + 1, end)).stripIndent();
 
         assertThat(SitePages.read(page))
-                .as(SitePages.writeExpected(page + "-" + file + "-" + part, code))
+                .as(SitePages.writeExpected(page + "-" + Path.of(file).getFileName() + "-" + part, code))
                 .contains("```java\n" + code.strip() + "\n```");
     }
 

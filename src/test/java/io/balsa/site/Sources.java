@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 
 /** The sources of the modules that run in production, as text. */
 public final class Sources {
-    private static final List<Path> MODULES = List.of(Path.of("src/core"), Path.of("src/server"));
+    private static final List<Path> MODULES = List.of(Path.of("src/core"), Path.of("src/server"), Path.of("src/pekko"));
 
     private Sources() {}
 

@@ -1,0 +1,122 @@
+package io.balsa.pekko;
+
+import io.balsa.Raft;
+import io.balsa.client.Connection;
+import io.balsa.client.ConnectionSource;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.AbstractExtensionId;
+import org.apache.pekko.actor.ClassicActorSystemProvider;
+import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.actor.Extension;
+import org.apache.pekko.actor.ExtensionIdProvider;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.coordination.lease.TimeoutSettings;
+
+/**
+ * The Pekko extension: runs the node that {@code raft} in the application's configuration describes. Without a {@code
+ * raft.node-id} the process is only a client of {@code raft.peers}.
+ *
+ * <p>The node has an actor system of its own, with its own port and threads. It hands leadership over and stops in the
+ * phase {@code before-actor-system-terminate} of the application's {@link CoordinatedShutdown}, when singletons and
+ * shards have released their leases. When Pekko Cluster has downed the application, the node goes on, and the next
+ * actor system in this process takes it over. When the node fails, the extension shuts the application's actor system
+ * down.
+ */
+public final class Balsa implements Extension, ConnectionSource {
+    private static final Id ID = new Id();
+
+    private final RaftRuntime runtime;
+    private final Leases leases;
+    private final RequestActors actors;
+
+    /** Starts the extension together with its actor system: {@code pekko.extensions += "io.balsa.pekko.Balsa$Id"}. */
+    public static final class Id extends AbstractExtensionId<Balsa> implements ExtensionIdProvider {
+        @Override
+        public Id lookup() {
+            return ID;
+        }
+
+        @Override
+        public Balsa createExtension(ExtendedActorSystem system) {
+            return new Balsa(system);
+        }
+    }
+
+    private Balsa(ExtendedActorSystem system) {
+        List<TimeoutSettings> usedLeases =
+                LeaseChecks.usedLeases(system.settings().config());
+        runtime = RaftRuntime.start(system);
+        leases = new Leases(system, runtime);
+        runtime.endWith(system, leases::close);
+        actors = RequestActors.spawn(Adapter.toTyped(system), runtime.connection());
+        usedLeases.forEach(leases::locks);
+    }
+
+    /**
+     * Returns the extension of a typed or classic actor system. The first call starts the node, and returns when it has
+     * recovered from its disk. It fails as {@link Raft#start} does.
+     */
+    public static Balsa get(ClassicActorSystemProvider system) {
+        return ID.get(system);
+    }
+
+    /**
+     * Returns the node of this process.
+     *
+     * @throws IllegalStateException when the process is only a client
+     */
+    public Raft raft() {
+        return runtime.node()
+                .orElseThrow(() -> new IllegalStateException(
+                        "this process has no node, because raft.node-id is not set: set it, or use connection()"));
+    }
+
+    /** Returns the client of the cluster. The extension closes it. */
+    @Override
+    public Connection connection() {
+        return runtime.connection();
+    }
+
+    /** Returns the actor that applies commands. Like the two others, it serves only actors of this process. */
+    public ActorRef<BalsaMessages.Submit> commands() {
+        return actors.commands();
+    }
+
+    /** Returns the actor that answers queries. */
+    public ActorRef<BalsaMessages.Query> queries() {
+        return actors.queries();
+    }
+
+    /** Returns the actor that sends committed entries to subscribers. */
+    public ActorRef<BalsaMessages.Subscribe> subscriptions() {
+        return actors.subscriptions();
+    }
+
+    /**
+     * Returns the fence of the lease under which an actor runs: a cluster singleton, a sharded entity, or a child of
+     * one. Call it before each write, and let the storage refuse a fence below the highest that it has seen. It never
+     * blocks.
+     *
+     * @return empty when the lease may be lost, and when the actor runs under none
+     */
+    public OptionalLong fence(ActorRef<?> actor) {
+        return leases.fence(actor.path());
+    }
+
+    /**
+     * Acquires and releases a lease with the settings of {@code raft.lease}, for example in a readiness check.
+     *
+     * @return fails with a {@link org.apache.pekko.coordination.lease.LeaseException} that says what is wrong
+     */
+    public CompletionStage<Done> tryLease() {
+        return leases.tryOnce();
+    }
+
+    Leases leases() {
+        return leases;
+    }
+}

@@ -1,0 +1,186 @@
+package io.balsa.pekko;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import io.balsa.Raft;
+import io.balsa.client.Connection;
+import io.balsa.client.ConnectionSource;
+import io.balsa.config.BadConfigException;
+import io.balsa.config.ClientConfig;
+import io.balsa.machine.StateMachine;
+import io.balsa.protocol.Target;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.InvocationTargetException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.CoordinatedShutdown;
+import org.apache.pekko.actor.CoordinatedShutdown.Reason;
+import org.apache.pekko.actor.ExtendedActorSystem;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The node of an application, or only its client: starts it, and ties its end to that of the application. */
+final class RaftRuntime implements ConnectionSource {
+    private static final String MACHINE = "raft.extension.state-machine";
+    private static final String SURVIVES = "raft.extension.survive-downing";
+
+    /** The application's own hook ends the node. Another one would do so while the leases are still needed. */
+    private static final Config WITHOUT_HOOKS = ConfigFactory.parseMap(
+            Map.of("pekko.jvm-shutdown-hooks", "off", "pekko.coordinated-shutdown.run-by-jvm-shutdown-hook", "off"));
+
+    /** Nodes whose application was downed, by their section {@code raft}. */
+    private static final Map<Config, RaftRuntime> SURVIVORS = new ConcurrentHashMap<>();
+
+    private static final Logger LOG = LoggerFactory.getLogger(Balsa.class);
+
+    private final Config settings;
+    private final Optional<Raft> node;
+    private final Connection connection;
+    private final Thread hook = new Thread(this::close, "close-raft");
+    private volatile Optional<CoordinatedShutdown> application = Optional.empty();
+
+    /** Why the extension shuts an actor system down. */
+    private enum ShutdownReason implements Reason {
+        RAFT_NODE_FAILED
+    }
+
+    private RaftRuntime(Config settings, Optional<Raft> node, Connection connection) {
+        this.settings = settings;
+        this.node = node;
+        this.connection = connection;
+    }
+
+    static RaftRuntime start(ExtendedActorSystem system) {
+        Config settings = system.settings().config().withOnlyPath("raft");
+        RaftRuntime survivor = SURVIVORS.remove(settings);
+        if (survivor != null) {
+            Runtime.getRuntime().removeShutdownHook(survivor.hook);
+            return survivor;
+        }
+        ClientConfig client = ClientConfig.ofApplication(ownConfig(settings));
+        return settings.hasPath("raft.node-id") ? startNode(system, settings) : startClient(client, settings);
+    }
+
+    private static Config ownConfig(Config settings) {
+        return WITHOUT_HOOKS
+                .withFallback(settings)
+                .withFallback(settings.getConfig("raft.extension").withOnlyPath("pekko"));
+    }
+
+    private static RaftRuntime startNode(ExtendedActorSystem system, Config settings) {
+        StateMachine machine = system.settings()
+                .setup()
+                .get(BalsaSetup.class)
+                .map(BalsaSetup::createMachine)
+                .orElseGet(() -> createMachine(system, settings));
+        Raft raft = Raft.start(ownConfig(settings), machine);
+        RaftRuntime runtime = new RaftRuntime(settings, Optional.of(raft), raft.connection());
+        raft.whenStopped().thenAccept(runtime::onNodeStopped);
+        return runtime;
+    }
+
+    private static RaftRuntime startClient(ClientConfig client, Config settings) {
+        LOG.info(
+                "raft.node-id is not set, so this process is only a client of {}",
+                client.members().keySet());
+        Target target = new Target(client.clusterId(), client.group());
+        List<String> nodes = List.copyOf(client.members().values());
+        return new RaftRuntime(settings, Optional.empty(), Connection.open(nodes, target, client.config()));
+    }
+
+    private static StateMachine createMachine(ExtendedActorSystem system, Config settings) {
+        String name = settings.getString(MACHINE);
+        try {
+            Constructor<? extends StateMachine> constructor = Class.forName(
+                            name, true, system.dynamicAccess().classLoader())
+                    .asSubclass(StateMachine.class)
+                    .getDeclaredConstructor();
+            constructor.trySetAccessible();
+            return constructor.newInstance();
+        } catch (InvocationTargetException failed) {
+            throw new IllegalStateException("the constructor of " + name + " has failed", failed.getCause());
+        } catch (ReflectiveOperationException | ClassCastException unusable) {
+            throw BadConfigException.of(
+                    settings.getValue(MACHINE).origin(),
+                    MACHINE + " cannot be created (" + unusable + "): name a class that implements StateMachine"
+                            + " and has a constructor without parameters, or pass a BalsaSetup");
+        }
+    }
+
+    Optional<Raft> node() {
+        return node;
+    }
+
+    @Override
+    public Connection connection() {
+        return connection;
+    }
+
+    /**
+     * Ends with an actor system, also with one that ends without a coordinated shutdown.
+     *
+     * @param closeLeases called while the cluster can still be reached; may be called twice
+     */
+    void endWith(ExtendedActorSystem system, Supplier<CompletionStage<?>> closeLeases) {
+        CoordinatedShutdown shutdown = CoordinatedShutdown.get(system);
+        application = Optional.of(shutdown);
+        AtomicBoolean survives = new AtomicBoolean();
+        Supplier<CompletionStage<Done>> end = () -> closeLeases
+                .get()
+                .thenRunAsync(survives.get() ? () -> {} : this::close, RaftRuntime::onOwnThread)
+                .thenApply(closed -> Done.done());
+        system.registerOnTermination((Runnable) end::get);
+        shutdown.addTask(CoordinatedShutdown.PhaseBeforeActorSystemTerminate(), "stop-raft", () -> {
+            if (!shutdown.getShutdownReason().equals(Optional.of(CoordinatedShutdown.clusterDowningReason()))) {
+                return end.get();
+            }
+            // The singletons and shards of a downed system may still run, so its leases last until it has terminated.
+            survives.set(node.isPresent() && settings.getBoolean(SURVIVES) && survive());
+            return survives.get() || node.isEmpty() ? CompletableFuture.completedFuture(Done.done()) : end.get();
+        });
+    }
+
+    /** Returns false when the process is ending, or the node has stopped. */
+    private boolean survive() {
+        if (connection.isClosed()) {
+            return false;
+        }
+        try {
+            Runtime.getRuntime().addShutdownHook(hook);
+        } catch (IllegalStateException ending) {
+            return false;
+        }
+        application = Optional.empty();
+        SURVIVORS.put(settings, this);
+        LOG.warn(
+                "the application was downed; its Raft node goes on and keeps the process alive, because {} is on",
+                SURVIVES);
+        return true;
+    }
+
+    private void onNodeStopped(boolean closed) {
+        SURVIVORS.remove(settings, this);
+        if (!closed) {
+            LOG.error("the Raft node has failed, so the application shuts down. Start it again in a new process");
+            application.ifPresent(shutdown -> shutdown.runAll(ShutdownReason.RAFT_NODE_FAILED));
+        }
+    }
+
+    private void close() {
+        if (!connection.isClosed() || node.isPresent()) {
+            node.ifPresentOrElse(Raft::close, connection::close);
+        }
+    }
+
+    /** Closing blocks, and the dispatchers of the application may have ended. */
+    private static void onOwnThread(Runnable task) {
+        new Thread(task, "close-raft").start();
+    }
+}

@@ -1,0 +1,14 @@
+/**
+ * Balsa in a Pekko application. Begin with the extension {@link io.balsa.pekko.Balsa}.
+ *
+ * <pre>
+ * the node      RaftRuntime starts and ends it, in an actor system of its own; BalsaSetup passes a state machine
+ * actors        BalsaMessages has the protocol; RequestActors and SubscriptionActor serve it
+ * streams       BalsaStreams
+ * the Lease     BalsaLease is one lease; Leases has what all leases of an actor system share; LeaseChecks and
+ *               LeaseTrial report a wrong set-up at the start
+ * </pre>
+ *
+ * <p>The package {@code example} has three programs.
+ */
+package io.balsa.pekko;

@@ -1,0 +1,65 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+
+  <parent>
+    <groupId>io.balsa</groupId>
+    <artifactId>balsa-parent</artifactId>
+    <version>0.2.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+  <artifactId>balsa-pekko</artifactId>
+
+  <name>Balsa for Pekko applications</name>
+  <description>A Pekko extension that runs a Raft node, a Lease, and a source and a sink for Pekko Streams</description>
+
+  <properties>
+    <module.name>io.balsa.pekko</module.name>
+  </properties>
+
+  <dependencies>
+    <dependency>
+      <groupId>io.balsa</groupId>
+      <artifactId>balsa-core</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.pekko</groupId>
+      <artifactId>pekko-coordination_${scala.binary.version}</artifactId>
+    </dependency>
+    <!-- Only the examples need it. -->
+    <dependency>
+      <groupId>org.apache.pekko</groupId>
+      <artifactId>pekko-cluster-sharding-typed_${scala.binary.version}</artifactId>
+      <optional>true</optional>
+    </dependency>
+  </dependencies>
+
+  <build>
+    <directory>${build.folder}/pekko</directory>
+    <sourceDirectory>java</sourceDirectory>
+    <resources>
+      <resource>
+        <directory>resources</directory>
+      </resource>
+    </resources>
+    <plugins>
+      <!-- What is not named here is marked as internal: see PublicApiTest. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-javadoc-plugin</artifactId>
+        <configuration>
+          <sourceFileIncludes>
+            <sourceFileInclude>io/balsa/pekko/Balsa.java</sourceFileInclude>
+            <sourceFileInclude>io/balsa/pekko/BalsaLease.java</sourceFileInclude>
+            <sourceFileInclude>io/balsa/pekko/BalsaMessages.java</sourceFileInclude>
+            <sourceFileInclude>io/balsa/pekko/BalsaSetup.java</sourceFileInclude>
+            <sourceFileInclude>io/balsa/pekko/BalsaStreams.java</sourceFileInclude>
+            <sourceFileInclude>io/balsa/pekko/package-info.java</sourceFileInclude>
+          </sourceFileIncludes>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
+</project>

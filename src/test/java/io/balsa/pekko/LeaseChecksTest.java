@@ -1,0 +1,73 @@
+package io.balsa.pekko;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import io.balsa.config.BadConfigException;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A wrong set-up of leases is named at the start, with the next step. */
+final class LeaseChecksTest {
+    static final String ONE_PEER =
+            "raft { cluster-id = shop, node-id = a, peers.a = \"pekko://raft@db1:7051/user/raft\" }\n";
+
+    private static final String RIGHT = ONE_PEER + """
+            pekko.cluster {
+              downing-provider-class = "org.apache.pekko.cluster.sbr.SplitBrainResolverProvider"
+              split-brain-resolver.active-strategy = lease-majority
+              split-brain-resolver.lease-majority.lease-implementation = raft.lease
+            }
+            """;
+
+    @Test
+    void theDefaultsNeedNoWarning() {
+        assertThat(warnings("")).isEmpty();
+    }
+
+    @Test
+    void otherLeasesAreLeftAlone() {
+        assertThat(LeaseChecks.usedLeases(config("raft.lease { lease-class = Other, heartbeat-timeout = 0 }")))
+                .isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            pekko.cluster.sharding.use-lease = raft-lease | use "raft.lease"
+            raft.lease { heartbeat-timeout = 900 ms, heartbeat-interval = 100 ms } | use at least 1000 ms
+            raft.lease.heartbeat-timeout = 5 s | less than half
+            raft.lease.lease-operation-timeout = 0 | use at least 1 ms
+            """)
+    void settingsThatCannotWorkAreRefused(String setting, String advice) {
+        assertThatThrownBy(() -> warnings(setting))
+                .isInstanceOf(BadConfigException.class)
+                .hasMessageContaining(advice);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            raft.lease { heartbeat-timeout = 2 s, heartbeat-interval = 100 ms } | raise heartbeat-timeout
+            raft.lease.lease-operation-timeout = 1 s | raise lease-operation-timeout
+            raft.peers.a = "pekko://raft@localhost:7051/user/raft" | each machine would grant its own
+            raft.peers.b = "pekko://raft@db2:7051/user/raft" | use 3 or 5
+            pekko.cluster.downing-provider-class = "" | set pekko.cluster.downing-provider-class
+            pekko.cluster.split-brain-resolver.active-strategy = keep-majority | to lease-majority
+            """)
+    void doubtfulSettingsGetAWarning(String setting, String advice) {
+        assertThat(warnings(setting)).singleElement().asString().contains(advice);
+    }
+
+    private static List<String> warnings(String setting) {
+        Config config = config(setting);
+        return LeaseChecks.warnings(config, LeaseChecks.usedLeases(config).get(0), Optional.of("db1"));
+    }
+
+    private static Config config(String setting) {
+        return ConfigFactory.load(ConfigFactory.parseString(RIGHT + setting));
+    }
+}
