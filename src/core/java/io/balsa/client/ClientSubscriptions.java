@@ -89,14 +89,15 @@ final class ClientSubscriptions {
     void onReport(EntrySubscriber.Report report, AdminRequests adminRequests) {
         SubscriptionState state = subscriptions.get(report.subscriber());
         if (state != null && report instanceof EntrySubscriber.Resume resume) {
-            state.refusals = resume.next() == state.next ? state.refusals : 0;
+            state.refusals = resume.next() == state.next && !resume.idle() ? state.refusals : 0;
             state.next = resume.next();
             state.waiting = true;
             subscribe(adminRequests);
+            endpoints.all().stream()
+                    .filter(other -> resume.idle() && !other.answers(adminRequests.nanos()))
+                    .forEach(adminRequests::askWhoLeads);
         } else if (state != null && report instanceof EntrySubscriber.Cancelled) {
-            ClientRequest last =
-                    new ClientRequest.Subscribe(adminRequests.target(), --requests, client, 0, report.subscriber());
-            state.server.ifPresent(server -> server.send(last, 0));
+            state.server.ifPresent(server -> unsubscribe(server, report.subscriber(), adminRequests));
             end(report.subscriber(), new Outcome.Done<>(null));
         } else if (state != null) {
             state.begun = true;
@@ -120,7 +121,12 @@ final class ClientSubscriptions {
                 .toList();
         subscriptions.forEach((subscriber, state) -> {
             if (state.waiting && !answering.isEmpty()) {
-                Endpoint endpoint = answering.get(Math.floorMod(turn++, answering.size()));
+                int place =
+                        state.server.map(last -> answering.indexOf(last) + 1).orElseGet(() -> turn++);
+                Endpoint endpoint = answering.get(Math.floorMod(place, answering.size()));
+                state.server
+                        .filter(last -> !last.equals(endpoint))
+                        .ifPresent(last -> unsubscribe(last, subscriber, adminRequests));
                 state.waiting = false;
                 state.server = Optional.of(endpoint);
                 state.request = --requests;
@@ -133,6 +139,10 @@ final class ClientSubscriptions {
         if (answering.isEmpty() && unserved) {
             endpoints.all().forEach(adminRequests::askWhoLeads);
         }
+    }
+
+    private void unsubscribe(Endpoint server, ActorRef<Deliver> subscriber, AdminRequests adminRequests) {
+        server.send(new ClientRequest.Subscribe(adminRequests.target(), --requests, client, 0, subscriber), 0);
     }
 
     /** Returns the addresses of all servers that may deliver entries. */

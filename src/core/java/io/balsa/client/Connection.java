@@ -31,6 +31,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * A client for programs without actors. It starts an actor system with one {@link RaftClient}, or uses an existing
@@ -49,12 +50,15 @@ public final class Connection implements ConnectionSource, AutoCloseable {
     private final PendingFutures futures = new PendingFutures();
     private final ActorRef<RaftClient.Command> client;
     private final Optional<ActorSystem<RaftClient.Command>> system;
+    private final boolean ownsQueue;
     private final AtomicReference<CompletableFuture<Void>> namedMachines = new AtomicReference<>();
 
     private Connection(
             RequestQueue requestQueue,
             ActorRef<RaftClient.Command> client,
-            Optional<ActorSystem<RaftClient.Command>> system) {
+            Optional<ActorSystem<RaftClient.Command>> system,
+            boolean ownsQueue) {
+        this.ownsQueue = ownsQueue;
         this.requestQueue = requestQueue;
         this.client = client;
         this.system = system;
@@ -87,7 +91,7 @@ public final class Connection implements ConnectionSource, AutoCloseable {
         RaftClient.Setup setup = RaftClient.Setup.remote(target, endpoints, settings);
         ActorSystem<RaftClient.Command> own = ActorSystemStarter.start(
                 guardian(setup, requestQueue), SYSTEM, NetworkSettings.ofClient(config, endpoints));
-        return new Connection(requestQueue, own, Optional.of(own));
+        return new Connection(requestQueue, own, Optional.of(own), true);
     }
 
     /**
@@ -96,7 +100,16 @@ public final class Connection implements ConnectionSource, AutoCloseable {
      * @param requestQueue the queue of that client
      */
     public static Connection over(ActorRef<RaftClient.Command> client, RequestQueue requestQueue) {
-        return new Connection(requestQueue, client, Optional.empty());
+        return new Connection(requestQueue, client, Optional.empty(), true);
+    }
+
+    /**
+     * Returns a connection over the same client that can be closed by itself, which ends its {@link KeptSession}s. The
+     * caller must close it when this one ends.
+     */
+    @InternalApi
+    public Connection share() {
+        return new Connection(requestQueue, client, Optional.empty(), false);
     }
 
     /** Applies a command exactly once, in a session that this connection opens and keeps. */
@@ -279,7 +292,9 @@ public final class Connection implements ConnectionSource, AutoCloseable {
     @Override
     public void close() {
         system.ifPresent(this::close);
-        requestQueue.close();
+        if (ownsQueue) {
+            requestQueue.close();
+        }
         futures.close();
     }
 

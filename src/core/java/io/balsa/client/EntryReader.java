@@ -24,6 +24,7 @@ public final class EntryReader {
     private CompletableFuture<Entries> asked = CompletableFuture.completedFuture(Entries.EMPTY);
     private Optional<Throwable> failure = Optional.empty();
     private long next;
+    private boolean answeredBefore;
 
     private record Block(Entries entries, CompletableFuture<Void> taken) {}
 
@@ -89,10 +90,13 @@ public final class EntryReader {
         }
     }
 
-    private void onEnd(Throwable why) {
+    private synchronized void onEnd(Throwable why) {
         Throwable cause = why instanceof CompletionException ? why.getCause() : why;
         if (cause instanceof RefusedException refused && refused.refusal() == Outcome.Refusal.OUT_OF_RANGE) {
+            answeredBefore = true;
             oldestIndex().thenAccept(this::onOutOfRange);
+        } else if (cause instanceof UnavailableException && answeredBefore && !connection.isClosed()) {
+            subscribe();
         } else {
             fail(cause == null ? new UnavailableException("the client is closed") : cause);
         }

@@ -19,7 +19,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
-import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
@@ -39,7 +38,7 @@ public final class KeptSession implements AutoCloseable {
     private static final long RETRY_MILLIS = 50;
     private static final String LATE = "it could not be renewed in time";
 
-    private final ActorRef<RaftClient.Command> client;
+    private final Connection connection;
     private final Timers timers;
     private final long id;
     private final long lifetime;
@@ -92,14 +91,8 @@ public final class KeptSession implements AutoCloseable {
         }
     }
 
-    private KeptSession(
-            ActorRef<RaftClient.Command> client,
-            Timers timers,
-            long id,
-            long lifetime,
-            long renewAfter,
-            long openedAt) {
-        this.client = client;
+    private KeptSession(Connection connection, Timers timers, long id, long lifetime, long renewAfter, long openedAt) {
+        this.connection = connection;
         this.timers = timers;
         this.id = id;
         this.lifetime = lifetime;
@@ -142,8 +135,7 @@ public final class KeptSession implements AutoCloseable {
             long lifetime =
                     connection.certain(Duration.ofMillis(expiry(opened))).toNanos();
             long renewAfter = Math.min(lifetime / 3, TimeUnit.NANOSECONDS.convert(interval));
-            KeptSession session =
-                    new KeptSession(connection.client(), timers, opened.session(), lifetime, renewAfter, openedAt);
+            KeptSession session = new KeptSession(connection, timers, opened.session(), lifetime, renewAfter, openedAt);
             session.scheduleRenewal();
             session.scheduleLoss();
             return session;
@@ -250,7 +242,7 @@ public final class KeptSession implements AutoCloseable {
     public CompletionStage<Long> closeWithoutWaiting() {
         OutcomeFuture<Long> closed = new OutcomeFuture<>();
         if (end("it was closed")) {
-            client.tell(new RaftClient.CloseSession(id, closed));
+            connection.client().tell(new RaftClient.CloseSession(id, closed));
         } else {
             closed.complete(id);
         }
@@ -274,7 +266,7 @@ public final class KeptSession implements AutoCloseable {
             message = new RaftClient.SubmitKept(
                     id, sequence, open.firstKey(), sent.command(), outcome -> onOutcome(sequence, sentAt, outcome));
         }
-        client.tell(message);
+        connection.client().tell(message);
     }
 
     private void onOutcome(long sequence, long sentAt, Outcome<Applied> outcome) {
@@ -335,6 +327,9 @@ public final class KeptSession implements AutoCloseable {
     }
 
     private void renewIfDue() {
+        if (connection.isClosed()) {
+            end("its client is closed");
+        }
         boolean due;
         synchronized (this) {
             if (!reason.isEmpty()) {

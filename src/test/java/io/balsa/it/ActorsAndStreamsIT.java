@@ -8,6 +8,7 @@ import io.balsa.Consistency;
 import io.balsa.client.LogGapException;
 import io.balsa.client.RefusedException;
 import io.balsa.client.UnavailableException;
+import io.balsa.config.PeerAddress;
 import io.balsa.model.LogEntry;
 import io.balsa.pekko.Balsa;
 import io.balsa.pekko.BalsaMessages;
@@ -17,8 +18,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -32,6 +35,8 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The actors of the extension, and the source and sink for streams. */
@@ -193,6 +198,37 @@ final class ActorsAndStreamsIT {
                 .isEqualTo(LongStream.rangeClosed(1, indexes.size()).boxed().toList());
         assertThat(EmbeddedCluster.number(Waiting.join(balsa.connection().query(ECHO, Consistency.LINEARIZABLE))))
                 .isEqualTo(1503);
+    }
+
+    /** Three sources begin at three nodes. The one that is cut off from its peers goes on sending signs of life. */
+    @Test
+    @Tag("long")
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "needs several loopback addresses")
+    void aSourceLeavesANodeThatIsCutOff() throws Exception {
+        applications = new PekkoApplications(folder, 3, SETTINGS + "raft.subscription.max = 9");
+        try (Relays network = new Relays()) {
+            system = applications.start(3);
+            balsa = Balsa.get(system);
+            for (int i = 0; i < 3; i++) {
+                String node = applications.config(i).getString("raft.peers.node-" + i);
+                applications.start(
+                        i, network.attach(i, PeerAddress.parse(node).port()).atPath("raft.extension"));
+                Waiting.join(balsa.connection().status(node));
+            }
+            List<AtomicLong> seen = Stream.generate(AtomicLong::new).limit(3).toList();
+            seen.forEach(last -> BalsaStreams.entries(balsa, 1).runForeach(entry -> last.set(entry.index()), system));
+            writeAndAwait(seen);
+
+            network.cut(1, 0);
+            network.cut(2, 0);
+
+            writeAndAwait(seen);
+        }
+    }
+
+    private void writeAndAwait(List<AtomicLong> seen) throws Exception {
+        long index = Waiting.join(ask(ECHO)).index();
+        Waiting.await("entry " + index, () -> seen.stream().allMatch(last -> last.get() >= index));
     }
 
     private void write(int commands) {

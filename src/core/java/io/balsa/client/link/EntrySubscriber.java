@@ -32,6 +32,12 @@ public final class EntrySubscriber extends AbstractBehavior<Deliver> {
     /** How long to ignore deliveries after a loss, so that those already sent can arrive. */
     static final Duration PAUSE = Duration.ofMillis(50);
 
+    /**
+     * After so many empty deliveries in a row the actor changes its server. One that is cut off from the leader looks
+     * the same as one of an idle cluster.
+     */
+    static final int MOST_EMPTY = 5;
+
     private static final Deliver TIMED_OUT = new Deliver(new byte[0], 0, null);
 
     private final TimerScheduler<Deliver> timers;
@@ -40,6 +46,7 @@ public final class EntrySubscriber extends AbstractBehavior<Deliver> {
     private Optional<ActorRef<Processed>> source = Optional.empty();
     private CompletionStage<?> processed = CompletableFuture.completedFuture(null);
     private long next;
+    private int emptyInARow;
     private boolean begun;
     private boolean lost;
 
@@ -62,8 +69,9 @@ public final class EntrySubscriber extends AbstractBehavior<Deliver> {
      * The actor must be subscribed.
      *
      * @param next index of the next entry it needs
+     * @param idle whether its last server has accepted that index, but had no entries
      */
-    public record Resume(ActorRef<Deliver> subscriber, long next) implements Report {}
+    public record Resume(ActorRef<Deliver> subscriber, long next, boolean idle) implements Report {}
 
     /** The consumer wants no more entries. */
     public record Cancelled(ActorRef<Deliver> subscriber) implements Report {}
@@ -114,7 +122,8 @@ public final class EntrySubscriber extends AbstractBehavior<Deliver> {
         Processed confirmation = new Processed(next - 1, getContext().getSelf());
         processed.thenRun(() -> deliver.feed().tell(confirmation));
         awaitNext();
-        return this;
+        emptyInARow = entries.isEmpty() ? emptyInARow + 1 : 0;
+        return emptyInARow < MOST_EMPTY ? this : onSilence();
     }
 
     private void begin() {
@@ -150,7 +159,8 @@ public final class EntrySubscriber extends AbstractBehavior<Deliver> {
 
     private Behavior<Deliver> resume() {
         source = Optional.empty();
-        reports.tell(new Resume(getContext().getSelf(), next));
+        reports.tell(new Resume(getContext().getSelf(), next, emptyInARow >= MOST_EMPTY));
+        emptyInARow = 0;
         awaitNext();
         return this;
     }
