@@ -30,6 +30,7 @@ public final class Balsa implements Extension, ConnectionSource {
     private static final Id ID = new Id();
 
     private final RaftRuntime runtime;
+    private final Connection connection;
     private final Leases leases;
     private final RequestActors actors;
 
@@ -50,10 +51,16 @@ public final class Balsa implements Extension, ConnectionSource {
         List<TimeoutSettings> usedLeases =
                 LeaseChecks.usedLeases(system.settings().config());
         runtime = RaftRuntime.start(system);
-        leases = new Leases(system, runtime);
-        runtime.endWith(system, leases::close);
-        actors = RequestActors.spawn(Adapter.toTyped(system), runtime.connection());
-        usedLeases.forEach(leases::locks);
+        try {
+            connection = runtime.connectionFor(system);
+            leases = new Leases(system, runtime.connection());
+            runtime.endWith(system, leases::close);
+            actors = RequestActors.spawn(Adapter.toTyped(system), connection);
+            usedLeases.forEach(leases::locks);
+        } catch (RuntimeException failed) {
+            runtime.close();
+            throw failed;
+        }
     }
 
     /**
@@ -75,10 +82,10 @@ public final class Balsa implements Extension, ConnectionSource {
                         "this process has no node, because raft.node-id is not set: set it, or use connection()"));
     }
 
-    /** Returns the client of the cluster. The extension closes it. */
+    /** Returns the client of the cluster. Its sessions end with the actor system, also when the node goes on. */
     @Override
     public Connection connection() {
-        return runtime.connection();
+        return connection;
     }
 
     /** Returns the actor that applies commands. Like the two others, it serves only actors of this process. */

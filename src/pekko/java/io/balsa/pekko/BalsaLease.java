@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.ExtendedActorSystem;
@@ -27,12 +28,20 @@ import org.apache.pekko.coordination.lease.javadsl.Lease;
  * it fails with a {@link LeaseException} within {@code lease-operation-timeout}, and a grant that comes later is
  * released. The holder may acquire the lease again; one {@code release} ends it. A restarted process is another owner.
  *
- * <p>When renewals fail, {@link #checkLease} turns false and the last callback that was given is called, before another
+ * <p>When renewals fail, {@link #checkLease} turns false and the last callback for this grant is called, before another
  * owner can get the lease. A process that was paused learns it late, so a storage should compare the {@link #fence}.
+ * After a loss in the first second, the callback is called up to ten times more, until the next release or grant.
  */
 public final class BalsaLease extends Lease {
     private static final Duration RETRY_PAUSE = Duration.ofMillis(100);
-    private static final Duration HALF_HEAD_START = Duration.ofMillis(20);
+
+    /**
+     * A loss so soon after the grant may overtake it on the way to the caller, for example when the process was paused.
+     * Pekko's singleton would ignore it and run without its lease. So such a loss is repeated at this interval.
+     */
+    private static final Duration EARLY = Duration.ofSeconds(1);
+
+    private static final int REPETITIONS = 10;
 
     private final LeaseSettings settings;
     private final Leases leases;
@@ -118,19 +127,25 @@ public final class BalsaLease extends Lease {
         grant = Optional.of(granted);
         leases.granted(settings.leaseName(), granted.held());
         answer.giveReserved(true);
-        // Pekko's singleton ignores a loss that overtakes the grant, which takes several threads to reach it. So the
-        // grant gets a head start, in two halves because a pause of the process can use up one of them.
-        LeaseOperations.after(HALF_HEAD_START)
-                .thenCompose(half -> LeaseOperations.after(HALF_HEAD_START))
-                .thenRun(() -> granted.held().onLost(reason -> onLost(granted, reason)));
+        AtomicBoolean hasLasted = new AtomicBoolean();
+        LeaseOperations.after(EARLY).thenRun(() -> hasLasted.set(granted.held().isHeld()));
+        granted.held().onLost(reason -> onLost(granted, reason, hasLasted.get() ? 0 : REPETITIONS));
         return CompletableFuture.completedFuture(true);
     }
 
-    private void onLost(Grant lost, String reason) {
+    private void onLost(Grant lost, String reason, int repetitions) {
         leases.ended(settings.leaseName(), lost.held());
         LeaseException cause =
                 new LeaseException("the lease " + settings.leaseName() + " is lost with its session: " + reason);
         lost.onLost().get().ifPresent(callback -> callback.accept(Optional.of(cause)));
+        LeaseOperations.after(EARLY)
+                .thenRunAsync(
+                        () -> {
+                            if (repetitions > 0 && grant.equals(Optional.of(lost))) {
+                                onLost(lost, reason, repetitions - 1);
+                            }
+                        },
+                        AsyncLocks.CALLBACKS);
     }
 
     /**

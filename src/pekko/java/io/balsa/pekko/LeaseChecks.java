@@ -21,6 +21,7 @@ final class LeaseChecks {
     private static final String OF_RESOLVER = RESOLVER + "lease-majority.lease-implementation";
     private static final List<String> USERS =
             List.of(OF_RESOLVER, "pekko.cluster.singleton.use-lease", "pekko.cluster.sharding.use-lease");
+    private static final String ENDS_WHEN_DOWN = "pekko.cluster.run-coordinated-shutdown-when-down";
     private static final Pattern LOOPBACK = Pattern.compile("localhost|127(\\.\\d+){3}|\\[::1]");
 
     private LeaseChecks() {}
@@ -89,6 +90,9 @@ final class LeaseChecks {
         List<String> warnings = new ArrayList<>();
         checkTimes(config, timeouts, warnings);
         checkPeers(config, host, warnings);
+        if (config.hasPath(ENDS_WHEN_DOWN) && !config.getBoolean(ENDS_WHEN_DOWN)) {
+            warnings.add("a downed actor system keeps its leases until it ends: set " + ENDS_WHEN_DOWN + " to on");
+        }
         if (usesBalsa(config, OF_RESOLVER)) {
             checkResolver(config, warnings);
         }

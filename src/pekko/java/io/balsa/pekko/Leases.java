@@ -11,7 +11,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -30,7 +29,7 @@ final class Leases {
     private final ConnectionSource cluster;
     private final Map<Timing, AsyncLocks> sessions = new HashMap<>();
     private final Map<String, Held> held = new ConcurrentHashMap<>();
-    private final Set<CompletableFuture<?>> releases = ConcurrentHashMap.newKeySet();
+    private final Map<Object, CompletableFuture<?>> releases = new ConcurrentHashMap<>();
     private boolean closed;
 
     /** Leases with the same times share a session. */
@@ -72,9 +71,9 @@ final class Leases {
 
     /** Lets {@link #close} wait for a release. */
     CompletionStage<Boolean> releasing(CompletionStage<Boolean> release) {
-        CompletableFuture<Boolean> future = release.toCompletableFuture();
-        releases.add(future);
-        release.whenComplete((released, failure) -> releases.remove(future));
+        Object key = new Object();
+        releases.put(key, release.toCompletableFuture());
+        release.whenComplete((released, failure) -> releases.remove(key));
         return release;
     }
 
@@ -109,7 +108,7 @@ final class Leases {
      * taken until the other half has given up.
      */
     CompletionStage<?> close() {
-        return CompletableFuture.allOf(releases.toArray(CompletableFuture<?>[]::new))
+        return CompletableFuture.allOf(releases.values().toArray(CompletableFuture<?>[]::new))
                 .orTimeout(RELEASE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .exceptionally(unconfirmed -> null)
                 .thenRun(() -> closeForNewSessions().forEach(AsyncLocks::abandon));

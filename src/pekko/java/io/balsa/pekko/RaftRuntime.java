@@ -4,7 +4,6 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.balsa.Raft;
 import io.balsa.client.Connection;
-import io.balsa.client.ConnectionSource;
 import io.balsa.config.BadConfigException;
 import io.balsa.config.ClientConfig;
 import io.balsa.machine.StateMachine;
@@ -27,7 +26,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The node of an application, or only its client: starts it, and ties its end to that of the application. */
-final class RaftRuntime implements ConnectionSource {
+final class RaftRuntime {
     private static final String MACHINE = "raft.extension.state-machine";
     private static final String SURVIVES = "raft.extension.survive-downing";
 
@@ -118,9 +117,16 @@ final class RaftRuntime implements ConnectionSource {
         return node;
     }
 
-    @Override
-    public Connection connection() {
+    Connection connection() {
         return connection;
+    }
+
+    /** Returns a connection that ends with an actor system, so that a surviving node keeps none of its locks alive. */
+    Connection connectionFor(ExtendedActorSystem system) {
+        Connection shared = connection.share();
+        system.registerOnTermination((Runnable) shared::close);
+        node.ifPresent(raft -> raft.whenStopped().thenRun(shared::close));
+        return shared;
     }
 
     /**
@@ -132,19 +138,21 @@ final class RaftRuntime implements ConnectionSource {
         CoordinatedShutdown shutdown = CoordinatedShutdown.get(system);
         application = Optional.of(shutdown);
         AtomicBoolean survives = new AtomicBoolean();
-        Supplier<CompletionStage<Done>> end = () -> closeLeases
-                .get()
-                .thenRunAsync(survives.get() ? () -> {} : this::close, RaftRuntime::onOwnThread)
-                .thenApply(closed -> Done.done());
-        system.registerOnTermination((Runnable) end::get);
+        system.registerOnTermination((Runnable) () -> end(closeLeases.get(), survives.get()));
         shutdown.addTask(CoordinatedShutdown.PhaseBeforeActorSystemTerminate(), "stop-raft", () -> {
-            if (!shutdown.getShutdownReason().equals(Optional.of(CoordinatedShutdown.clusterDowningReason()))) {
-                return end.get();
-            }
+            boolean downed =
+                    shutdown.getShutdownReason().equals(Optional.of(CoordinatedShutdown.clusterDowningReason()));
+            survives.set(downed && node.isPresent() && settings.getBoolean(SURVIVES) && survive());
             // The singletons and shards of a downed system may still run, so its leases last until it has terminated.
-            survives.set(node.isPresent() && settings.getBoolean(SURVIVES) && survive());
-            return survives.get() || node.isEmpty() ? CompletableFuture.completedFuture(Done.done()) : end.get();
+            boolean later = survives.get() || (downed && node.isEmpty());
+            return later ? CompletableFuture.completedFuture(Done.done()) : end(closeLeases.get(), false);
         });
+    }
+
+    private CompletionStage<Done> end(CompletionStage<?> leasesClosed, boolean survives) {
+        CompletionStage<?> ended =
+                survives ? leasesClosed : leasesClosed.thenRunAsync(this::close, RaftRuntime::onOwnThread);
+        return ended.thenApply(closed -> Done.done());
     }
 
     /** Returns false when the process is ending, or the node has stopped. */
@@ -173,7 +181,7 @@ final class RaftRuntime implements ConnectionSource {
         }
     }
 
-    private void close() {
+    void close() {
         if (!connection.isClosed() || node.isPresent()) {
             node.ifPresentOrElse(Raft::close, connection::close);
         }

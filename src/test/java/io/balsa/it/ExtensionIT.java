@@ -6,11 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.Consistency;
 import io.balsa.Raft;
 import io.balsa.config.BadConfigException;
+import io.balsa.coordination.Coordination;
 import io.balsa.pekko.Balsa;
 import io.balsa.pekko.BalsaSetup;
 import io.balsa.role.RaftNode;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -109,6 +112,34 @@ final class ExtensionIT {
             Waiting.join(Balsa.get(next).tryLease());
             PekkoApplications.stop(next);
             assertThat(Waiting.join(raft.whenStopped())).isTrue();
+        }
+    }
+
+    @Test
+    void aDownedApplicationLosesItsElectionsAlthoughItsNodeGoesOn() throws Exception {
+        try (PekkoApplications applications = new PekkoApplications(folder, 1, CLUSTER)) {
+            ActorSystem<Void> system = applications.start(0);
+            CompletableFuture<Object> elected = new CompletableFuture<>();
+            Coordination.of(Balsa.get(system), Duration.ofSeconds(5))
+                    .election("jobs")
+                    .join("downed", elected::complete, lost -> {});
+            Waiting.join(elected);
+
+            Coordination survivor = Coordination.of(down(system));
+
+            Waiting.await("no leader", () -> survivor.election("jobs").leader().isEmpty());
+        }
+    }
+
+    @Test
+    void anActorSystemThatHasEndedLeavesNoNodeBehind() {
+        try (PekkoApplications applications = new PekkoApplications(folder, 1, COUNTER)) {
+            ActorSystem<Void> ended = applications.create(applications.setup(0));
+            PekkoApplications.stop(ended);
+
+            assertThatThrownBy(() -> Balsa.get(ended)).isInstanceOf(RuntimeException.class);
+
+            assertThat(count(Balsa.get(applications.start(0)))).isZero();
         }
     }
 

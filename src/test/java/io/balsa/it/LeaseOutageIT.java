@@ -43,10 +43,13 @@ final class LeaseOutageIT {
             systems.subList(1, 3).forEach(PekkoApplications::stop);
 
             long asked = System.nanoTime();
+            CompletableFuture<Boolean> heldAtTimeout = CompletableFuture.supplyAsync(
+                    held::checkLease, CompletableFuture.delayedExecutor(13, TimeUnit.SECONDS));
             assertThat(PekkoApplications.lease(systems.get(0), "held", "bob").acquire())
                     .failsWithin(Duration.ofSeconds(10))
                     .withThrowableThat()
-                    .withCauseInstanceOf(LeaseTimeoutException.class);
+                    .withCauseInstanceOf(LeaseTimeoutException.class)
+                    .withMessageContaining("within 1 second");
             long failed = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - asked);
             long kept = TimeUnit.NANOSECONDS.toMillis(Waiting.join(lostAt) - begin);
             System.out.println(
@@ -54,7 +57,7 @@ final class LeaseOutageIT {
             assertThat(kept)
                     .as("heartbeat-timeout less the drift of two clocks")
                     .isGreaterThanOrEqualTo(15_000 * 90 / 110);
-            assertThat(held.checkLease()).isFalse();
+            assertThat(Waiting.join(heldAtTimeout)).isFalse();
         }
     }
 

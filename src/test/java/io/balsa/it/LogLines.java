@@ -26,7 +26,11 @@ final class LogLines extends AppenderBase<ILoggingEvent> implements AutoCloseabl
     }
 
     void await(String words) throws Exception {
-        Waiting.await("the log says: " + words, () -> lines.stream().anyMatch(line -> line.contains(words)));
+        Waiting.await("the log says: " + words, () -> has(words));
+    }
+
+    boolean has(String words) {
+        return lines.stream().anyMatch(line -> line.contains(words));
     }
 
     @Override

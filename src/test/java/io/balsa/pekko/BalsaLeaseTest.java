@@ -15,6 +15,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.ExtendedActorSystem;
@@ -160,6 +161,20 @@ final class BalsaLeaseTest {
         assertThat(replaced).isNotDone();
         expect(lease.release(), false);
         expect(lease.acquire(), true);
+    }
+
+    /** Pekko's singleton ignores a loss that reaches it before the grant does. */
+    @Test
+    void aLossRightAfterTheGrantIsRepeated() {
+        AtomicInteger calls = new AtomicInteger();
+        cluster.holdAnswersBack();
+        lease(process, "a", "").acquire(why -> calls.incrementAndGet());
+        await(() -> isTaken("a"));
+
+        cluster.deliverAnswers();
+        process.locks(lease(process, "a", "").getSettings().timeoutSettings()).abandon();
+
+        await(() -> calls.get() > 1);
     }
 
     @Test

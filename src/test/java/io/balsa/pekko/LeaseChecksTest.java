@@ -55,6 +55,7 @@ final class LeaseChecksTest {
             raft.lease.lease-operation-timeout = 1 s | raise lease-operation-timeout
             raft.peers.a = "pekko://raft@localhost:7051/user/raft" | each machine would grant its own
             raft.peers.b = "pekko://raft@db2:7051/user/raft" | use 3 or 5
+            pekko.cluster.run-coordinated-shutdown-when-down = off | keeps its leases
             pekko.cluster.downing-provider-class = "" | set pekko.cluster.downing-provider-class
             pekko.cluster.split-brain-resolver.active-strategy = keep-majority | to lease-majority
             """)
