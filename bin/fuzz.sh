@@ -1,6 +1,6 @@
 #!/bin/sh
 # Looks for inputs that break what reads bytes from outside: bin/fuzz.sh [SECONDS] [TARGET ...]; contributing.md says more.
-# Without TARGET each has its turn. What is found is kept under src/test/resources, where the build tries it again.
+# Without TARGET all run, two at a time. What is found is kept under src/test/resources, where the build tries it again.
 # SEED=N in the environment has chance begin at N, so that the same inputs are tried again; otherwise others each time.
 set -eu
 
@@ -33,22 +33,25 @@ done
 [ $# -gt 0 ] || set -- $all
 
 . "$home/bin/tests.sh"
+if [ $# -gt 1 ]; then
+    printf '%s\n' "$@" | xargs -n 1 -P 2 "$home/bin/fuzz.sh" "$seconds" || exit 1
+    exit 0
+fi
 mkdir -p "$home/target/fuzz"
 cd "$home/target/fuzz"
-for target; do
-    echo "$target for $seconds s"
-    found=$home/src/test/resources/io/balsa/$(echo "$target" | tr . /)Inputs/read
-    mkdir -p "$found"
-    code=0
-    # Jazzer also instruments the libraries that parse the bytes.
-    "$java" -Xmx1g -cp "$classes" com.code_intelligence.jazzer.Jazzer --target_class="io.balsa.$target" \
-        --instrumentation_includes='io.balsa.**:com.fasterxml.jackson.**:com.typesafe.config.**' \
-        -max_total_time="$seconds" -seed="${SEED:-0}" -artifact_prefix="$found/" >"$target.log" 2>&1 || code=$?
-    rmdir -p --ignore-fail-on-non-empty "$found" 2>/dev/null || true
-    [ "$code" -eq 0 ] || {
-        tail -n 40 "$target.log" >&2
-        echo "$target has found something; all of it: target/fuzz/$target.log" >&2
-        exit 1
-    }
-    sed -n 's/^Done \([0-9]*\) runs.*/  \1 inputs/p' "$target.log"
-done
+target=$1
+echo "$target for $seconds s"
+found=$home/src/test/resources/io/balsa/$(echo "$target" | tr . /)Inputs/read
+mkdir -p "$found"
+code=0
+# Jazzer also instruments the libraries that parse the bytes.
+"$java" -Xmx1g -cp "$classes" com.code_intelligence.jazzer.Jazzer --target_class="io.balsa.$target" \
+    --instrumentation_includes='io.balsa.**:com.fasterxml.jackson.**:com.typesafe.config.**' \
+    -max_total_time="$seconds" -seed="${SEED:-0}" -artifact_prefix="$found/" >"$target.log" 2>&1 || code=$?
+rmdir -p --ignore-fail-on-non-empty "$found" 2>/dev/null || true
+[ "$code" -eq 0 ] || {
+    tail -n 40 "$target.log" >&2
+    echo "$target has found something; all of it: target/fuzz/$target.log" >&2
+    exit 1
+}
+sed -n "s/^Done \([0-9]*\) runs.*/$target: \1 inputs/p" "$target.log"
