@@ -31,12 +31,15 @@ public final class PekkoSettings {
     private static final String ARTERY = "pekko.remote.artery.";
     private static final String CANONICAL = ARTERY + "canonical.";
     private static final String TLS = "raft.tls.enabled";
+    private static final String HTTPS = "raft.http.tls";
 
     /**
-     * Settings that make the start faster: fewer of Jackson's modules, and no Artery events in flight recordings. An
-     * actor system that the application uses too may need more.
+     * Settings for an actor system that only Balsa uses. For a faster start it has fewer of Jackson's modules, and no
+     * Artery events in flight recordings. Its streams, apart from Artery's, are those of HTTP.
      */
-    private static final Map<String, Object> FASTER_START = Map.of(
+    private static final Map<String, Object> WHEN_ALONE = Map.of(
+            "pekko.stream.materializer.dispatcher",
+            "raft.http-dispatcher",
             RequiredPekkoEntries.JACKSON_MODULES,
             RequiredPekkoEntries.MODULES,
             "pekko.java-flight-recorder.enabled",
@@ -59,6 +62,7 @@ public final class PekkoSettings {
             ""));
 
     private static final String FEWEST_THREADS = "raft.transport-dispatcher.thread-pool-executor.core-pool-size-min";
+    private static final String FEWEST_FOR_HTTP = "raft.http-dispatcher.thread-pool-executor.core-pool-size-min";
     private static final int FEWEST_WITH_TLS = 4;
 
     private PekkoSettings() {}
@@ -82,7 +86,10 @@ public final class PekkoSettings {
         if (ActorSystemCheck.isCluster(complete) && isOfFile(complete, UNTRUSTED)) {
             complete = complete.withValue(UNTRUSTED, ConfigValueFactory.fromAnyRef(false, PROVIDER));
         }
-        return isSwitchedOn(config) ? withTls(complete) : complete;
+        if (isSwitchedOn(config, HTTPS) && isDefault(config, FEWEST_FOR_HTTP)) {
+            complete = complete.withValue(FEWEST_FOR_HTTP, ConfigValueFactory.fromAnyRef(FEWEST_WITH_TLS, HTTPS));
+        }
+        return isSwitchedOn(config, TLS) ? withTls(complete) : complete;
     }
 
     /**
@@ -101,7 +108,7 @@ public final class PekkoSettings {
             alone = alone.withValue(UNTRUSTED, file(complete, UNTRUSTED));
         }
         alone = alone.withValue(PROVIDER, ConfigValueFactory.fromAnyRef("remote"));
-        for (Map.Entry<String, Object> lean : FASTER_START.entrySet()) {
+        for (Map.Entry<String, Object> lean : WHEN_ALONE.entrySet()) {
             if (isDefault(complete, lean.getKey())) {
                 alone = alone.withValue(lean.getKey(), ConfigValueFactory.fromAnyRef(lean.getValue()));
             }
@@ -113,9 +120,9 @@ public final class PekkoSettings {
         return RequiredPekkoEntries.file(config).getValue(path);
     }
 
-    private static boolean isSwitchedOn(Config config) {
+    private static boolean isSwitchedOn(Config config, String key) {
         try {
-            return config.getBoolean(TLS);
+            return config.getBoolean(key);
         } catch (ConfigException unreadable) {
             return false; // the check of the settings reports it
         }

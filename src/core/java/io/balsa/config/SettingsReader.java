@@ -70,6 +70,7 @@ final class SettingsReader {
     /** Returns the settings of a client; valid only if the reader has no problems. */
     ClientSettings client() {
         serializer();
+        configReader.read("raft.share-threads", ValueType.SWITCH);
         return new ClientSettings(
                 configReader.read("raft.client.timeout", ValueType.DURATION, Duration.ofMillis(1), Duration.ofDays(1)),
                 configReader.count("raft.client.max-in-flight", 1000),

@@ -41,6 +41,7 @@ final class ArchitectureTest {
             Map.entry("tls", List.of("protocol", "config")),
             Map.entry("transport", List.of("tls")),
             Map.entry("measure", List.of()),
+            Map.entry("threads", List.of()),
             Map.entry("journal", List.of("storage", "protocol", "measure")),
             Map.entry("machine", List.of("storage", "protocol", "config")),
             Map.entry(

@@ -62,7 +62,9 @@ final class ReferenceConfTest {
 
     private static boolean isRead(String key, ConfigValue value) {
         boolean isSection = value instanceof ConfigObject && !isEmpty(value);
-        return isSection ? key.endsWith("-dispatcher") : !key.contains("-dispatcher.") && !key.startsWith("raft.lease.");
+        return isSection
+                ? key.endsWith("-dispatcher")
+                : !key.contains("-dispatcher.") && !key.startsWith("raft.lease.");
     }
 
     private static String readers() {

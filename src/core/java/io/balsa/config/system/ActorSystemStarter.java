@@ -88,6 +88,7 @@ public final class ActorSystemStarter {
         return ActorSystemSetup.create(
                 BootstrapSetup.create(NO_THREAD_KEEPS_THE_PROCESS
                         .withFallback(quiet(config))
+                        .withFallback(SharedThreads.above(config))
                         .withFallback(PekkoSettings.alone(config))),
                 SerializationSetup.create(system -> {
                     begun.set(system);

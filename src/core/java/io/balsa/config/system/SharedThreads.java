@@ -1,0 +1,58 @@
+package io.balsa.config.system;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Lets the dispatchers of an actor system that only Balsa uses share their threads; see {@code io.balsa.threads}. A
+ * dispatcher whose type or executor the user has changed stays as it is. So does the applier's, because a state
+ * machine is promised one thread.
+ */
+final class SharedThreads {
+    private static final String PINNED = "PinnedDispatcher";
+    private static final String POOLED = "Dispatcher";
+
+    /** Messages of the raft actor in one task. What it sends may wait for the end of the task. */
+    private static final int RAFT_THROUGHPUT = 20;
+
+    private static final List<Pool> POOLS = List.of(
+            new Pool("raft.node-dispatcher", PINNED, true),
+            new Pool("raft.transport-dispatcher", POOLED, true),
+            new Pool("raft.http-dispatcher", POOLED, true),
+            new Pool("raft.journal-dispatcher", PINNED, false),
+            new Pool("raft.client-dispatcher", PINNED, false),
+            new Pool("raft.selector-dispatcher", PINNED, false));
+
+    private SharedThreads() {}
+
+    private record Pool(String path, String usualType, boolean lends) {
+        boolean isUsual(Config config) {
+            return config.getString(path + ".type").equals(usualType)
+                    && config.getString(path + ".executor").equals("thread-pool-executor");
+        }
+
+        /** A task that may block handles one message, so that what it has borrowed never waits for the next one. */
+        Config shared() {
+            Map<String, Object> settings = new HashMap<>(
+                    Map.of("type", POOLED, "executor", "io.balsa.threads.SharingExecutor", "lends", lends));
+            if (usualType.equals(PINNED)) {
+                settings.put("thread-pool-executor.fixed-pool-size", 1);
+                settings.put("throughput", lends ? RAFT_THROUGHPUT : 1);
+            }
+            return ConfigFactory.parseMap(settings).atPath(path);
+        }
+    }
+
+    /** Returns the settings that go above this configuration. */
+    static Config above(Config config) {
+        // Each selector needs a thread of its own.
+        boolean shares = config.getBoolean("raft.share-threads") && config.getInt("pekko.io.tcp.nr-of-selectors") == 1;
+        return POOLS.stream()
+                .filter(pool -> shares && pool.isUsual(config))
+                .map(Pool::shared)
+                .reduce(ConfigFactory.empty(), Config::withFallback);
+    }
+}

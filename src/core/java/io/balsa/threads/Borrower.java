@@ -1,0 +1,126 @@
+package io.balsa.threads;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The tasks that one thread will run when its own task has ended. A timer watches it while it has any. The timer gives
+ * waiting tasks back to their pools, and replaces the thread in its pool while a borrowed task keeps it.
+ */
+final class Borrower {
+    private static final ScheduledExecutorService TIMER = createTimer();
+
+    private final SharingPool own;
+    private final Limits limits;
+    private final Deque<Loan> loans = new ArrayDeque<>();
+    private boolean watched;
+    private boolean running;
+    private long runningSince;
+    private boolean replaced;
+
+    /**
+     * @param turnNanos after this time with borrowed tasks, the thread begins no further one
+     * @param checkNanos the longest time for which a borrowed task waits, and half of the longest time for which it
+     *     keeps the thread from its pool
+     */
+    record Limits(long turnNanos, long checkNanos) {
+        static final Limits USUAL = new Limits(1_000_000, 10_000_000);
+    }
+
+    private record Loan(Runnable task, SharingPool lender) {
+        void giveBack() {
+            try {
+                lender.enqueue(task);
+            } catch (RejectedExecutionException shutDown) {
+                task.run(); // it was accepted before
+            }
+        }
+    }
+
+    Borrower(SharingPool own, Limits limits) {
+        this.own = own;
+        this.limits = limits;
+    }
+
+    private static ScheduledExecutorService createTimer() {
+        ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1, task -> {
+            Thread thread = new Thread(task, "balsa-thread-watch");
+            thread.setDaemon(true);
+            return thread;
+        });
+        timer.setKeepAliveTime(10, TimeUnit.SECONDS);
+        timer.allowCoreThreadTimeOut(true);
+        return timer;
+    }
+
+    boolean belongsTo(SharingPool pool) {
+        return own.equals(pool);
+    }
+
+    synchronized void borrow(Runnable task, SharingPool lender) {
+        loans.add(new Loan(task, lender));
+        watch();
+    }
+
+    void runBorrowed() {
+        try {
+            for (Loan loan = next(); loan != null; loan = next()) {
+                Thread.interrupted(); // an interrupt that user code has left would close a channel of this task
+                loan.task().run();
+            }
+        } finally {
+            endTurn();
+        }
+    }
+
+    private synchronized Loan next() {
+        if (loans.isEmpty()) {
+            return null;
+        }
+        long now = System.nanoTime();
+        runningSince = running ? runningSince : now;
+        running = true;
+        return now - runningSince <= limits.turnNanos() ? loans.poll() : null;
+    }
+
+    private synchronized void endTurn() {
+        running = false;
+        giveAllBack();
+        if (replaced) {
+            replaced = false;
+            own.shrink();
+        }
+    }
+
+    private void watch() {
+        if (!watched) {
+            watched = true;
+            Future<?> unused = TIMER.schedule(this::check, limits.checkNanos(), TimeUnit.NANOSECONDS);
+        }
+    }
+
+    private synchronized void check() {
+        watched = false;
+        giveAllBack();
+        if (!running || replaced) {
+            return;
+        }
+        replaced = System.nanoTime() - runningSince >= limits.checkNanos();
+        if (replaced) {
+            own.grow();
+        } else {
+            watch();
+        }
+    }
+
+    private void giveAllBack() {
+        for (Loan loan = loans.poll(); loan != null; loan = loans.poll()) {
+            loan.giveBack();
+        }
+    }
+}

@@ -1,0 +1,76 @@
+package io.balsa.threads;
+
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** A pool of fixed size whose threads borrow tasks from idle pools, instead of waking them. */
+final class SharingPool extends ThreadPoolExecutor {
+    private static final ThreadLocal<Borrower> BORROWER = new ThreadLocal<>();
+
+    private final boolean lends;
+
+    /** Tasks that wait for a thread of this pool, or run on one. */
+    private final AtomicInteger unfinished = new AtomicInteger();
+
+    private final Borrower.Limits limits;
+
+    /**
+     * @param lends whether the tasks are short, so that threads of other pools may run them
+     */
+    SharingPool(int threads, boolean lends, ThreadFactory factory, Borrower.Limits limits) {
+        super(threads, threads, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), factory);
+        this.lends = lends;
+        this.limits = limits;
+    }
+
+    @Override
+    public void execute(Runnable task) {
+        Borrower borrower = lends ? BORROWER.get() : null;
+        if (borrower != null && isIdleFor(borrower) && !isShutdown()) {
+            borrower.borrow(task, this);
+        } else {
+            enqueue(task);
+        }
+    }
+
+    /** A busy pool need not be woken, and works beside the borrower. */
+    private boolean isIdleFor(Borrower borrower) {
+        return unfinished.get() == (borrower.belongsTo(this) ? 1 : 0);
+    }
+
+    /** Runs a task on a thread of this pool. */
+    void enqueue(Runnable task) {
+        unfinished.incrementAndGet();
+        super.execute(task);
+    }
+
+    @Override
+    protected void beforeExecute(Thread thread, Runnable task) {
+        if (BORROWER.get() == null) {
+            BORROWER.set(new Borrower(this, limits));
+        }
+    }
+
+    @Override
+    protected void afterExecute(Runnable task, Throwable failure) {
+        try {
+            BORROWER.get().runBorrowed();
+        } finally {
+            unfinished.decrementAndGet();
+        }
+    }
+
+    /** Adds a thread in the place of one that a borrowed task keeps. */
+    synchronized void grow() {
+        setMaximumPoolSize(getMaximumPoolSize() + 1);
+        setCorePoolSize(getMaximumPoolSize());
+    }
+
+    synchronized void shrink() {
+        setCorePoolSize(getCorePoolSize() - 1);
+        setMaximumPoolSize(getCorePoolSize());
+    }
+}

@@ -1,0 +1,131 @@
+package io.balsa.threads;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Which thread runs a task, and that a thread that is stuck holds no other task up. */
+final class SharingPoolTest {
+    private static final Duration LONG = Duration.ofSeconds(30);
+    private static final long NEVER = Duration.ofHours(1).toNanos();
+    private static final Borrower.Limits UNLIMITED = new Borrower.Limits(NEVER, NEVER);
+
+    private final List<SharingPool> pools = new ArrayList<>();
+    private final CompletableFuture<Void> unstuck = new CompletableFuture<>();
+    private final CompletableFuture<String> ranOn = new CompletableFuture<>();
+    private final SharingPool raft = pool("raft", true, UNLIMITED);
+
+    @AfterEach
+    void stop() {
+        unstuck.complete(null);
+        pools.forEach(SharingPool::shutdown);
+    }
+
+    @Test
+    void aChainOfShortTasksStaysOnItsThread() {
+        SharingPool transport = pool("transport", true, UNLIMITED);
+        pool("journal", false, UNLIMITED).execute(() -> raft.execute(() -> transport.execute(this::note)));
+
+        assertThat(ranOn).succeedsWithin(LONG).isEqualTo("journal");
+    }
+
+    @Test
+    void aTaskThatMayBlockIsNeverBorrowed() {
+        SharingPool journal = pool("journal", false, UNLIMITED);
+        raft.execute(() -> journal.execute(this::note));
+
+        assertThat(ranOn).succeedsWithin(LONG).isEqualTo("journal");
+    }
+
+    @Test
+    void aBusyPoolKeepsItsTasks() {
+        raft.execute(unstuck::join);
+        pool("journal", false, UNLIMITED).execute(() -> {
+            raft.execute(this::note);
+            unstuck.complete(null);
+        });
+
+        assertThat(ranOn).succeedsWithin(LONG).isEqualTo("raft");
+    }
+
+    @Test
+    void aHangingDiskDoesNotHoldUpTheTaskThatItsThreadHasBorrowed() {
+        pool("journal", false, Borrower.Limits.USUAL).execute(() -> {
+            raft.execute(this::note);
+            unstuck.join();
+        });
+
+        assertThat(ranOn).succeedsWithin(LONG).isEqualTo("raft");
+    }
+
+    @Test
+    void aBorrowedTaskThatHangsDoesNotHoldUpThePoolOfItsThread() throws InterruptedException {
+        SharingPool selector = pool("selector", false, Borrower.Limits.USUAL);
+        selector.execute(() -> raft.execute(unstuck::join));
+        selector.execute(this::note);
+
+        assertThat(ranOn).succeedsWithin(LONG);
+        unstuck.complete(null);
+        selector.shutdown();
+        assertThat(selector.awaitTermination(30, TimeUnit.SECONDS)).isTrue();
+        assertThat(selector.getMaximumPoolSize()).isEqualTo(1);
+    }
+
+    @Test
+    void anEndlessChainIsGivenBack() {
+        SharingPool selector = pool("selector", false, new Borrower.Limits(1_000_000, NEVER));
+        selector.execute(this::goOn);
+        selector.execute(this::note);
+
+        assertThat(ranOn).succeedsWithin(LONG);
+    }
+
+    private void note() {
+        ranOn.complete(Thread.currentThread().getName());
+    }
+
+    private void goOn() {
+        if (!unstuck.isDone() && !ranOn.isDone()) {
+            raft.execute(this::goOn);
+        }
+    }
+
+    @Test
+    void anInterruptDoesNotReachABorrowedTask() {
+        CompletableFuture<Boolean> interrupted = new CompletableFuture<>();
+        pool("applier", false, UNLIMITED).execute(() -> {
+            raft.execute(() -> interrupted.complete(Thread.currentThread().isInterrupted()));
+            Thread.currentThread().interrupt();
+        });
+
+        assertThat(interrupted).succeedsWithin(LONG).isEqualTo(false);
+    }
+
+    @Test
+    void everyTaskRunsOnceWhileTheTimerInterferes() throws InterruptedException {
+        SharingPool hasty = pool("hasty", false, new Borrower.Limits(1_000, 10_000));
+        LongAdder sum = new LongAdder();
+        IntStream.rangeClosed(1, 20_000).forEach(number -> hasty.execute(() -> raft.execute(() -> sum.add(number))));
+
+        for (SharingPool pool : List.of(hasty, raft)) {
+            pool.shutdown();
+            assertThat(pool.awaitTermination(30, TimeUnit.SECONDS)).isTrue();
+        }
+
+        assertThat(sum).hasValue(20_000L * 20_001 / 2);
+    }
+
+    private SharingPool pool(String name, boolean lends, Borrower.Limits limits) {
+        SharingPool pool = new SharingPool(1, lends, task -> new Thread(task, name), limits);
+        pools.add(pool);
+        return pool;
+    }
+}
