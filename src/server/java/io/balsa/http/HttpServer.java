@@ -38,6 +38,7 @@ import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
@@ -61,6 +62,8 @@ import org.slf4j.LoggerFactory;
 public final class HttpServer {
     /** The name of this actor. */
     public static final String NAME = HttpProvider.NAME;
+
+    private static final String DISPATCHER = "raft.http-dispatcher";
 
     /** How long requests under way may take when the node stops. */
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
@@ -188,7 +191,8 @@ public final class HttpServer {
                 System::nanoTime,
                 dialer,
                 InFlightRequests.randomFirstNumber());
-        ActorRef<RaftClient.Command> client = context.spawn(RaftClient.create(setup, requestQueue), RaftClient.NAME);
+        ActorRef<RaftClient.Command> client = context.spawn(
+                RaftClient.create(setup, requestQueue), RaftClient.NAME, DispatcherSelector.fromConfig(DISPATCHER));
         context.watch(client);
         return client;
     }
@@ -201,7 +205,8 @@ public final class HttpServer {
             setup.listener().ring().close();
             return CompletableFuture.completedFuture(Done.getInstance());
         });
-        return new Gateway(connection, setup.config(), system.executionContext());
+        return new Gateway(
+                connection, setup.config(), system.dispatchers().lookup(DispatcherSelector.fromConfig(DISPATCHER)));
     }
 
     /**

@@ -3,14 +3,12 @@ package io.balsa.http;
 import io.balsa.config.access.CertificateIdentity;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
-import java.util.HashMap;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.headers.RawRequestURI;
@@ -102,35 +100,30 @@ record Route(String method, String template, Optional<CertificateIdentity.Kind> 
                         + " application/octet-stream to /api/v1/commands");
     }
 
-    /** Returns the values of the words in braces if the path matches the template. */
-    Optional<Map<String, String>> match(List<String> path) {
-        List<String> pattern =
-                template.equals("/") ? List.of() : List.of(template.substring(1).split("/"));
-        if (pattern.size() != path.size()) {
-            return Optional.empty();
-        }
-        Map<String, String> words = new HashMap<>();
-        for (int i = 0; i < path.size(); i++) {
-            String word = pattern.get(i);
-            if (word.startsWith("{")) {
-                words.put(word.substring(1, word.length() - 1), path.get(i));
-            } else if (!word.equals(path.get(i))) {
-                return Optional.empty();
-            }
-        }
-        return Optional.of(words);
-    }
-
     /**
      * Returns the decoded segments of the path as the client sent it. Pekko would resolve {@code ..}, which may be a
      * key.
      */
     static List<String> segments(HttpRequest request) {
         String target = request.getHeader(RawRequestURI.class).orElseThrow().uri();
-        String path = ORIGIN.matcher(target).replaceFirst("").replaceFirst("[?#].*", "");
-        return Stream.of(path.split("/"))
-                .filter(segment -> !segment.isEmpty())
-                .map(segment -> URLDecoder.decode(segment.replace("+", "%2B"), StandardCharsets.UTF_8))
-                .toList();
+        String rest = target.startsWith("/") ? target : ORIGIN.matcher(target).replaceFirst("");
+        List<String> segments = new ArrayList<>();
+        for (String segment : before('#', before('?', rest)).split("/", -1)) {
+            if (!segment.isEmpty()) {
+                segments.add(decode(segment));
+            }
+        }
+        return segments;
+    }
+
+    private static String before(char end, String text) {
+        int index = text.indexOf(end);
+        return index < 0 ? text : text.substring(0, index);
+    }
+
+    private static String decode(String segment) {
+        return segment.indexOf('%') < 0
+                ? segment
+                : URLDecoder.decode(segment.replace("+", "%2B"), StandardCharsets.UTF_8);
     }
 }

@@ -4,15 +4,16 @@ import io.balsa.config.HttpSettings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.http.javadsl.model.HttpEntity;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.Query;
 
@@ -53,7 +54,9 @@ record RoutedRequest(
     }
 
     private Query query() {
-        return request.getUri().query();
+        return request.getUri().rawQueryString().isEmpty()
+                ? Query.EMPTY
+                : request.getUri().query();
     }
 
     /**
@@ -61,6 +64,9 @@ record RoutedRequest(
      *     ignored, because the request would not do what its sender expects.
      */
     void allow(String... names) {
+        if (request.getUri().rawQueryString().isEmpty()) {
+            return;
+        }
         Set<String> known = Set.of(names);
         query().toMap().keySet().stream()
                 .filter(name -> !known.contains(name))
@@ -120,8 +126,7 @@ record RoutedRequest(
     Optional<String> header(String name) {
         List<String> lines = new ArrayList<>();
         request.getHeaders().forEach(header -> {
-            boolean hasValue = !header.value().isBlank();
-            if (hasValue && header.lowercaseName().equals(name.toLowerCase(Locale.ROOT))) {
+            if (header.name().equalsIgnoreCase(name) && !header.value().isBlank()) {
                 lines.add(header.value().strip());
             }
         });
@@ -145,10 +150,14 @@ record RoutedRequest(
             throw HttpProblem.of(
                     ProblemType.TOO_LARGE, length + " bytes, more than raft.http.max-body-size " + limits.bodyBytes());
         }
+        if (request.entity() instanceof HttpEntity.Strict whole) {
+            return CompletableFuture.completedFuture(whole.getData().toArray());
+        }
+        // Callbacks of a stage from Pekko run on the JDK's common pool, which on two cores starts a thread for each.
         return request.entity()
                 .withSizeLimit(limits.bodyBytes())
                 .toStrict(limits.bodyTimeout().toMillis(), limits.bodyBytes() + 1L, system)
-                .thenApply(body -> body.getData().toArray());
+                .thenApplyAsync(body -> body.getData().toArray(), Runnable::run);
     }
 
     /** Refuses a partial or encoded body: a part would replace the whole value, and the encoding would be lost. */

@@ -35,6 +35,7 @@ final class Router {
     private final ActorSystem<?> system;
     private final HttpServer.Setup setup;
     private final List<Route> routes;
+    private final RouteTable table;
     private final Authenticator authenticator;
     private final AuditLog audit = new AuditLog();
     private final Predicate<String> isOwnHost;
@@ -46,6 +47,7 @@ final class Router {
         this.system = system;
         this.setup = setup;
         this.routes = List.copyOf(routes);
+        this.table = new RouteTable(routes);
         this.authenticator = new Authenticator(setup.config().http().access());
         this.isOwnHost = isOwnHost;
     }
@@ -57,17 +59,17 @@ final class Router {
     CompletionStage<HttpResponse> handle(HttpRequest request) {
         long begin = System.nanoTime();
         List<String> path = Route.segments(request);
-        List<Route> ofPath =
-                routes.stream().filter(route -> route.match(path).isPresent()).toList();
+        List<Route> ofPath = table.find(path);
         String template = ofPath.isEmpty() ? UNKNOWN_PATH : inMetrics(ofPath.get(0), request);
-        String allowed = allowed(path.equals(WHOLE_SERVER) ? routes : ofPath);
+        List<Route> offered = path.equals(WHOLE_SERVER) ? routes : ofPath;
         return answer(request, path, ofPath).handle((response, failure) -> {
             Optional<HttpProblem> problem = Optional.ofNullable(failure).map(HttpProblem::of);
             String outcome = problem.map(known -> known.type().code()).orElse("ok");
             Duration took = Duration.ofNanos(System.nanoTime() - begin);
             setup.listener().meters().answered(request.method().value(), template, outcome, took);
-            return problem.map(known -> problemResponse(request, known, failure, allowed))
-                    .orElseGet(() -> isOptions(request) ? Responses.with(response, "Allow", allowed) : response);
+            return problem.map(known -> problemResponse(request, known, failure, allowed(offered)))
+                    .orElseGet(
+                            () -> isOptions(request) ? Responses.with(response, "Allow", allowed(offered)) : response);
         });
     }
 
@@ -80,7 +82,8 @@ final class Router {
         String method = method(request);
         Optional<Route> found =
                 ofPath.stream().filter(route -> route.method().equals(method)).findFirst();
-        if (found.isEmpty() || method.equals("GET") || method.equals("DELETE")) {
+        boolean unread = found.isEmpty() || method.equals("GET") || method.equals("DELETE");
+        if (unread && !request.entity().isStrict()) {
             request.discardEntityBytes(system);
         }
         try {
@@ -90,7 +93,7 @@ final class Router {
             }
             Route route = found.orElseThrow(() -> unanswered("/" + String.join("/", path), ofPath));
             Optional<CertificateIdentity> sender = admit(request, route);
-            Map<String, String> words = route.match(path).orElseThrow();
+            Map<String, String> words = table.words(route, path);
             RoutedRequest routed = new RoutedRequest(
                     request, words, system, setup.config().http().limits());
             return route.isForAdministrators()

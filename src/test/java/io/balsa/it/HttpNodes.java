@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.typesafe.config.ConfigFactory;
 import io.balsa.config.NodeConfig;
+import io.balsa.config.system.ActorSystemStarter;
 import io.balsa.coordination.CoordinationMachines;
 import io.balsa.http.HttpServer;
 import io.balsa.http.event.EventListener;
@@ -76,7 +77,7 @@ final class HttpNodes implements AutoCloseable {
         own.put("raft.node-id", "node-" + number);
         own.put("raft.http.port", http.get(number - 1));
         NodeConfig config = NodeConfig.of(ConfigFactory.parseMap(own));
-        running.put(number, ActorSystem.create(node(config), config.systemName(), config.actorSystemConfig()));
+        running.put(number, ActorSystemStarter.start(node(config), config.systemName(), config.actorSystemConfig()));
     }
 
     /** Returns the address of a node for its peers. */

@@ -31,6 +31,9 @@ public final class HttpAddresses {
     private final Supplier<CompletionStage<Map<String, String>>> members;
     private final SortedMap<String, String> bootstrap = new TreeMap<>();
 
+    /** Nearly all requests name the same host, and parsing it takes long. */
+    private volatile String lastOwnAuthority = "";
+
     /**
      * @param members returns the current members: addresses by id
      */
@@ -97,7 +100,17 @@ public final class HttpAddresses {
      * or by a configured name only. Elsewhere a node accepts every name, because operators may have given it any.
      */
     public boolean isOwn(String authority) {
-        String host = host(authority);
+        if (authority.equals(lastOwnAuthority)) {
+            return true;
+        }
+        boolean own = isOwnHost(host(authority));
+        if (own) {
+            lastOwnAuthority = authority;
+        }
+        return own;
+    }
+
+    private boolean isOwnHost(String host) {
         return !http.isLoopback()
                 || host.isEmpty()
                 || isLoopback(host)

@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
@@ -44,6 +45,7 @@ public final class NodeMeters {
         Duration.ofSeconds(10)
     };
 
+    private final Map<RequestKind, Timer> requestTimers = new ConcurrentHashMap<>();
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private final Map<Class<? extends RaftEvent>, Counter> counters = new HashMap<>();
     private final PeerMeters peers;
@@ -174,12 +176,19 @@ public final class NodeMeters {
      * @param outcome ok, or the code of the problem
      */
     public void answered(String method, String route, String outcome, Duration took) {
-        Timer.builder("raft.http.requests")
-                .description("HTTP requests, and how long their answers took")
-                .tags("method", method, "route", route, "outcome", outcome)
-                .serviceLevelObjectives(LATENCIES)
-                .register(registry)
+        requestTimers
+                .computeIfAbsent(new RequestKind(method, route, outcome), this::requestTimer)
                 .record(took);
+    }
+
+    private record RequestKind(String method, String route, String outcome) {}
+
+    private Timer requestTimer(RequestKind kind) {
+        return Timer.builder("raft.http.requests")
+                .description("HTTP requests, and how long their answers took")
+                .tags("method", kind.method(), "route", kind.route(), "outcome", kind.outcome())
+                .serviceLevelObjectives(LATENCIES)
+                .register(registry);
     }
 
     /** Registers the measurements that the node keeps itself. */
