@@ -4,17 +4,21 @@ import io.balsa.client.delivery.Outcome;
 import io.balsa.client.link.Endpoint;
 import io.balsa.client.link.Endpoints;
 import io.balsa.client.link.EntrySubscriber;
+import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.Client;
 import io.balsa.protocol.ClientRequest;
 import io.balsa.protocol.Subscription.Deliver;
+import io.balsa.protocol.reply.AdminReply;
 import io.balsa.protocol.reply.ClientReply;
 import io.balsa.protocol.reply.ClientReply.Reason;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 
@@ -28,6 +32,8 @@ final class ClientSubscriptions {
      * the entry later.
      */
     private static final int ROUNDS = 3;
+
+    private static final long STATUS_TIMEOUT = Duration.ofSeconds(2).toNanos();
 
     private final Endpoints endpoints;
     private final Client client;
@@ -47,6 +53,7 @@ final class ClientSubscriptions {
         private final Consumer<? super Outcome<Void>> ended;
         private long next;
         private long request;
+        private long appliedElsewhere;
         private Optional<Endpoint> server = Optional.empty();
         private boolean begun;
         private boolean waiting;
@@ -68,13 +75,13 @@ final class ClientSubscriptions {
         this.stop = stop;
     }
 
-    /** Returns a subscription whose entries are processed when its function returns, and that is never cancelled. */
-    static RaftClient.Follow withBlockingConsumer(RaftClient.Subscribe request) {
+    /** Returns a subscription whose entries are processed when its function returns. */
+    static RaftClient.Follow withBlockingConsumer(RaftClient.Subscribe request, CompletionStage<?> cancelled) {
         EntrySubscriber.EntryConsumer consumer = (entries, commitIndex) -> {
             request.subscriber().accept(new Delivered(entries, commitIndex));
             return CompletableFuture.completedFuture(null);
         };
-        return new RaftClient.Follow(request.from(), consumer, new CompletableFuture<>(), request.ended());
+        return new RaftClient.Follow(request.from(), consumer, cancelled, request.ended());
     }
 
     /**
@@ -85,23 +92,40 @@ final class ClientSubscriptions {
         subscriptions.put(subscriber, new SubscriptionState(deadline, ended));
     }
 
-    /** Handles a report of a subscriber: it has received its first delivery, needs a server, or is cancelled. */
+    /** Handles a report of a subscriber: it has received its first delivery, needs a server, is idle or cancelled. */
     void onReport(EntrySubscriber.Report report, AdminRequests adminRequests) {
         SubscriptionState state = subscriptions.get(report.subscriber());
         if (state != null && report instanceof EntrySubscriber.Resume resume) {
-            state.refusals = resume.next() == state.next && !resume.idle() ? state.refusals : 0;
+            state.refusals = resume.next() == state.next ? state.refusals : 0;
             state.next = resume.next();
             state.waiting = true;
             subscribe(adminRequests);
-            endpoints.all().stream()
-                    .filter(other -> resume.idle() && !other.answers(adminRequests.nanos()))
-                    .forEach(adminRequests::askWhoLeads);
+        } else if (state != null && report instanceof EntrySubscriber.Idle idle) {
+            onIdle(idle, state, adminRequests);
         } else if (state != null && report instanceof EntrySubscriber.Cancelled) {
             state.server.ifPresent(server -> unsubscribe(server, report.subscriber(), adminRequests));
             end(report.subscriber(), new Outcome.Done<>(null));
         } else if (state != null) {
             state.begun = true;
         }
+    }
+
+    /**
+     * Leaves a server that still lacks an entry which another one had at the last report. The subscriber then hears
+     * nothing, and asks for the next server.
+     */
+    private void onIdle(EntrySubscriber.Idle idle, SubscriptionState state, AdminRequests adminRequests) {
+        if (state.appliedElsewhere >= idle.next()) {
+            state.server.ifPresent(server -> unsubscribe(server, idle.subscriber(), adminRequests));
+        }
+        AdminRequests.Question<AdminReply.Status> question =
+                new AdminRequests.Question<>(AdminReply.Status.class, false, AdminRequest.GetStatus::new, outcome -> {
+                    if (outcome instanceof Outcome.Done<AdminReply.Status> status) {
+                        state.appliedElsewhere =
+                                Math.max(state.appliedElsewhere, status.value().applied());
+                    }
+                });
+        servers().forEach(server -> adminRequests.ask(server, adminRequests.nanos() + STATUS_TIMEOUT, question));
     }
 
     /** Ends subscriptions that no server has started in time, and subscribes the others. */

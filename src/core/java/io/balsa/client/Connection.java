@@ -47,24 +47,35 @@ public final class Connection implements ConnectionSource, AutoCloseable {
     private static final Duration SESSION_TIMEOUT = Duration.ofMillis(500);
 
     private final RequestQueue requestQueue;
-    private final PendingFutures futures = new PendingFutures();
+    private final PendingFutures futures;
     private final ActorRef<RaftClient.Command> client;
     private final Optional<ActorSystem<RaftClient.Command>> system;
-    private final boolean ownsQueue;
+
+    /** Present in a connection from {@link #share}; completes when that is closed. */
+    private final Optional<CompletableFuture<Void>> shareClosed;
+
     private final AtomicReference<CompletableFuture<Void>> namedMachines = new AtomicReference<>();
 
     private Connection(
             RequestQueue requestQueue,
             ActorRef<RaftClient.Command> client,
-            Optional<ActorSystem<RaftClient.Command>> system,
-            boolean ownsQueue) {
-        this.ownsQueue = ownsQueue;
+            Optional<ActorSystem<RaftClient.Command>> system) {
+        this.futures = new PendingFutures();
+        this.shareClosed = Optional.empty();
         this.requestQueue = requestQueue;
         this.client = client;
         this.system = system;
         // Also when the system ends because its client has failed.
         system.ifPresent(
                 own -> own.getWhenTerminated().thenRun(requestQueue::close).thenRun(futures::close));
+    }
+
+    private Connection(Connection shared) {
+        this.requestQueue = shared.requestQueue;
+        this.client = shared.client;
+        this.futures = shared.futures;
+        this.system = Optional.empty();
+        this.shareClosed = Optional.of(new CompletableFuture<>());
     }
 
     /**
@@ -91,7 +102,7 @@ public final class Connection implements ConnectionSource, AutoCloseable {
         RaftClient.Setup setup = RaftClient.Setup.remote(target, endpoints, settings);
         ActorSystem<RaftClient.Command> own = ActorSystemStarter.start(
                 guardian(setup, requestQueue), SYSTEM, NetworkSettings.ofClient(config, endpoints));
-        return new Connection(requestQueue, own, Optional.of(own), true);
+        return new Connection(requestQueue, own, Optional.of(own));
     }
 
     /**
@@ -100,16 +111,16 @@ public final class Connection implements ConnectionSource, AutoCloseable {
      * @param requestQueue the queue of that client
      */
     public static Connection over(ActorRef<RaftClient.Command> client, RequestQueue requestQueue) {
-        return new Connection(requestQueue, client, Optional.empty(), true);
+        return new Connection(requestQueue, client, Optional.empty());
     }
 
     /**
-     * Returns a connection over the same client that can be closed by itself, which ends its {@link KeptSession}s. The
-     * caller must close it when this one ends.
+     * Returns a connection over the same client that can be closed by itself, which ends its {@link KeptSession}s and
+     * subscriptions. Its requests under way go on.
      */
     @InternalApi
     public Connection share() {
-        return new Connection(requestQueue, client, Optional.empty(), false);
+        return new Connection(this);
     }
 
     /** Applies a command exactly once, in a session that this connection opens and keeps. */
@@ -281,7 +292,8 @@ public final class Connection implements ConnectionSource, AutoCloseable {
      */
     public CompletionStage<Void> subscribe(long from, Consumer<Delivered> subscriber) {
         Objects.requireNonNull(subscriber, "subscriber");
-        return ask(ended -> new RaftClient.Subscribe(from, subscriber, ended));
+        return ask(ended -> ClientSubscriptions.withBlockingConsumer(
+                new RaftClient.Subscribe(from, subscriber, ended), shareClosed.orElseGet(CompletableFuture::new)));
     }
 
     /**
@@ -291,10 +303,12 @@ public final class Connection implements ConnectionSource, AutoCloseable {
      */
     @Override
     public void close() {
-        system.ifPresent(this::close);
-        if (ownsQueue) {
-            requestQueue.close();
+        if (shareClosed.isPresent()) {
+            shareClosed.get().complete(null);
+            return;
         }
+        system.ifPresent(this::close);
+        requestQueue.close();
         futures.close();
     }
 
@@ -323,7 +337,8 @@ public final class Connection implements ConnectionSource, AutoCloseable {
 
     /** Returns whether this client was closed or has failed, so that it will never answer again. */
     public boolean isClosed() {
-        return futures.isClosed();
+        return futures.isClosed()
+                || shareClosed.filter(CompletableFuture::isDone).isPresent();
     }
 
     /** Returns how long, by the clock of this machine, a session with this time to live certainly stays open. */
@@ -377,6 +392,9 @@ public final class Connection implements ConnectionSource, AutoCloseable {
     }
 
     <T> CompletionStage<T> ask(Function<OutcomeFuture<T>, RaftClient.Command> command) {
+        if (isClosed() && shareClosed.isPresent()) {
+            return CompletableFuture.failedFuture(new UnavailableException("the client is closed"));
+        }
         return futures.open(future -> client.tell(command.apply(future)));
     }
 

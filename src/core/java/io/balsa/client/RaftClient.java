@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -267,7 +268,7 @@ public final class RaftClient extends AbstractBehavior<RaftClient.Command> {
                 .onMessage(AskTransfer.class, this::onAskTransfer)
                 .onMessage(AskServer.class, this::onAskServer)
                 .onMessage(AdminReplied.class, this::onAdminReplied)
-                .onMessage(Subscribe.class, request -> onFollow(ClientSubscriptions.withBlockingConsumer(request)))
+                .onMessage(Subscribe.class, this::onSubscribe)
                 .onMessage(Follow.class, this::onFollow)
                 .onMessage(ListServers.class, this::onListServers)
                 .onMessage(Reported.class, this::onReported)
@@ -407,6 +408,10 @@ public final class RaftClient extends AbstractBehavior<RaftClient.Command> {
         adminRequests.onReply(replied.reply());
         subscriptions.subscribe(adminRequests);
         return sendPending();
+    }
+
+    private Behavior<Command> onSubscribe(Subscribe request) {
+        return onFollow(ClientSubscriptions.withBlockingConsumer(request, new CompletableFuture<>()));
     }
 
     private Behavior<Command> onFollow(Follow request) {

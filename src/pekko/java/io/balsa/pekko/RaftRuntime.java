@@ -125,7 +125,6 @@ final class RaftRuntime {
     Connection connectionFor(ExtendedActorSystem system) {
         Connection shared = connection.share();
         system.registerOnTermination((Runnable) shared::close);
-        node.ifPresent(raft -> raft.whenStopped().thenRun(shared::close));
         return shared;
     }
 

@@ -33,10 +33,10 @@ public final class EntrySubscriber extends AbstractBehavior<Deliver> {
     static final Duration PAUSE = Duration.ofMillis(50);
 
     /**
-     * After so many empty deliveries in a row the actor changes its server. One that is cut off from the leader looks
+     * After so many empty deliveries in a row the actor reports it. A server that is cut off from the leader looks
      * the same as one of an idle cluster.
      */
-    static final int MOST_EMPTY = 5;
+    static final int MOST_EMPTY = 3;
 
     private static final Deliver TIMED_OUT = new Deliver(new byte[0], 0, null);
 
@@ -69,9 +69,11 @@ public final class EntrySubscriber extends AbstractBehavior<Deliver> {
      * The actor must be subscribed.
      *
      * @param next index of the next entry it needs
-     * @param idle whether its last server has accepted that index, but had no entries
      */
-    public record Resume(ActorRef<Deliver> subscriber, long next, boolean idle) implements Report {}
+    public record Resume(ActorRef<Deliver> subscriber, long next) implements Report {}
+
+    /** The server answers, but has not had the entry at {@code next} for some seconds. */
+    public record Idle(ActorRef<Deliver> subscriber, long next) implements Report {}
 
     /** The consumer wants no more entries. */
     public record Cancelled(ActorRef<Deliver> subscriber) implements Report {}
@@ -123,7 +125,11 @@ public final class EntrySubscriber extends AbstractBehavior<Deliver> {
         processed.thenRun(() -> deliver.feed().tell(confirmation));
         awaitNext();
         emptyInARow = entries.isEmpty() ? emptyInARow + 1 : 0;
-        return emptyInARow < MOST_EMPTY ? this : onSilence();
+        if (emptyInARow == MOST_EMPTY) {
+            emptyInARow = 0;
+            reports.tell(new Idle(getContext().getSelf(), next));
+        }
+        return this;
     }
 
     private void begin() {
@@ -159,8 +165,7 @@ public final class EntrySubscriber extends AbstractBehavior<Deliver> {
 
     private Behavior<Deliver> resume() {
         source = Optional.empty();
-        reports.tell(new Resume(getContext().getSelf(), next, emptyInARow >= MOST_EMPTY));
-        emptyInARow = 0;
+        reports.tell(new Resume(getContext().getSelf(), next));
         awaitNext();
         return this;
     }
