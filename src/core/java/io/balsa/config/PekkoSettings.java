@@ -86,7 +86,9 @@ public final class PekkoSettings {
         if (ActorSystemCheck.isCluster(complete) && isOfFile(complete, UNTRUSTED)) {
             complete = complete.withValue(UNTRUSTED, ConfigValueFactory.fromAnyRef(false, PROVIDER));
         }
-        if (isSwitchedOn(config, HTTPS) && isDefault(config, FEWEST_FOR_HTTP)) {
+        // Handshakes take long, and the files of keys and tokens may be on a disk that hangs.
+        boolean mayWait = isSwitchedOn(config, HTTPS) || !isDefault(config, "raft.http.token-file");
+        if (mayWait && isDefault(config, FEWEST_FOR_HTTP)) {
             complete = complete.withValue(FEWEST_FOR_HTTP, ConfigValueFactory.fromAnyRef(FEWEST_WITH_TLS, HTTPS));
         }
         return isSwitchedOn(config, TLS) ? withTls(complete) : complete;
@@ -120,7 +122,9 @@ public final class PekkoSettings {
         return RequiredPekkoEntries.file(config).getValue(path);
     }
 
-    private static boolean isSwitchedOn(Config config, String key) {
+    /** Returns false also for a value that is no switch. */
+    @InternalApi
+    public static boolean isSwitchedOn(Config config, String key) {
         try {
             return config.getBoolean(key);
         } catch (ConfigException unreadable) {

@@ -37,7 +37,7 @@ final class Borrower {
             try {
                 lender.enqueue(task);
             } catch (RejectedExecutionException shutDown) {
-                task.run(); // it was accepted before
+                new Thread(task, "balsa-last-task").start(); // it was accepted before
             }
         }
     }

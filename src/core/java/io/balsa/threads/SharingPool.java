@@ -67,6 +67,7 @@ final class SharingPool extends ThreadPoolExecutor {
     synchronized void grow() {
         setMaximumPoolSize(getMaximumPoolSize() + 1);
         setCorePoolSize(getMaximumPoolSize());
+        prestartCoreThread(); // for a task whose sender has just seen the old size
     }
 
     synchronized void shrink() {

@@ -28,7 +28,7 @@ final class HttpCostIT {
     private final ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
     @Test
-    void aWriteStartsNoThreadAndAllocatesNoMoreThanItDid(@TempDir Path folder) throws Exception {
+    void aWriteNeedsNoNewThreadAndAllocatesNoMoreThanItDid(@TempDir Path folder) throws Exception {
         Set<Thread> others = Thread.getAllStackTraces().keySet();
         try (HttpNodes nodes = new HttpNodes(folder, 1, Map.of("raft.client.timeout", "1 m"))) {
             nodes.start(1);
@@ -48,7 +48,7 @@ final class HttpCostIT {
                 long bytes = IntStream.range(0, own.length)
                         .mapToLong(i -> Math.max(0, after[i] - before[i]))
                         .sum();
-                assertThat(threads.getTotalStartedThreadCount() - started).isLessThan(WRITES);
+                assertThat(threads.getTotalStartedThreadCount() - started).isLessThan(WRITES / 2);
                 assertThat(bytes / WRITES).as("bytes for a write").isLessThan(STORED_BYTES * 3 / 2);
             }
         }

@@ -2,9 +2,11 @@ package io.balsa.config.system;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.balsa.config.PekkoSettings;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Lets the dispatchers of an actor system that only Balsa uses share their threads; see {@code io.balsa.threads}. A
@@ -18,19 +20,14 @@ final class SharedThreads {
     /** Messages of the raft actor in one task. What it sends may wait for the end of the task. */
     private static final int RAFT_THROUGHPUT = 20;
 
-    private static final List<Pool> POOLS = List.of(
-            new Pool("raft.node-dispatcher", PINNED, true),
-            new Pool("raft.transport-dispatcher", POOLED, true),
-            new Pool("raft.http-dispatcher", POOLED, true),
-            new Pool("raft.journal-dispatcher", PINNED, false),
-            new Pool("raft.client-dispatcher", PINNED, false),
-            new Pool("raft.selector-dispatcher", PINNED, false));
-
     private SharedThreads() {}
 
     private record Pool(String path, String usualType, boolean lends) {
         boolean isUsual(Config config) {
-            return config.getString(path + ".type").equals(usualType)
+            String pool = path + ".thread-pool-executor";
+            Set<String> keys = config.hasPath(pool) ? config.getObject(pool).keySet() : Set.of();
+            return keys.stream().allMatch(key -> key.startsWith("core-pool-size"))
+                    && config.getString(path + ".type").equals(usualType)
                     && config.getString(path + ".executor").equals("thread-pool-executor");
         }
 
@@ -46,11 +43,25 @@ final class SharedThreads {
         }
     }
 
+    /** A TLS handshake takes long, so a pool that does them lends nothing. */
+    private static List<Pool> pools(Config config) {
+        return List.of(
+                new Pool("raft.node-dispatcher", PINNED, true),
+                new Pool(
+                        "raft.transport-dispatcher",
+                        POOLED,
+                        config.getString("pekko.remote.artery.transport").equals("tcp")),
+                new Pool("raft.http-dispatcher", POOLED, !PekkoSettings.isSwitchedOn(config, "raft.http.tls")),
+                new Pool("raft.journal-dispatcher", PINNED, false),
+                new Pool("raft.client-dispatcher", PINNED, false),
+                new Pool("raft.selector-dispatcher", PINNED, false));
+    }
+
     /** Returns the settings that go above this configuration. */
     static Config above(Config config) {
         // Each selector needs a thread of its own.
         boolean shares = config.getBoolean("raft.share-threads") && config.getInt("pekko.io.tcp.nr-of-selectors") == 1;
-        return POOLS.stream()
+        return pools(config).stream()
                 .filter(pool -> shares && pool.isUsual(config))
                 .map(Pool::shared)
                 .reduce(ConfigFactory.empty(), Config::withFallback);

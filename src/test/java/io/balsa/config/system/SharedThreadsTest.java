@@ -25,6 +25,14 @@ final class SharedThreadsTest {
                 .isFalse();
     }
 
+    @Test
+    void handshakesStayOnTheirOwnThreads() {
+        Config shared = above("raft.http.tls = on, pekko.remote.artery.transport = tls-tcp");
+
+        assertThat(shared.getBoolean("raft.http-dispatcher.lends")).isFalse();
+        assertThat(shared.getBoolean("raft.transport-dispatcher.lends")).isFalse();
+    }
+
     private static Config above(String setting) {
         return SharedThreads.above(ConfigFactory.load(ConfigFactory.parseString(setting)));
     }
