@@ -382,7 +382,7 @@ public final class Connection implements ConnectionSource, AutoCloseable {
         return new RefusedException(
                 Outcome.Refusal.UNSUPPORTED,
                 "a node of the cluster is too old for this, has never run, or holds back the format of the others:"
-                        + " upgrade and start all nodes, and remove raft.format-level from their configuration");
+                        + " start and upgrade all nodes, and remove raft.format-level from their configuration");
     }
 
     private <T extends AdminReply> CompletionStage<T> ask(
