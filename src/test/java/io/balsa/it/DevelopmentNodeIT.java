@@ -14,10 +14,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code bin/node.sh --dev}: one command starts a node, which says how to use it. */
+@Tag("long")
 final class DevelopmentNodeIT {
     private static final String LAST_LINE = "Ctrl-C stops the node.";
 

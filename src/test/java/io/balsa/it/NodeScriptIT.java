@@ -15,12 +15,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** {@code bin/node.sh} as a process: the folders that it can be called from, how it ends, and its exit codes. */
+@Tag("long")
 final class NodeScriptIT {
     private static final Path SCRIPT =
             Path.of(System.getProperty("balsa.distribution"), "bin", "node.sh").toAbsolutePath();
