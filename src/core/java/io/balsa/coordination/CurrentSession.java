@@ -25,6 +25,10 @@ final class CurrentSession implements AutoCloseable {
         this.renewalInterval = renewalInterval;
     }
 
+    Duration timeToLive() {
+        return timeToLive;
+    }
+
     /** Returns a session that is alive. Threads that ask at the same time get the same one. */
     synchronized CompletableFuture<KeptSession> get() {
         if (closed) {

@@ -191,7 +191,7 @@ final class PermitClient {
                 new LockQuery.Await(attempt.wanted().name(), attempt.session().id(), attempt.owner());
         try {
             LockReply reply = decode(deadline.await(
-                    connection.machine(CoordinationMachines.LOCKS).await(query.encode(), min(wait, LONGEST_QUERY))));
+                    connection.machine(CoordinationMachines.LOCKS).await(query.encode(), min(wait, longestQuery()))));
             if (reply.status() == LockReply.Status.NOT_HELD) {
                 throw new SessionLostException("the session has ended while it waited");
             }
@@ -205,6 +205,11 @@ final class PermitClient {
             }
             return Optional.empty();
         }
+    }
+
+    /** When the answer with a grant is lost, the permits stay unused until the query is over. */
+    private Duration longestQuery() {
+        return min(session.timeToLive().dividedBy(3), LONGEST_QUERY);
     }
 
     /**

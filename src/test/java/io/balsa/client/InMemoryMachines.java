@@ -41,6 +41,7 @@ public final class InMemoryMachines {
     private boolean letsNoneWait;
     private int unansweredOpenings;
     private long index = 1;
+    private Duration lastWait = Duration.ZERO;
     private int renewals;
     private int failingRenewals;
     private Outcome<Applied> renewalFailure;
@@ -99,6 +100,11 @@ public final class InMemoryMachines {
         return renewals;
     }
 
+    /** Returns how long the last waiting query has allowed the leader to wait. */
+    public synchronized Duration lastWait() {
+        return lastWait;
+    }
+
     /** Waits until so many waiting queries have come since the last call. Returns false when they do not come. */
     public boolean isAsked(int times) throws InterruptedException {
         return asked.tryAcquire(times, 30, TimeUnit.SECONDS);
@@ -116,6 +122,7 @@ public final class InMemoryMachines {
             onSubmit(submit);
         } else if (message instanceof RaftClient.Await request) {
             waiting.add(new Waiting(machines.readyFor(request.query()), request));
+            lastWait = request.atMost();
             asked.release();
         } else if (message instanceof RaftClient.CloseSession close) {
             endSession(close.session());

@@ -69,6 +69,19 @@ final class WaitingForPermitsTest {
         assertThat(one.lock("a").acquire(LONG).isHeld()).as("the next attempt").isTrue();
     }
 
+    /** When the answer with the grant is lost, the lock stays unused until the query is over. */
+    @Test
+    void aThreadAsksAgainWithinAThirdOfItsTimeToLive() throws InterruptedException {
+        Held held = one.lock("a").acquire(LONG);
+        CompletableFuture<Held> waiting =
+                CompletableFuture.supplyAsync(() -> other.lock("a").acquire(LONG));
+        assertThat(cluster.isAsked(1)).isTrue();
+
+        assertThat(cluster.lastWait()).isLessThanOrEqualTo(Coordination.TIME_TO_LIVE.dividedBy(3));
+        held.close();
+        assertThat(waiting).succeedsWithin(LONG);
+    }
+
     /** Such threads would keep a process from ending. */
     @Test
     void closingTheClientEndsTheWaitForALock() throws InterruptedException {
