@@ -1,5 +1,6 @@
 package io.balsa.pekko;
 
+import io.balsa.client.UnavailableException;
 import io.balsa.coordination.AsyncLocks;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -22,6 +23,9 @@ import org.apache.pekko.coordination.lease.LeaseTimeoutException;
  * earlier attempt, and a release never overtakes an acquisition.
  */
 final class LeaseOperations {
+    /** Further calls fail at once. Pekko itself has one or two under way for a lease. */
+    private static final int MOST_WAITING = 1000;
+
     private final LeaseSettings settings;
     private final Deque<Supplier<CompletionStage<?>>> waiting = new ArrayDeque<>();
     private boolean running;
@@ -31,7 +35,7 @@ final class LeaseOperations {
         private final CompletableFuture<Boolean> future = new CompletableFuture<>();
         private final AtomicBoolean given = new AtomicBoolean();
         private final String verb;
-        private volatile String problem = "no majority of raft.peers has answered";
+        private volatile Throwable problem = new UnavailableException("no majority of raft.peers has answered");
 
         private Answer(String verb) {
             this.verb = verb;
@@ -54,10 +58,10 @@ final class LeaseOperations {
             return reserve() && future.complete(result);
         }
 
-        /** Keeps a failure for the text of the timeout, and returns it without its wrapper. */
+        /** Keeps a failure as the cause of the timeout, and returns it without its wrapper. */
         Throwable noteProblem(Throwable failure) {
             Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-            problem = cause.getMessage();
+            problem = cause;
             return cause;
         }
 
@@ -71,12 +75,13 @@ final class LeaseOperations {
         private void timeOut() {
             if (reserve()) {
                 future.completeExceptionally(new LeaseTimeoutException(describe(" within "
-                        + settings.timeoutSettings().operationTimeout().toCoarsest())));
+                                + settings.timeoutSettings().operationTimeout().toCoarsest()))
+                        .initCause(problem));
             }
         }
 
         private String describe(String when) {
-            return "the lease " + settings.leaseName() + " could not be " + verb + when + ": " + problem;
+            return "the lease " + settings.leaseName() + " could not be " + verb + when + ": " + problem.getMessage();
         }
     }
 
@@ -95,9 +100,12 @@ final class LeaseOperations {
      */
     CompletionStage<Boolean> add(String verb, Function<Answer, CompletionStage<?>> operation) {
         Answer answer = new Answer(verb);
-        after(settings.timeoutSettings().getOperationTimeout()).thenRun(answer::timeOut);
         boolean wasRunning;
         synchronized (this) {
+            if (waiting.size() >= MOST_WAITING) {
+                answer.fail(new UnavailableException(MOST_WAITING + " calls wait already: wait for their answers"));
+                return answer.future;
+            }
             waiting.add(() -> operation.apply(answer).exceptionally(failure -> {
                 answer.fail(failure);
                 return null;
@@ -105,6 +113,7 @@ final class LeaseOperations {
             wasRunning = running;
             running = true;
         }
+        after(settings.timeoutSettings().getOperationTimeout()).thenRun(answer::timeOut);
         if (!wasRunning) {
             runWaiting();
         }

@@ -2,6 +2,7 @@ package io.balsa.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.client.RefusedException;
 import io.balsa.pekko.Balsa;
 import io.balsa.pekko.BalsaLease;
 import java.nio.file.Path;
@@ -72,7 +73,7 @@ final class LeaseOutageIT {
             Waiting.await(
                     "the third node is missed",
                     () -> Waiting.join(balsa.tryLease()
-                            .handle((done, failure) -> failure.getMessage().contains("has never run"))));
+                            .handle((done, failure) -> failure.getCause().getCause() instanceof RefusedException)));
 
             applications.start(2);
             log.await("leases work");

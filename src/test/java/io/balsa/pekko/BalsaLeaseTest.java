@@ -98,6 +98,23 @@ final class BalsaLeaseTest {
     }
 
     @Test
+    void callsDoNotPileUpWithoutLimit() {
+        BalsaLease lease = lease(process, "a", "");
+        cluster.holdAnswersBack();
+        List<CompletionStage<Boolean>> accepted =
+                IntStream.rangeClosed(0, 1000).mapToObj(call -> lease.acquire()).toList();
+
+        assertThat(lease.acquire())
+                .failsWithin(LONG)
+                .withThrowableThat()
+                .havingCause()
+                .isExactlyInstanceOf(LeaseException.class);
+
+        cluster.deliverAnswers();
+        accepted.forEach(answer -> expect(answer, true));
+    }
+
+    @Test
     void failedRenewalsAreNoLoss() {
         survives(new Outcome.Unavailable<>("no leader"));
     }
