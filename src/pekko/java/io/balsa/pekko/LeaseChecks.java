@@ -5,13 +5,13 @@ import io.balsa.config.BadConfigException;
 import io.balsa.config.ClientConfig;
 import io.balsa.config.ClientSettings;
 import io.balsa.config.PeerAddress;
+import io.balsa.config.host.Addresses;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 import org.apache.pekko.coordination.lease.LeaseSettings;
 import org.apache.pekko.coordination.lease.TimeoutSettings;
 
@@ -22,7 +22,6 @@ final class LeaseChecks {
     private static final List<String> USERS =
             List.of(OF_RESOLVER, "pekko.cluster.singleton.use-lease", "pekko.cluster.sharding.use-lease");
     private static final String ENDS_WHEN_DOWN = "pekko.cluster.run-coordinated-shutdown-when-down";
-    private static final Pattern LOOPBACK = Pattern.compile("localhost|127(\\.\\d+){3}|\\[::1]");
 
     private LeaseChecks() {}
 
@@ -114,7 +113,7 @@ final class LeaseChecks {
 
     private static void checkPeers(Config config, Optional<String> host, List<String> warnings) {
         Collection<String> peers = ClientConfig.ofApplication(config).members().values();
-        Predicate<String> isLoopback = LOOPBACK.asMatchPredicate();
+        Predicate<String> isLoopback = Addresses::isLoopback;
         boolean allHere =
                 peers.stream().map(peer -> PeerAddress.parse(peer).host()).allMatch(isLoopback);
         if (allHere && host.filter(isLoopback.negate()).isPresent()) {
