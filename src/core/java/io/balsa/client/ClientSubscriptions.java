@@ -76,12 +76,12 @@ final class ClientSubscriptions {
     }
 
     /** Returns a subscription whose entries are processed when its function returns. */
-    static RaftClient.Follow withBlockingConsumer(RaftClient.Subscribe request, CompletionStage<?> cancelled) {
+    static RaftClient.SubscribeAsync withBlockingConsumer(RaftClient.Subscribe request, CompletionStage<?> cancelled) {
         EntrySubscriber.EntryConsumer consumer = (entries, commitIndex) -> {
             request.subscriber().accept(new Delivered(entries, commitIndex));
             return CompletableFuture.completedFuture(null);
         };
-        return new RaftClient.Follow(request.from(), consumer, cancelled, request.ended());
+        return new RaftClient.SubscribeAsync(request.from(), consumer, cancelled, request.ended());
     }
 
     /**

@@ -64,7 +64,7 @@ public final class EntryReader {
         }
         cancelled = new CompletableFuture<>();
         connection
-                .<Void>ask(ended -> new RaftClient.Follow(next, this::onEntries, cancelled, ended))
+                .<Void>ask(ended -> new RaftClient.SubscribeAsync(next, this::onEntries, cancelled, ended))
                 .whenComplete((ended, why) -> onEnd(why));
     }
 

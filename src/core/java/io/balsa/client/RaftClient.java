@@ -163,7 +163,7 @@ public final class RaftClient extends AbstractBehavior<RaftClient.Command> {
             implements Command {}
 
     /** Subscribes a consumer that need not block, until {@code cancelled} completes. */
-    record Follow(
+    record SubscribeAsync(
             long from, EntryConsumer consumer, CompletionStage<?> cancelled, Consumer<? super Outcome<Void>> ended)
             implements Command {}
 
@@ -269,7 +269,7 @@ public final class RaftClient extends AbstractBehavior<RaftClient.Command> {
                 .onMessage(AskServer.class, this::onAskServer)
                 .onMessage(AdminReplied.class, this::onAdminReplied)
                 .onMessage(Subscribe.class, this::onSubscribe)
-                .onMessage(Follow.class, this::onFollow)
+                .onMessage(SubscribeAsync.class, this::onSubscribeAsync)
                 .onMessage(ListServers.class, this::onListServers)
                 .onMessage(Reported.class, this::onReported)
                 .onSignal(Terminated.class, this::onSubscriberEnded)
@@ -411,10 +411,10 @@ public final class RaftClient extends AbstractBehavior<RaftClient.Command> {
     }
 
     private Behavior<Command> onSubscribe(Subscribe request) {
-        return onFollow(ClientSubscriptions.withBlockingConsumer(request, new CompletableFuture<>()));
+        return onSubscribeAsync(ClientSubscriptions.withBlockingConsumer(request, new CompletableFuture<>()));
     }
 
-    private Behavior<Command> onFollow(Follow request) {
+    private Behavior<Command> onSubscribeAsync(SubscribeAsync request) {
         Behavior<Deliver> behavior = EntrySubscriber.create(request.from(), request.consumer(), reports);
         ActorRef<Deliver> subscriber =
                 getContext().spawn(behavior, SUBSCRIBER + ++subscriberCount, DispatcherSelector.blocking());

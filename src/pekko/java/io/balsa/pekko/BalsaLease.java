@@ -107,13 +107,13 @@ public final class BalsaLease extends Lease {
     private CompletionStage<?> retry(
             Throwable failure, Optional<Consumer<Optional<Throwable>>> onLost, LeaseOperations.Answer answer) {
         Throwable cause = answer.noteProblem(failure);
-        return mayPass(cause) && !locks.isClosed()
+        return isTemporary(cause) && !locks.isClosed()
                 ? LeaseOperations.after(RETRY_PAUSE).thenCompose(paused -> acquire(onLost, answer))
                 : CompletableFuture.failedFuture(cause);
     }
 
     /** A new cluster refuses sessions as unsupported until its leader has heard from every node. */
-    private static boolean mayPass(Throwable cause) {
+    private static boolean isTemporary(Throwable cause) {
         return cause instanceof UnavailableException
                 || cause instanceof OutcomeUnknownException
                 || cause instanceof SessionLostException
