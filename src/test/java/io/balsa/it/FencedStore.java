@@ -60,7 +60,7 @@ final class FencedStore {
                 .orElseThrow();
     }
 
-    void assertOneWriterAtATime(int leastFences) throws IOException {
+    void assertOneWriterAtATime(int leastFences, int pauses) throws IOException {
         Map<Long, String> writers = new HashMap<>();
         List<Attempt> attempts = attempts();
         for (Attempt attempt : attempts) {
@@ -70,7 +70,8 @@ final class FencedStore {
         }
         assertThat(attempts.stream().filter(attempt -> !attempt.accepted()))
                 .as("only the one write comes too late for which the holder had looked at the lock before its pause")
-                .doesNotHaveDuplicates();
+                .doesNotHaveDuplicates()
+                .hasSizeLessThanOrEqualTo(pauses);
         assertThat(writers).hasSizeGreaterThanOrEqualTo(leastFences);
     }
 

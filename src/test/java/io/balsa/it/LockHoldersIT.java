@@ -2,6 +2,7 @@ package io.balsa.it;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -60,7 +61,8 @@ final class LockHoldersIT {
         System.out.println(
                 "lock holders: " + ROUNDS + " rounds, the next writes after a median of " + sorted[sorted.length / 2]
                         + " ms, at most " + LongStream.of(sorted).max().orElseThrow() + " ms");
-        new FencedStore(folder).assertOneWriterAtATime(ROUNDS + 1);
+        int pauses = (ROUNDS + 1) / Trouble.values().length;
+        new FencedStore(folder).assertOneWriterAtATime(ROUNDS + 1, pauses);
     }
 
     private void play(Trouble trouble, NamespaceHosts machines, JavaPrograms programs) throws Exception {
@@ -75,7 +77,9 @@ final class LockHoldersIT {
             case CUT_OFF -> machines.disconnect(holder);
         }
         Waiting.await("another holder than " + last, () -> store.newest().fence() > last.fence());
-        waits.add(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - since));
+        long waited = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - since);
+        waits.add(waited);
+        System.out.println(Instant.now() + " " + holder + " " + trouble + ": " + waited + " ms to " + store.newest());
         switch (trouble) {
             case KILLED -> start(holder, machines, programs);
             case PAUSED -> programs.signal(holder, "CONT");
@@ -90,7 +94,12 @@ final class LockHoldersIT {
 
     private void start(String holder, NamespaceHosts machines, JavaPrograms programs) throws IOException {
         List<String> program = JavaPrograms.command(
-                LockingProgram.class, List.of(), holder, folder.toString(), Long.toString(TIME_TO_LIVE), ADDRESSES);
+                LockingProgram.class,
+                List.of("-Xmx64m"),
+                holder,
+                folder.toString(),
+                Long.toString(TIME_TO_LIVE),
+                ADDRESSES);
         programs.start(holder, machines.on(holder, program.toArray(String[]::new)));
     }
 }

@@ -78,7 +78,7 @@ public final class SingletonLeaseIT {
         System.out.println("singleton: " + ROUNDS + " pauses and kills each, " + store.lateWrites()
                 + " late writes, the next writes after a median of " + waits.get(ROUNDS) + " ms, at most "
                 + Collections.max(waits) + " ms");
-        store.assertOneWriterAtATime(2 * ROUNDS + 1);
+        store.assertOneWriterAtATime(2 * ROUNDS + 1, ROUNDS);
     }
 
     /** Sends a signal to the process with the singleton, waits for a successor, and returns the name of the first. */
