@@ -62,9 +62,9 @@ final class ReferenceConfTest {
 
     private static boolean isRead(String key, ConfigValue value) {
         boolean isSection = value instanceof ConfigObject && !isEmpty(value);
-        return isSection
-                ? key.endsWith("-dispatcher")
-                : !key.contains("-dispatcher.") && !key.startsWith("raft.lease.");
+        boolean ofPekkosLease = key.startsWith("raft.lease.")
+                && ConfigFactory.defaultReference().hasPath(key.replace("raft.", "pekko.coordination."));
+        return isSection ? key.endsWith("-dispatcher") : !key.contains("-dispatcher.") && !ofPekkosLease;
     }
 
     private static String readers() {

@@ -99,7 +99,7 @@ final class SplitBrainIT {
             Waiting.await("the other half has decided", () -> running(rest).stream()
                     .allMatch(member -> PekkoApplications.up(member) <= rest.size()));
             // When gossip has crossed the split, Pekko downs members of both halves, whichever of them has the lease.
-            boolean indirect = resolver.has("IndirectlyConnected");
+            boolean indirect = split.kind() == Kind.ONE_WAY && resolver.has("IndirectlyConnected");
             System.out.println(split + ": " + running(first).size() + " and "
                     + running(second).size() + " live" + (indirect ? ", indirectly connected" : ""));
             resolver.await("SBR acquired lease");
