@@ -124,6 +124,23 @@ final class ActorsAndStreamsIT {
     }
 
     @Test
+    void aSinkTakesNoMoreThanMayBeInFlight() {
+        start(3, 1); // no majority, so no command is answered
+        TestProbe<byte[]> taken = TestProbe.create(system);
+
+        Source.repeat(ECHO)
+                .take(100)
+                .map(command -> {
+                    taken.getRef().tell(command);
+                    return command;
+                })
+                .runWith(BalsaStreams.sink(balsa, 5), system);
+
+        assertThat(taken.receiveSeveralMessages(5, Waiting.LIMIT)).hasSize(5);
+        taken.expectNoMessage();
+    }
+
+    @Test
     void cancelledSourcesMakeRoomForOthersAndAClosedClientFailsThem() {
         start(1, 1);
         write(10);

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
+import io.balsa.threads.SharingExecutor;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.Socket;
@@ -51,6 +52,17 @@ final class HttpCostIT {
                 assertThat(threads.getTotalStartedThreadCount() - started).isLessThan(WRITES / 2);
                 assertThat(bytes / WRITES).as("bytes for a write").isLessThan(STORED_BYTES * 3 / 2);
             }
+        }
+    }
+
+    @Test
+    void aNodeSharesItsThreads(@TempDir Path folder) throws Exception {
+        try (HttpNodes nodes = new HttpNodes(folder, 1, Map.of())) {
+            nodes.start(1);
+            nodes.awaitReady(1);
+
+            assertThat(nodes.system(1).settings().config().getString("raft.http-dispatcher.executor"))
+                    .isEqualTo(SharingExecutor.class.getName());
         }
     }
 
