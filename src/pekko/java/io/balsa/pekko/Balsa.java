@@ -21,7 +21,7 @@ import org.apache.pekko.coordination.lease.TimeoutSettings;
  * raft.node-id} the process is only a client of {@code raft.peers}.
  *
  * <p>The node has an actor system of its own, with its own port and threads. It hands leadership over and stops in the
- * phase {@code before-actor-system-terminate} of the application's {@link CoordinatedShutdown}, when singletons and
+ * phase {@code before-actor-system-terminate} of the application's {@code CoordinatedShutdown}, when singletons and
  * shards have released their leases. When Pekko Cluster has downed the application, the node goes on, and the next
  * actor system in this process takes it over. When the node fails, the extension shuts the application's actor system
  * down.
