@@ -19,6 +19,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
@@ -198,7 +199,11 @@ public final class KeptSession implements AutoCloseable {
      *     this session ({@code raft.session.max-replies}), and cannot say whether it has applied the command
      */
     public CompletionStage<Applied> submit(byte[] command) {
-        Objects.requireNonNull(command, "command");
+        return submit(Objects.requireNonNull(command, "command"), this::send);
+    }
+
+    /** Gives the command a sequence, and passes that to {@code sender}. */
+    private CompletionStage<Applied> submit(byte[] command, LongConsumer sender) {
         CompletableFuture<Applied> future = new CompletableFuture<>();
         long sequence;
         synchronized (this) {
@@ -209,7 +214,7 @@ public final class KeptSession implements AutoCloseable {
             sequence = nextSequence++;
             open.put(sequence, new Sent(command, future));
         }
-        send(sequence);
+        sender.accept(sequence);
         return future;
     }
 
@@ -339,7 +344,7 @@ public final class KeptSession implements AutoCloseable {
             renewing |= due;
         }
         if (due) {
-            submit(MachineAddress.renewal()).whenComplete((applied, failure) -> {
+            submit(MachineAddress.renewal(), this::sendRenewal).whenComplete((applied, failure) -> {
                 synchronized (this) {
                     renewing = false;
                 }
@@ -348,6 +353,12 @@ public final class KeptSession implements AutoCloseable {
         } else {
             scheduleRenewal();
         }
+    }
+
+    /** Repeats it once if it has no answer: the client repeats lost messages too late for a short session. */
+    private void sendRenewal(long sequence) {
+        send(sequence);
+        after(TimeUnit.NANOSECONDS.toMillis(lifetime / 6), () -> send(sequence));
     }
 
     private void scheduleLoss() {

@@ -33,7 +33,7 @@ final class PermitClient {
     private static final Duration LONGEST_ANSWER = Duration.ofMillis(500);
 
     /**
-     * The time between two queries of a waiting thread. Without it, they would follow each other at once when the
+     * The shortest time between two queries of a waiting thread. Without it, they would follow each other at once when the
      * leader lets no more queries wait, or when there is no leader.
      */
     private static final Duration PAUSE = Duration.ofMillis(100);
@@ -173,6 +173,7 @@ final class PermitClient {
     private LockReply awaitGrant(Attempt attempt, Deadline deadline) throws TimeoutException, InterruptedException {
         Duration answer = min(deadline.left().dividedBy(5), LONGEST_ANSWER);
         while (true) {
+            Deadline nextQuery = Deadline.after(PAUSE);
             Optional<LockReply> reply =
                     askForGrant(attempt, deadline, deadline.left().minus(answer));
             // The leader may answer a little earlier than it was asked to.
@@ -180,7 +181,7 @@ final class PermitClient {
             if (reply.isPresent() && (isLast || reply.get().status() != LockReply.Status.WAITING)) {
                 return reply.get();
             }
-            deadline.sleep(PAUSE);
+            deadline.sleep(nextQuery.left());
         }
     }
 

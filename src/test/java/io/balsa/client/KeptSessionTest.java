@@ -86,6 +86,21 @@ final class KeptSessionTest {
         assertThat(session.id()).isEqualTo(SESSION);
     }
 
+    /** The client repeats a lost message after a second, which is too late for a short session. */
+    @Test
+    void aRenewalWithoutAnAnswerIsSentAgainInTime() {
+        ManualTimers timers = new ManualTimers();
+        KeptSession session = opened(KeptSession.open(connection, Duration.ofSeconds(1), timers), 1000);
+        timers.passMillis(400);
+        RaftClient.SubmitKept lost = submitted();
+
+        timers.passMillis(200);
+        submitted(lost).answer().accept(new Outcome.Done<>(new Applied(1, MachineAddress.unknown())));
+        timers.passMillis(500);
+
+        assertThat(session.isAlive()).isTrue();
+    }
+
     /** The cluster may end the session after its time to live, and give to others what it held. */
     @Test
     void itsProgramLearnsTheLossBeforeTheClusterCanEndTheSession() {
@@ -152,7 +167,10 @@ final class KeptSessionTest {
     }
 
     private KeptSession open(long expireAfterMillis) {
-        CompletionStage<KeptSession> opening = KeptSession.open(connection, Duration.ofSeconds(1));
+        return opened(KeptSession.open(connection, Duration.ofSeconds(1)), expireAfterMillis);
+    }
+
+    private KeptSession opened(CompletionStage<KeptSession> opening, long expireAfterMillis) {
         client.expectMessageClass(RaftClient.OpenKept.class)
                 .answer()
                 .accept(new Outcome.Done<>(new SessionOpened(1, SESSION, Optional.of(expireAfterMillis))));

@@ -33,6 +33,12 @@ public final class RequestDispatcher implements CommandBatch.Origin {
     /** The same for a server whose open requests all let it wait for a change. */
     static final long PROBE_QUIET_AFTER = Duration.ofSeconds(1).toNanos();
 
+    /**
+     * A server with open requests gets a message at least this often. Artery closes an idle link ({@code
+     * stop-idle-outbound-after}) and drops what is sent at that moment, which could be the grant of a lock.
+     */
+    private static final long KEEP_LINK_AFTER = Duration.ofMillis(250).toNanos();
+
     /** Clients with a shorter timeout check their requests at the shortest interval. */
     private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(1);
 
@@ -177,14 +183,10 @@ public final class RequestDispatcher implements CommandBatch.Origin {
     private long untilProbe(long now) {
         return endpoints.all().stream()
                 .filter(endpoint -> !endpoint.isLocal())
-                .flatMapToLong(endpoint -> silentSince(endpoint).stream())
+                .flatMapToLong(endpoint -> inFlight.silentSince(endpoint, KEEP_LINK_AFTER - PROBE_AFTER).stream())
                 .map(since -> since + PROBE_AFTER - now)
                 .min()
                 .orElse(PROBE_AFTER);
-    }
-
-    private OptionalLong silentSince(Endpoint endpoint) {
-        return inFlight.silentSince(endpoint, PROBE_QUIET_AFTER - PROBE_AFTER);
     }
 
     /** Ends all open requests. */
@@ -370,7 +372,7 @@ public final class RequestDispatcher implements CommandBatch.Origin {
     }
 
     private void checkSilence(Endpoint endpoint, Context context) {
-        OptionalLong since = silentSince(endpoint);
+        OptionalLong since = inFlight.silentSince(endpoint, PROBE_QUIET_AFTER - PROBE_AFTER);
         if (since.isEmpty() || endpoint.isLocal()) {
             return;
         }
@@ -382,6 +384,8 @@ public final class RequestDispatcher implements CommandBatch.Origin {
         } else if (silence >= PROBE_AFTER) {
             boolean leads = endpoints.leader(context.nanos()).equals(Optional.of(endpoint));
             (leads ? endpoints.all() : List.of(endpoint)).forEach(context::askWhoLeads);
+        } else if (context.nanos() - inFlight.silentSince(endpoint, 0).orElseThrow() >= KEEP_LINK_AFTER) {
+            context.askWhoLeads(endpoint);
         }
     }
 

@@ -40,10 +40,21 @@ final class WaitingQueryTest {
         assertThat(outcomes).extracting(RequestDispatcherTest::index).containsExactly(5L);
     }
 
+    /** Artery closes a link that is idle for 400 to 500 ms, and drops an answer that is sent at that moment. */
     @Test
-    void aLeaderThatIsQuietIsAskedOnceInASecond() {
+    void theLinkToTheLeaderStaysInUse() {
+        for (int i = 0; i < 10; i++) {
+            assertThat(dispatcherHarness.pace()).isEqualTo(250);
+            assertThat(dispatcherHarness.passes(Duration.ofMillis(249)).asked()).isEmpty();
+            assertThat(dispatcherHarness.passes(Duration.ofMillis(1)).asked()).containsExactly(S1);
+            dispatcherHarness.answers(S1);
+        }
+    }
+
+    @Test
+    void theOthersAreAskedWhenTheLeaderIsSilentForASecond() {
         dispatcherHarness.passes(Duration.ofMillis(980));
-        assertThat(dispatcherHarness.asked()).isEmpty();
+        assertThat(dispatcherHarness.asked()).containsOnly(S1);
 
         dispatcherHarness.passes(Duration.ofMillis(20));
         assertThat(dispatcherHarness.asked()).contains(S1, S2);
@@ -70,7 +81,7 @@ final class WaitingQueryTest {
     /** The leader has been silent because it had nothing to say. */
     @Test
     void aCommandInBetweenDoesNotMakeTheLeaderSuspect() {
-        dispatcherHarness.passes(Duration.ofMillis(900)).submit(1);
+        dispatcherHarness.passes(Duration.ofMillis(140)).submit(1);
         dispatcherHarness.gets(S1, ClientRequest.OpenSession.class);
 
         dispatcherHarness.passes(Duration.ofMillis(80));
@@ -81,10 +92,10 @@ final class WaitingQueryTest {
         assertThat(dispatcherHarness.asked()).as("it owes an answer now").contains(S1);
     }
 
-    /** Otherwise a command would notice the failure of the leader a second late. */
+    /** Otherwise a command would notice the failure of the leader late. */
     @Test
     void aCommandShortensTheIntervalOfTheClient() {
-        assertThat(dispatcherHarness.pace()).isEqualTo(1000);
+        assertThat(dispatcherHarness.pace()).isEqualTo(250);
         assertThat(dispatcherHarness.isInHurry()).isFalse();
 
         dispatcherHarness.submit(1);
