@@ -110,7 +110,7 @@ final class Borrower {
         if (!running || replaced) {
             return;
         }
-        replaced = System.nanoTime() - runningSince >= limits.checkNanos();
+        replaced = own.mayGrow() && System.nanoTime() - runningSince >= limits.checkNanos();
         if (replaced) {
             own.grow();
         } else {

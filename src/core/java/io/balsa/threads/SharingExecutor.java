@@ -11,23 +11,23 @@ import org.apache.pekko.dispatch.ThreadPoolExecutorConfigurator;
 /** Gives a dispatcher a {@link SharingPool}. Pekko creates this class by its name. */
 public final class SharingExecutor extends ExecutorServiceConfigurator {
     private final int threads;
-    private final boolean lends;
+    private final Sharing sharing;
 
     /**
-     * @param dispatcher has the size of the pool in {@code thread-pool-executor}, and the switch {@code lends}
+     * @param dispatcher has the size of the pool in {@code thread-pool-executor}, and its kind in {@code sharing}
      */
     public SharingExecutor(Config dispatcher, DispatcherPrerequisites prerequisites) {
         super(dispatcher, prerequisites);
         this.threads = new ThreadPoolExecutorConfigurator(dispatcher.getConfig("thread-pool-executor"), prerequisites)
                 .threadPoolConfig()
                 .corePoolSize();
-        this.lends = dispatcher.getBoolean("lends");
+        this.sharing = dispatcher.getEnum(Sharing.class, "sharing");
     }
 
     @Override
     public ExecutorServiceFactory createExecutorServiceFactory(String id, ThreadFactory factory) {
         ThreadFactory named =
                 factory instanceof MonitorableThreadFactory pekko ? pekko.withName(pekko.name() + "-" + id) : factory;
-        return () -> new SharingPool(threads, lends, named, Borrower.Limits.USUAL);
+        return () -> new SharingPool(threads, sharing, named, Borrower.Limits.USUAL);
     }
 }

@@ -10,25 +10,22 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class SharingPool extends ThreadPoolExecutor {
     private static final ThreadLocal<Borrower> BORROWER = new ThreadLocal<>();
 
-    private final boolean lends;
+    private final Sharing sharing;
 
     /** Tasks that wait for a thread of this pool, or run on one. */
     private final AtomicInteger unfinished = new AtomicInteger();
 
     private final Borrower.Limits limits;
 
-    /**
-     * @param lends whether the tasks are short, so that threads of other pools may run them
-     */
-    SharingPool(int threads, boolean lends, ThreadFactory factory, Borrower.Limits limits) {
+    SharingPool(int threads, Sharing sharing, ThreadFactory factory, Borrower.Limits limits) {
         super(threads, threads, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), factory);
-        this.lends = lends;
+        this.sharing = sharing;
         this.limits = limits;
     }
 
     @Override
     public void execute(Runnable task) {
-        Borrower borrower = lends ? BORROWER.get() : null;
+        Borrower borrower = sharing == Sharing.LENDS ? BORROWER.get() : null;
         if (borrower != null && isIdleFor(borrower) && !isShutdown()) {
             borrower.borrow(task, this);
         } else {
@@ -61,6 +58,10 @@ final class SharingPool extends ThreadPoolExecutor {
         } finally {
             unfinished.decrementAndGet();
         }
+    }
+
+    boolean mayGrow() {
+        return sharing != Sharing.KEEPS_THREAD;
     }
 
     /** Adds a thread in the place of one that a borrowed task keeps. */

@@ -4,7 +4,7 @@
  *
  * <p>When a task wakes an actor of an idle <em>lending</em> pool, its own thread runs that actor afterwards. So the
  * thread that has read from a socket also runs Artery and the raft actor, and the thread that has synced the log also
- * sends the acknowledgement. Pools whose tasks may block never lend them: the journal, the callbacks
+ * sends the acknowledgement. Pools whose tasks may block never lend them: the journal, the applier, the callbacks
  * of the client, and the selector. An actor still handles one message at a time, in the order of its mailbox.
  *
  * <p>A thread that is stuck delays the tasks of other pools only for some milliseconds: {@code Borrower} has the

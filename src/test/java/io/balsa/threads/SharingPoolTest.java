@@ -21,7 +21,7 @@ final class SharingPoolTest {
     private final List<SharingPool> pools = new ArrayList<>();
     private final CompletableFuture<Void> unstuck = new CompletableFuture<>();
     private final CompletableFuture<String> ranOn = new CompletableFuture<>();
-    private final SharingPool raft = pool("raft", true, UNLIMITED);
+    private final SharingPool raft = pool("raft", Sharing.LENDS, UNLIMITED);
 
     @AfterEach
     void stop() {
@@ -31,15 +31,15 @@ final class SharingPoolTest {
 
     @Test
     void aChainOfShortTasksStaysOnItsThread() {
-        SharingPool transport = pool("transport", true, UNLIMITED);
-        pool("journal", false, UNLIMITED).execute(() -> raft.execute(() -> transport.execute(this::note)));
+        SharingPool transport = pool("transport", Sharing.LENDS, UNLIMITED);
+        pool("journal", Sharing.KEEPS_TASKS, UNLIMITED).execute(() -> raft.execute(() -> transport.execute(this::note)));
 
         assertThat(ranOn).succeedsWithin(LONG).isEqualTo("journal");
     }
 
     @Test
     void aTaskThatMayBlockIsNeverBorrowed() {
-        SharingPool journal = pool("journal", false, UNLIMITED);
+        SharingPool journal = pool("journal", Sharing.KEEPS_TASKS, UNLIMITED);
         raft.execute(() -> journal.execute(this::note));
 
         assertThat(ranOn).succeedsWithin(LONG).isEqualTo("journal");
@@ -48,7 +48,7 @@ final class SharingPoolTest {
     @Test
     void aBusyPoolKeepsItsTasks() {
         raft.execute(unstuck::join);
-        pool("journal", false, UNLIMITED).execute(() -> {
+        pool("journal", Sharing.KEEPS_TASKS, UNLIMITED).execute(() -> {
             raft.execute(this::note);
             unstuck.complete(null);
         });
@@ -58,7 +58,7 @@ final class SharingPoolTest {
 
     @Test
     void aHangingDiskDoesNotHoldUpTheTaskThatItsThreadHasBorrowed() {
-        pool("journal", false, Borrower.Limits.USUAL).execute(() -> {
+        pool("journal", Sharing.KEEPS_TASKS, Borrower.Limits.USUAL).execute(() -> {
             raft.execute(this::note);
             unstuck.join();
         });
@@ -68,7 +68,7 @@ final class SharingPoolTest {
 
     @Test
     void aBorrowedTaskThatHangsDoesNotHoldUpThePoolOfItsThread() throws InterruptedException {
-        SharingPool selector = pool("selector", false, Borrower.Limits.USUAL);
+        SharingPool selector = pool("selector", Sharing.KEEPS_TASKS, Borrower.Limits.USUAL);
         selector.execute(() -> raft.execute(unstuck::join));
         selector.execute(this::note);
 
@@ -80,8 +80,25 @@ final class SharingPoolTest {
     }
 
     @Test
+    void theThreadOfAStateMachineIsNeverReplaced() {
+        SharingPool applier = pool("applier", Sharing.KEEPS_THREAD, Borrower.Limits.USUAL);
+        applier.execute(() -> raft.execute(() -> hangThroughChecks(3)));
+
+        assertThat(unstuck).succeedsWithin(LONG);
+        assertThat(applier.getLargestPoolSize()).isEqualTo(1);
+    }
+
+    /** Each task that this thread borrows meanwhile runs only when the timer has checked the thread again. */
+    private void hangThroughChecks(int checks) {
+        for (int i = 0; i < checks; i++) {
+            CompletableFuture.runAsync(this::note, pool("transport", Sharing.LENDS, UNLIMITED)).join();
+        }
+        unstuck.complete(null);
+    }
+
+    @Test
     void anEndlessChainIsGivenBack() {
-        SharingPool selector = pool("selector", false, new Borrower.Limits(1_000_000, NEVER));
+        SharingPool selector = pool("selector", Sharing.KEEPS_TASKS, new Borrower.Limits(1_000_000, NEVER));
         selector.execute(this::goOn);
         selector.execute(this::note);
 
@@ -101,7 +118,7 @@ final class SharingPoolTest {
     @Test
     void anInterruptDoesNotReachABorrowedTask() {
         CompletableFuture<Boolean> interrupted = new CompletableFuture<>();
-        pool("applier", false, UNLIMITED).execute(() -> {
+        pool("applier", Sharing.KEEPS_TASKS, UNLIMITED).execute(() -> {
             raft.execute(() -> interrupted.complete(Thread.currentThread().isInterrupted()));
             Thread.currentThread().interrupt();
         });
@@ -111,7 +128,7 @@ final class SharingPoolTest {
 
     @Test
     void everyTaskRunsOnceWhileTheTimerInterferes() throws InterruptedException {
-        SharingPool hasty = pool("hasty", false, new Borrower.Limits(1_000, 10_000));
+        SharingPool hasty = pool("hasty", Sharing.KEEPS_TASKS, new Borrower.Limits(1_000, 10_000));
         LongAdder sum = new LongAdder();
         IntStream.rangeClosed(1, 20_000).forEach(number -> hasty.execute(() -> raft.execute(() -> sum.add(number))));
 
@@ -123,8 +140,8 @@ final class SharingPoolTest {
         assertThat(sum).hasValue(20_000L * 20_001 / 2);
     }
 
-    private SharingPool pool(String name, boolean lends, Borrower.Limits limits) {
-        SharingPool pool = new SharingPool(1, lends, task -> new Thread(task, name), limits);
+    private SharingPool pool(String name, Sharing sharing, Borrower.Limits limits) {
+        SharingPool pool = new SharingPool(1, sharing, task -> new Thread(task, name), limits);
         pools.add(pool);
         return pool;
     }

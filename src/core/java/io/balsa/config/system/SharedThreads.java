@@ -10,19 +10,21 @@ import java.util.Set;
 
 /**
  * Lets the dispatchers of an actor system that only Balsa uses share their threads; see {@code io.balsa.threads}. A
- * dispatcher whose type or executor the user has changed stays as it is. So does the applier's, because a state
- * machine is promised one thread.
+ * dispatcher whose type or executor the user has changed stays as it is.
  */
 final class SharedThreads {
     private static final String PINNED = "PinnedDispatcher";
     private static final String POOLED = "Dispatcher";
+    private static final String LENDS = "LENDS";
+    private static final String KEEPS_TASKS = "KEEPS_TASKS";
+    private static final String KEEPS_THREAD = "KEEPS_THREAD";
 
     /** Messages of the raft actor in one task. What it sends may wait for the end of the task. */
     private static final int RAFT_THROUGHPUT = 20;
 
     private SharedThreads() {}
 
-    private record Pool(String path, String usualType, boolean lends) {
+    private record Pool(String path, String usualType, String sharing) {
         boolean isUsual(Config config) {
             String pool = path + ".thread-pool-executor";
             Set<String> keys = config.hasPath(pool) ? config.getObject(pool).keySet() : Set.of();
@@ -34,27 +36,28 @@ final class SharedThreads {
         /** A task that may block handles one message, so that what it has borrowed never waits for the next one. */
         Config shared() {
             Map<String, Object> settings = new HashMap<>(
-                    Map.of("type", POOLED, "executor", "io.balsa.threads.SharingExecutor", "lends", lends));
+                    Map.of("type", POOLED, "executor", "io.balsa.threads.SharingExecutor", "sharing", sharing));
             if (usualType.equals(PINNED)) {
                 settings.put("thread-pool-executor.fixed-pool-size", 1);
-                settings.put("throughput", lends ? RAFT_THROUGHPUT : 1);
+                settings.put("throughput", sharing.equals(LENDS) ? RAFT_THROUGHPUT : 1);
             }
             return ConfigFactory.parseMap(settings).atPath(path);
         }
     }
 
-    /** A TLS handshake takes long, so a pool that does them lends nothing. */
+    /** A TLS handshake takes long, so a pool that does them lends nothing. A state machine is promised one thread. */
     private static List<Pool> pools(Config config) {
         return List.of(
-                new Pool("raft.node-dispatcher", PINNED, true),
+                new Pool("raft.node-dispatcher", PINNED, LENDS),
                 new Pool(
                         "raft.transport-dispatcher",
                         POOLED,
-                        config.getString("pekko.remote.artery.transport").equals("tcp")),
-                new Pool("raft.http-dispatcher", POOLED, !PekkoSettings.isSwitchedOn(config, "raft.http.tls")),
-                new Pool("raft.journal-dispatcher", PINNED, false),
-                new Pool("raft.client-dispatcher", PINNED, false),
-                new Pool("raft.selector-dispatcher", PINNED, false));
+                        config.getString("pekko.remote.artery.transport").equals("tcp") ? LENDS : KEEPS_TASKS),
+                new Pool("raft.http-dispatcher", POOLED, PekkoSettings.isSwitchedOn(config, "raft.http.tls") ? KEEPS_TASKS : LENDS),
+                new Pool("raft.journal-dispatcher", PINNED, KEEPS_TASKS),
+                new Pool("raft.applier-dispatcher", PINNED, KEEPS_THREAD),
+                new Pool("raft.client-dispatcher", PINNED, KEEPS_TASKS),
+                new Pool("raft.selector-dispatcher", PINNED, KEEPS_TASKS));
     }
 
     /** Returns the settings that go above this configuration. */

@@ -12,9 +12,9 @@ final class SharedThreadsTest {
     void theJournalLendsNoTaskAndTheStateMachineKeepsItsThread() {
         Config shared = above("");
 
-        assertThat(shared.getBoolean("raft.node-dispatcher.lends")).isTrue();
-        assertThat(shared.getBoolean("raft.journal-dispatcher.lends")).isFalse();
-        assertThat(shared.hasPath("raft.applier-dispatcher")).isFalse();
+        assertThat(shared.getString("raft.node-dispatcher.sharing")).isEqualTo("LENDS");
+        assertThat(shared.getString("raft.journal-dispatcher.sharing")).isEqualTo("KEEPS_TASKS");
+        assertThat(shared.getString("raft.applier-dispatcher.sharing")).isEqualTo("KEEPS_THREAD");
     }
 
     @Test
@@ -29,8 +29,8 @@ final class SharedThreadsTest {
     void handshakesStayOnTheirOwnThreads() {
         Config shared = above("raft.http.tls = on, pekko.remote.artery.transport = tls-tcp");
 
-        assertThat(shared.getBoolean("raft.http-dispatcher.lends")).isFalse();
-        assertThat(shared.getBoolean("raft.transport-dispatcher.lends")).isFalse();
+        assertThat(shared.getString("raft.http-dispatcher.sharing")).isEqualTo("KEEPS_TASKS");
+        assertThat(shared.getString("raft.transport-dispatcher.sharing")).isEqualTo("KEEPS_TASKS");
     }
 
     private static Config above(String setting) {
