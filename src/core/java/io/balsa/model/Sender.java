@@ -31,7 +31,11 @@ public record Sender(String cluster, String group, NodeId from, NodeId to, long 
      * @throws IllegalArgumentException when the id is longer than {@link #LONGEST_ID} or contains a control character
      */
     public static void requireId(String id) {
-        if (id.length() > LONGEST_ID || id.chars().anyMatch(Character::isISOControl)) {
+        boolean valid = id.length() <= LONGEST_ID;
+        for (int i = 0; valid && i < id.length(); i++) {
+            valid = !Character.isISOControl(id.charAt(i));
+        }
+        if (!valid) {
             throw new IllegalArgumentException("not a valid id of a cluster or a group");
         }
     }

@@ -60,9 +60,11 @@ final class CommandBatch extends PendingRequest {
 
     @Override
     long bytes() {
-        return calls.stream()
-                .mapToLong(call -> call.bytes().length + SendQueue.ENCODING)
-                .sum();
+        long bytes = 0;
+        for (Call call : calls) {
+            bytes += call.bytes().length + SendQueue.ENCODING;
+        }
+        return bytes;
     }
 
     @Override

@@ -24,7 +24,7 @@ public final class InFlightRequests {
     private long requests;
 
     /** One message to one server for a request. */
-    record Attempt(PendingRequest pending, Endpoint endpoint, int number) {
+    record Attempt(PendingRequest pending, Endpoint endpoint, int number, long sentAt) {
         /** Returns whether this is the latest attempt. */
         boolean isLast() {
             return pending.attempts() == number;
@@ -55,7 +55,7 @@ public final class InFlightRequests {
     void send(PendingRequest pending, Endpoint endpoint, Target target, long now) {
         long request = ++requests;
         pending.sent(request, endpoint, now);
-        attempts.put(request, new Attempt(pending, endpoint, pending.attempts()));
+        attempts.put(request, new Attempt(pending, endpoint, pending.attempts(), now));
         endpoint.send(pending.message(new PendingRequest.RequestHeader(target, request, client)), pending.bytes());
     }
 
@@ -85,7 +85,7 @@ public final class InFlightRequests {
     }
 
     long count(Predicate<PendingRequest> filter) {
-        return open.stream().filter(filter).count();
+        return select(filter).size();
     }
 
     /**
@@ -97,7 +97,7 @@ public final class InFlightRequests {
         return open.stream()
                 .filter(pending -> pending.isWith(endpoint))
                 .mapToLong(pending ->
-                        Math.max(pending.sentAt(), endpoint.heardAt()) + (pending.answerAfter() > 0 ? quietTime : 0))
+                        Math.max(pending.sentAt(), endpoint.heardAt()) + (pending.answerAfter() > 0 ? quietTime : endpoint.allowance()))
                 .min();
     }
 }

@@ -155,6 +155,6 @@ public abstract class PendingRequest {
     /** Returns whether the latest attempt counts as lost. */
     final boolean isLost(long now) {
         int doublings = Math.min(requests.size() - 1, MOST_DOUBLINGS);
-        return !waiting && now - sentAt - answerAfter() >= LOST << doublings;
+        return !waiting && now - sentAt - answerAfter() - server.orElseThrow().allowance() >= LOST << doublings;
     }
 }

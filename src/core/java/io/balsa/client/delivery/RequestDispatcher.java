@@ -34,7 +34,7 @@ public final class RequestDispatcher implements CommandBatch.Origin {
     static final long PROBE_QUIET_AFTER = Duration.ofSeconds(1).toNanos();
 
     /**
-     * A server with open requests gets a message at least this often. Artery closes an idle link ({@code
+     * A server at which queries wait gets a message at least this often. Artery closes an idle link ({@code
      * stop-idle-outbound-after}) and drops what is sent at that moment, which could be the grant of a lock.
      */
     private static final long KEEP_LINK_AFTER = Duration.ofMillis(250).toNanos();
@@ -132,7 +132,7 @@ public final class RequestDispatcher implements CommandBatch.Origin {
             } else if (reply instanceof ClientReply.TooOld old) {
                 onTooOld(attempt, old);
             } else {
-                onAnswer(attempt, reply);
+                onAnswer(attempt, reply, now);
             }
         });
     }
@@ -183,10 +183,15 @@ public final class RequestDispatcher implements CommandBatch.Origin {
     private long untilProbe(long now) {
         return endpoints.all().stream()
                 .filter(endpoint -> !endpoint.isLocal())
-                .flatMapToLong(endpoint -> inFlight.silentSince(endpoint, KEEP_LINK_AFTER - PROBE_AFTER).stream())
-                .map(since -> since + PROBE_AFTER - now)
+                .flatMapToLong(endpoint -> unusedSince(endpoint).stream())
+                .map(since -> Math.min(since + PROBE_AFTER - now, KEEP_LINK_AFTER))
                 .min()
                 .orElse(PROBE_AFTER);
+    }
+
+    /** Returns the moment that is {@link #PROBE_AFTER} before the next message to this server is due. */
+    private OptionalLong unusedSince(Endpoint endpoint) {
+        return inFlight.silentSince(endpoint, KEEP_LINK_AFTER - PROBE_AFTER);
     }
 
     /** Ends all open requests. */
@@ -216,14 +221,15 @@ public final class RequestDispatcher implements CommandBatch.Origin {
 
     private void sendTo(Endpoint leader, Context context) {
         List<PendingRequest> unsent = inFlight.select(pending -> !pending.isForAnyServer() && !pending.isWith(leader));
-        unsent.stream()
-                .limit(MOST_AT_ONCE)
+        unsent.subList(0, Math.min(unsent.size(), MOST_AT_ONCE))
                 .forEach(pending -> inFlight.send(pending, leader, context.target(), context.nanos()));
         hasMoreToSend = unsent.size() > MOST_AT_ONCE;
         sendCommands(leader, context);
-        Call.Kind.FOR_LEADER.stream()
-                .filter(kind -> kind != Call.Kind.COMMAND)
-                .forEach(kind -> sendQueries(kind, leader, context));
+        for (Call.Kind kind : Call.Kind.FOR_LEADER) {
+            if (kind != Call.Kind.COMMAND) {
+                sendQueries(kind, leader, context);
+            }
+        }
     }
 
     private void sendToAnyServer(Endpoint endpoint, Context context) {
@@ -274,8 +280,11 @@ public final class RequestDispatcher implements CommandBatch.Origin {
         }
     }
 
-    private void onAnswer(InFlightRequests.Attempt attempt, ClientReply reply) {
+    private void onAnswer(InFlightRequests.Attempt attempt, ClientReply reply, long now) {
         PendingRequest pending = attempt.pending();
+        if (!(pending instanceof WaitingQuery)) {
+            attempt.endpoint().tookNanos(now - attempt.sentAt());
+        }
         pending.close(false);
         if (pending.answered(reply)) {
             inFlight.remove(pending);
@@ -384,7 +393,7 @@ public final class RequestDispatcher implements CommandBatch.Origin {
         } else if (silence >= PROBE_AFTER) {
             boolean leads = endpoints.leader(context.nanos()).equals(Optional.of(endpoint));
             (leads ? endpoints.all() : List.of(endpoint)).forEach(context::askWhoLeads);
-        } else if (context.nanos() - inFlight.silentSince(endpoint, 0).orElseThrow() >= KEEP_LINK_AFTER) {
+        } else if (context.nanos() - unusedSince(endpoint).orElseThrow() >= PROBE_AFTER) {
             context.askWhoLeads(endpoint);
         }
     }

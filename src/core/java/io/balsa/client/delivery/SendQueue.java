@@ -54,7 +54,12 @@ public final class SendQueue {
     }
 
     boolean isEmpty() {
-        return waiting.values().stream().allMatch(Collection::isEmpty);
+        for (Deque<Call> calls : waiting.values()) {
+            if (!calls.isEmpty()) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** Removes and returns the calls for one message: at least one if any is waiting, and no more than {@code most}. */

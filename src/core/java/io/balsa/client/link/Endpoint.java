@@ -41,6 +41,8 @@ public final class Endpoint {
      */
     private static final long RESTART_INTERVAL = Duration.ofSeconds(3).toNanos();
 
+    private static final long LONGEST_ALLOWANCE = Duration.ofSeconds(1).toNanos();
+
     private final String address;
     private final Link link;
     private boolean answering;
@@ -52,6 +54,7 @@ public final class Endpoint {
     private long namedAt;
     private int unanswered;
     private int asked;
+    private long allowance;
 
     Endpoint(String address, Link link) {
         this.address = address;
@@ -81,6 +84,19 @@ public final class Endpoint {
         answering = true;
         heardAt = now;
         unanswered = 0;
+    }
+
+    /** Records how long the server has taken to carry out a request. */
+    public void tookNanos(long nanos) {
+        allowance = Math.min(Math.max(2 * nanos, allowance / 2), LONGEST_ALLOWANCE);
+    }
+
+    /**
+     * Returns the nanoseconds after a request that do not count as silence: twice the time of its recent answers. If
+     * many clients probed a server because it is busy, it would have no time left for their requests.
+     */
+    public long allowance() {
+        return allowance;
     }
 
     /** Records whether the server belongs to another cluster. It then gets no requests. */

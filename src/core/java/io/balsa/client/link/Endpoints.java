@@ -73,9 +73,16 @@ public final class Endpoints {
 
     /** Returns any server that answers. Prefers one in this process, and the leader only if there is no other. */
     public Optional<Endpoint> anyServer(long now) {
-        return known.values().stream()
-                .filter(endpoint -> endpoint.answers(now))
-                .reduce((first, second) -> !first.isLocal() && isLeader(first) ? second : first);
+        Optional<Endpoint> found = Optional.empty();
+        for (Endpoint endpoint : known.values()) {
+            if (endpoint.answers(now)) {
+                found = Optional.of(endpoint);
+                if (endpoint.isLocal() || !isLeader(endpoint)) {
+                    break;
+                }
+            }
+        }
+        return found;
     }
 
     /**

@@ -90,7 +90,7 @@ public final class PendingAdminRequests {
 
     private static Open askAgain(long request, Open asked, long now) {
         Endpoint endpoint = asked.inquiry().endpoint();
-        boolean overdue = now - asked.askedAt() >= SILENCE;
+        boolean overdue = now - asked.askedAt() >= SILENCE + endpoint.allowance();
         if (overdue && endpoint.heardAt() < asked.askedAt()) {
             endpoint.fellSilent();
         }
