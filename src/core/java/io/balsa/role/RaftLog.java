@@ -11,7 +11,6 @@ import io.balsa.model.TermRanges;
 import io.balsa.protocol.Local;
 import io.balsa.storage.SegmentedLog;
 import io.balsa.storage.Storage;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -29,14 +28,13 @@ import org.apache.pekko.actor.typed.ActorRef;
  */
 final class RaftLog {
     private TermRanges terms;
-    private final NavigableMap<Long, Entries> tail = new TreeMap<>();
+    private final LogTail tail = new LogTail();
     private final NavigableMap<Long, Configuration> configurations = new TreeMap<>();
     private final SegmentedLog files;
     private final ActorRef<Journal.Command> journal;
     private final Settings.Storage limits;
     private long epoch;
     private EntryId durable;
-    private long tailBytes;
     private long unsyncedBytes;
 
     /** The log as it was recovered from disk. None of its entries is in memory yet. */
@@ -62,7 +60,7 @@ final class RaftLog {
     }
 
     long tailBytes() {
-        return tailBytes;
+        return tail.bytes();
     }
 
     long epoch() {
@@ -138,8 +136,7 @@ final class RaftLog {
     /** Appends entries that follow the last one. They are durable once {@link #persisted} says so. */
     void append(Entries entries) {
         terms.append(entries);
-        tail.put(entries.first().index(), entries);
-        tailBytes += entries.bytes();
+        tail.append(entries);
         unsyncedBytes += entries.bytes();
         entries.forEachConfiguration(configurations::put);
         journal.tell(new Journal.Append(epoch, entries));
@@ -150,12 +147,12 @@ final class RaftLog {
         Invariant.check(index > commitIndex, "truncation at %s would take back commit index %s", index, commitIndex);
         terms.truncateFrom(index);
         configurations.tailMap(index, true).clear();
-        truncateTail(index);
+        tail.truncateFrom(index);
         if (durable.index() >= index) {
             durable = terms.last();
         }
         epoch++;
-        unsyncedBytes = bytesAfter(durable.index());
+        unsyncedBytes = tail.bytesAfter(durable.index());
         files.announceTruncation(epoch, index);
         journal.tell(new Journal.Truncate(epoch, index));
     }
@@ -180,8 +177,7 @@ final class RaftLog {
         boolean keepsLaterEntries = contains(last);
         if (!keepsLaterEntries) {
             terms = new TermRanges(last);
-            tail.clear();
-            tailBytes = 0;
+            tail.truncateFrom(0);
             configurations.tailMap(0L, false).clear();
             durable = last;
             epoch++;
@@ -190,7 +186,7 @@ final class RaftLog {
         }
         putConfiguration(snapshot);
         durable = durable.index() < last.index() ? last : durable;
-        unsyncedBytes = bytesAfter(durable.index());
+        unsyncedBytes = tail.bytesAfter(durable.index());
     }
 
     private void putConfiguration(Snapshot snapshot) {
@@ -210,8 +206,8 @@ final class RaftLog {
         Invariant.check(
                 contains(persisted.last()), "journal synced %s, which is not in the log at %s", persisted, last());
         durable = persisted.last();
-        unsyncedBytes = bytesAfter(durable.index());
-        evict();
+        unsyncedBytes = tail.bytesAfter(durable.index());
+        tail.evict(limits.tailBytes(), durable.index()); // they can still be read from disk
         return true;
     }
 
@@ -220,62 +216,12 @@ final class RaftLog {
      * entry; empty when the first one is no longer in memory.
      */
     List<Entries> blocks(long index, long upTo, int maxBytes) {
-        List<Entries> blocks = new ArrayList<>();
-        Map.Entry<Long, Entries> at = tail.floorEntry(index);
-        int left = maxBytes;
-        for (long next = index; at != null && next <= upTo && left > 0; at = tail.higherEntry(at.getKey())) {
-            Entries part = at.getValue().from(next).upTo(upTo);
-            if (part.isEmpty() || (!blocks.isEmpty() && part.bytesOf(next) > left)) {
-                break;
-            }
-            Entries fitting = part.limitedTo(left);
-            blocks.add(fitting);
-            left -= fitting.bytes();
-            next = fitting.last().index() + 1;
-            if (fitting.count() < part.count()) {
-                break;
-            }
-        }
-        return blocks;
+        return tail.read(index, upTo, maxBytes);
     }
 
     /** The same as {@link #blocks} to the end of the log, joined into one block. */
     Entries batch(long index, int maxBytes) {
         List<Entries> blocks = blocks(index, last().index(), maxBytes);
         return blocks.isEmpty() ? Entries.EMPTY : Entries.concat(blocks);
-    }
-
-    /**
-     * Removes the oldest durable entries from memory when it holds more than the limit. They can still be read from
-     * disk.
-     */
-    private void evict() {
-        while (tailBytes > limits.tailBytes()
-                && tail.firstEntry().getValue().last().index() <= durable.index()) {
-            tailBytes -= tail.pollFirstEntry().getValue().bytes();
-        }
-    }
-
-    private void truncateTail(long index) {
-        for (Entries cut : List.copyOf(tail.tailMap(index, true).values())) {
-            tail.remove(cut.first().index());
-            tailBytes -= cut.bytes();
-        }
-        Map.Entry<Long, Entries> straddling = tail.lowerEntry(index);
-        if (straddling != null) {
-            Entries kept = straddling.getValue().upTo(index - 1);
-            tailBytes -= straddling.getValue().bytes() - kept.bytes();
-            tail.put(kept.first().index(), kept);
-        }
-    }
-
-    private long bytesAfter(long index) {
-        long bytes = 0;
-        Map.Entry<Long, Entries> block = tail.lastEntry();
-        while (block != null && block.getValue().last().index() > index) {
-            bytes += block.getValue().from(index + 1).bytes();
-            block = tail.lowerEntry(block.getKey());
-        }
-        return bytes;
     }
 }

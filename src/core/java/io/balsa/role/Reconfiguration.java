@@ -91,7 +91,7 @@ final class Reconfiguration {
             append(now.settingBack(setBack.get()));
         } else if (pending.isPresent()) {
             advance(pending.get(), now);
-        } else if (agreedFormatLevel() > now.formatLevel()) {
+        } else if (now.formatLevel() < node.formats().agreed() && agreedFormatLevel() > now.formatLevel()) {
             append(now.atFormatLevel(agreedFormatLevel()));
         }
     }
