@@ -15,18 +15,23 @@ import java.util.concurrent.TimeUnit;
 final class Borrower {
     private static final ScheduledExecutorService TIMER = createTimer();
 
+    /** The timer goes on watching a thread that borrows so many tasks between checks, to save waking the timer. */
+    private static final int BUSY = 32;
+
     private final SharingPool own;
     private final Limits limits;
     private final Deque<Loan> loans = new ArrayDeque<>();
     private boolean watched;
+    private int loansSinceCheck;
+    private long waitingSince;
     private boolean running;
     private long runningSince;
     private boolean replaced;
 
     /**
-     * @param turnNanos after this time with borrowed tasks, the thread begins no further one
-     * @param checkNanos the longest time for which a borrowed task waits, and half of the longest time for which it
-     *     keeps the thread from its pool
+     * @param turnNanos after this time with borrowed tasks, the thread begins no further one; a check gives back tasks
+     *     that have waited as long
+     * @param checkNanos the time between two checks; a check replaces a thread that has run borrowed tasks as long
      */
     record Limits(long turnNanos, long checkNanos) {
         static final Limits USUAL = new Limits(1_000_000, 10_000_000);
@@ -63,7 +68,11 @@ final class Borrower {
     }
 
     synchronized void borrow(Runnable task, SharingPool lender) {
+        if (loans.isEmpty()) {
+            waitingSince = System.nanoTime();
+        }
         loans.add(new Loan(task, lender));
+        loansSinceCheck++;
         watch();
     }
 
@@ -100,22 +109,26 @@ final class Borrower {
     private void watch() {
         if (!watched) {
             watched = true;
-            Future<?> unused = TIMER.schedule(this::check, limits.checkNanos(), TimeUnit.NANOSECONDS);
+            // All threads are checked at the same moments, so that the timer wakes once for them.
+            long delay = limits.checkNanos() - Math.floorMod(System.nanoTime(), limits.checkNanos());
+            Future<?> unused = TIMER.schedule(this::check, delay, TimeUnit.NANOSECONDS);
         }
     }
 
     private synchronized void check() {
+        long now = System.nanoTime();
         watched = false;
-        giveAllBack();
-        if (!running || replaced) {
-            return;
+        if (now - waitingSince >= limits.turnNanos()) {
+            giveAllBack();
         }
-        replaced = own.mayGrow() && System.nanoTime() - runningSince >= limits.checkNanos();
-        if (replaced) {
+        if (running && !replaced && own.mayGrow() && now - runningSince >= limits.checkNanos()) {
+            replaced = true;
             own.grow();
-        } else {
+        }
+        if (!loans.isEmpty() || (running && !replaced) || loansSinceCheck >= BUSY) {
             watch();
         }
+        loansSinceCheck = 0;
     }
 
     private void giveAllBack() {
