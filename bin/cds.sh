@@ -53,9 +53,9 @@ failed() {
     cat out >&2
     fail 70 "$1" "its output is above"
 }
-# With an empty BALSA_ARCHIVE the scripts ignore an existing archive: Java cannot create one while it uses one.
+# Runs a program without an existing archive, and lists the classes that it loads.
 train() {
-    BALSA_ARCHIVE='' JAVA_OPTS="-Xmx256m -XX:ArchiveClassesAtExit=$1.jsa -Xlog:disable -Xlog:all=error:stderr"
+    BALSA_ARCHIVE='' JAVA_OPTS="-Xmx256m -XX:DumpLoadedClassList=$1.classes -Xlog:disable -Xlog:all=error:stderr"
     export BALSA_ARCHIVE JAVA_OPTS
     shift
     exec "$@"
@@ -88,17 +88,32 @@ until start "$tries"; do
     # Exit code 6: the address is in use.
     [ "$tries" -lt 5 ] && [ "$ended" = 6 ] || failed "the node has not come up"
 done
-(train client "$home/bin/client.sh" --endpoints "127.0.0.1:$port" --timeout 2m put greeting hello) >client.out 2>&1 || {
+printf '%s\n' 'put greeting hello' 'get greeting' status >verbs
+(train client "$home/bin/client.sh" --endpoints "127.0.0.1:$port" --timeout 2m) <verbs >client.out 2>&1 || {
     mv client.out out
     failed "the client has failed"
 }
+# For the classes of HTTP. The archive works without them too.
+"$java" -cp "$lib/*" io.balsa.launcher.HealthCheck "http://127.0.0.1:$((port + 1000))/api/v1/kv/greeting" >/dev/null 2>&1 || true
 # Waits until the node has warmed up, some seconds after its start. Only then has it used all classes that nodes use.
 sleep 10
 kill "$node"
 wait "$node" || failed "the node has not ended in order"
 node=
+
+# Unlike an archive that a program writes at its exit, this kind also has old class files and ready objects of the JDK.
+dump() {
+    exec "$java" -Xshare:dump -XX:+UseG1GC -XX:SharedClassListFile="$1.classes" -XX:SharedArchiveFile="$1.jsa" -cp "$lib/*"
+}
+: >out
+(dump node) >>out 2>&1 &
+node=$!
+(dump client) >>out 2>&1 || failed "Java has not made client.jsa"
+ended=0
+wait "$node" || ended=$?
+node=
+[ "$ended" = 0 ] || failed "Java has not made node.jsa"
 for name in node client; do
-    [ -f "$name.jsa" ] || failed "Java has not made $name.jsa"
     cp "$name.jsa" "$place/$name.jsa.$$"
 done
 for name in node client; do

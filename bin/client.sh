@@ -20,9 +20,10 @@ if [ -p /dev/stdout ] || [ -S /dev/stdout ]; then pipe=true; fi
 
 archive client
 
-# Starts fast: a verb ends before the C2 compiler would have warmed up.
+# Starts fast: a verb ends before the C2 compiler would have warmed up, before inlining pays off, and before the
+# first garbage collection.
 exec "$java" \
-    -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xshare:auto \
+    -XX:TieredStopAtLevel=1 -XX:C1MaxInlineSize=10 -XX:C1MaxInlineLevel=2 -XX:+UseSerialGC -XX:NewRatio=1 -Xshare:auto \
     -XX:+IgnoreUnrecognizedVMOptions --sun-misc-unsafe-memory-access=allow \
     ${archive:+"-XX:SharedArchiveFile=$archive"} ${archive:+"-Xlog:cds*=off"} \
     -Dbalsa.home="$home" -Dbalsa.stdin.terminal=$stdin -Dbalsa.stdout.terminal=$stdout \

@@ -16,9 +16,12 @@ archive node
 # The compile commands are for code that runs most while a node starts: it reads the configuration, creates lambdas and
 # fills maps. Compiled as early as other code, it would take up to half a second of each start on few cores. What
 # commands need of it is compiled a moment later, because it is called all the time.
+# The limits for inlining cut the work of the compiler to a third. Without them it copies Pekko's code into every caller,
+# and takes a third of two cores during the first minute of load.
 exec "$java" \
     -XX:+UseG1GC -XX:MaxGCPauseMillis=50 -XX:+ExitOnOutOfMemoryError -Xshare:auto \
     -XX:+IgnoreUnrecognizedVMOptions --sun-misc-unsafe-memory-access=allow \
+    -XX:MaxInlineLevel=4 -XX:FreqInlineSize=60 -XX:InlineSmallCode=500 -XX:C1MaxInlineSize=10 -XX:C1MaxInlineLevel=2 \
     -XX:CompileCommand=quiet \
     '-XX:CompileCommand=CompileThresholdScaling,com/typesafe/config/impl/*.*,5.0' \
     '-XX:CompileCommand=CompileThresholdScaling,java/lang/*.*,10.0' \

@@ -12,6 +12,8 @@ COPY conf /opt/balsa/conf/
 COPY lib /opt/balsa/lib/
 
 RUN install -d -m 0700 -o 10001 -g 10001 /data
+# Class archives for faster starts. The image also works without them.
+RUN /opt/balsa/bin/cds.sh || true
 USER 10001:10001
 # This has priority over raft.data-dir in a file, so that the data is always in the volume.
 ENV RAFT_DATA_DIR=/data

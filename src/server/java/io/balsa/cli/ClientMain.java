@@ -6,6 +6,7 @@ import io.balsa.cli.show.Output;
 import io.balsa.config.ClientConfig;
 import io.balsa.config.InstalledFile;
 import io.balsa.config.host.NameCache;
+import io.balsa.config.system.Preloading;
 import io.balsa.show.Answer;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -117,6 +118,7 @@ public final class ClientMain implements Callable<Integer>, Console, AutoCloseab
     }
 
     public static void main(String... args) {
+        Preloading.start();
         NameCache.keepShort();
         // Before any other thread logs: otherwise slf4j holds its lines back and prints a warning on standard error.
         LoggerFactory.getILoggerFactory();

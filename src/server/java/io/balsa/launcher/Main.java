@@ -4,6 +4,7 @@ import io.balsa.cli.typing.UnknownOption;
 import io.balsa.config.NodeConfig;
 import io.balsa.config.Settings;
 import io.balsa.config.host.NameCache;
+import io.balsa.config.system.Preloading;
 import io.balsa.measure.ProgramInfo;
 import io.balsa.show.EffectiveConfig;
 import java.nio.file.Path;
@@ -81,6 +82,7 @@ public final class Main implements Callable<Integer> {
     }
 
     public static void main(String... args) {
+        Preloading.start();
         NameCache.keepShort();
         int code = isSingleFileName(args)
                 ? new NodeStarter(System.err::println).node(Path.of(args[0]))

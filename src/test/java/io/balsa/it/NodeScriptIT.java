@@ -79,9 +79,7 @@ final class NodeScriptIT {
                 Shell.HOME.resolve("bin/client.sh").toString(),
                 "--help");
         assertThat(here.code()).as(here.err()).isZero();
-        assertThat(loaded)
-                .content()
-                .containsPattern("io\\.balsa\\.cli\\.ClientMain source: shared objects file \\(top\\)");
+        assertThat(loaded).content().containsPattern("io\\.balsa\\.cli\\.ClientMain source: shared objects file");
 
         Path home = unpack(Files.createDirectory(folder.resolve("elsewhere")));
         assertThat(Shell.run("sh", "-c", "cp -r " + Shell.HOME + "/lib/cds-* " + home + "/lib")
@@ -114,6 +112,18 @@ final class NodeScriptIT {
         assertThat(Shell.run(cache, "script", "-qec", inTerminal, "/dev/null").text())
                 .doesNotContain("the next starts are faster");
         assertThat(made).content().isEqualTo("once\n");
+    }
+
+    @Test
+    void aServiceMayAskForTheArchives() throws Exception {
+        Path home = unpack(Files.createDirectory(folder.resolve("service")));
+        Path made = folder.resolve("made");
+        Files.writeString(home.resolve("bin/cds.sh"), "#!/bin/sh\necho once >>" + made + "\n");
+
+        Shell.Result started = Shell.run(Map.of("BALSA_MAKE_ARCHIVE", "1"), home + "/bin/node.sh", "--version");
+
+        assertThat(started.err()).contains("the next starts are faster");
+        Waiting.await("it is made", () -> Files.exists(made));
     }
 
     private static Path unpack(Path place) throws Exception {

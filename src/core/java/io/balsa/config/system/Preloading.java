@@ -1,0 +1,37 @@
+package io.balsa.config.system;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
+import com.typesafe.config.ConfigFactory;
+import io.balsa.model.EntryId;
+import java.io.IOException;
+import org.apache.pekko.annotation.InternalApi;
+
+/**
+ * Prepares libraries on a second core while a program starts. The start of an actor system is one long chain of steps,
+ * and each library needs much time at its first use.
+ */
+@InternalApi
+public final class Preloading {
+    private Preloading() {}
+
+    /** Returns at once. Nothing depends on the result: a step that is not ready is done by the thread that needs it. */
+    public static void start() {
+        if (Runtime.getRuntime().availableProcessors() > 1) {
+            Thread thread = new Thread(Preloading::load, "preloading");
+            thread.setDaemon(true);
+            thread.start();
+        }
+    }
+
+    /** Must not log, because the log is not configured yet. */
+    private static void load() {
+        try {
+            ConfigFactory.defaultReferenceUnresolved(Preloading.class.getClassLoader()); // the library keeps it
+            ObjectMapper mapper = new CBORMapper();
+            mapper.readValue(mapper.writeValueAsBytes(EntryId.NONE), EntryId.class);
+        } catch (IOException | RuntimeException | LinkageError failed) {
+            // The program meets the same failure, and reports it.
+        }
+    }
+}
