@@ -51,6 +51,19 @@ final class HttpConnectionsIT {
     }
 
     @Test
+    void pipelinedRequestsAreCarriedOutInOrder() throws Exception {
+        String put = "PUT /api/v1/kv/k HTTP/1.1\r\nHost: localhost\r\nContent-Length: 3\r\n\r\n";
+        String get = "GET /api/v1/kv/k HTTP/1.1\r\nHost: localhost\r\n";
+
+        Socket socket = send(put + "old" + get + "\r\n" + put + "new" + get + "Connection: close\r\n\r\n");
+
+        assertThat(socket.getInputStream())
+                .asString(StandardCharsets.UTF_8)
+                .contains("\r\n\r\nold")
+                .endsWith("new");
+    }
+
+    @Test
     void theLongestIdleConnectionGivesWayToANewOne() throws Exception {
         for (int i = 0; i < MANY; i++) {
             assertThat(firstLine(get("/alive"))).isEqualTo("HTTP/1.1 200 OK");
