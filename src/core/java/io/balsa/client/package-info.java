@@ -6,7 +6,7 @@
  *       for programs without actors.
  *   <li>{@link io.balsa.client.RequestQueue} passes commands and queries from any thread to the actor.
  *   <li>{@link io.balsa.client.delivery} batches and repeats requests, {@link io.balsa.client.link} finds the servers
- *       and the leader.
+ *       and the leader, and {@code io.balsa.client.bundle} joins the messages of several clients.
  * </ul>
  *
  * <p>The client numbers its commands in a session, so that the cluster applies a command once even if the client sends

@@ -33,7 +33,7 @@ final class PermitClient {
     private static final Duration LONGEST_ANSWER = Duration.ofMillis(500);
 
     /**
-     * The shortest time between two queries of a waiting thread. Without it, they would follow each other at once when the
+     * The least time between two queries of a thread. Without it, they would follow each other at once when the
      * leader lets no more queries wait, or when there is no leader.
      */
     private static final Duration PAUSE = Duration.ofMillis(100);

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * The requests of clients to a server. Every request carries a number that its answer repeats.
@@ -44,6 +45,30 @@ public sealed interface ClientRequest extends RaftMessage {
             implements ClientRequest {
         public Submit {
             requireNoNulls(commands);
+        }
+    }
+
+    /**
+     * Commands of several sessions, in place of a {@link Submit} for each; answered together by {@link
+     * ClientReply.Submitted}. Each array has one element for each command. Only for servers whose status says that they
+     * can read it.
+     */
+    @InternalApi
+    record Bundle(
+            Target target,
+            long request,
+            Client client,
+            long[] sessions,
+            long[] sequences,
+            long[] firstUnacknowledged,
+            byte[][] commands)
+            implements ClientRequest {
+        public Bundle {
+            requireNoNulls(commands);
+            int count = commands.length;
+            if (sessions.length != count || sequences.length != count || firstUnacknowledged.length != count) {
+                throw new IllegalArgumentException("the arrays of a bundle differ in length");
+            }
         }
     }
 

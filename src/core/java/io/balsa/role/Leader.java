@@ -84,6 +84,7 @@ final class Leader extends Role implements Observer.Leadership {
                 .onMessage(InstallSnapshot.Request.class, this::onOtherLeader)
                 .onMessage(Local.Persisted.class, this::onPersisted) // this server's disk counts toward the majority
                 .onMessage(ClientRequest.Submit.class, this::onSubmit) // §5.3
+                .onMessage(ClientRequest.Bundle.class, this::onBundle) // §5.3
                 .onMessage(ClientRequest.OpenSession.class, this::onOpenSession) // thesis §6.3
                 .onMessage(ClientRequest.CloseSession.class, this::onCloseSession) // thesis §6.3
                 .onMessage(ClientRequest.Query.class, this::mustBeFresh, this::onQuery) // §8, thesis §6.4
@@ -180,13 +181,31 @@ final class Leader extends Role implements Observer.Leadership {
         List<Payload> commands = new ArrayList<>(request.commands().length);
         boolean numbered = request.session() != 0;
         for (byte[] command : request.commands()) {
-            if (command.length > node.settings().limits().maxCommandBytes() + ClientRequest.ROOM) {
+            if (isTooLarge(command)) {
                 return reject(request, Reason.TOO_LARGE);
             }
             long sequence = numbered ? request.firstSequence() + commands.size() : 0;
             commands.add(new Payload.Command(request.session(), sequence, request.firstUnacknowledged(), command));
         }
         return propose(request, commands);
+    }
+
+    private Behavior<RaftMessage> onBundle(ClientRequest.Bundle request) {
+        List<Payload> commands = new ArrayList<>(request.commands().length);
+        for (int i = 0; i < request.commands().length; i++) {
+            byte[] command = request.commands()[i];
+            if (isTooLarge(command)) {
+                return reject(request, Reason.TOO_LARGE);
+            }
+            long session = request.sessions()[i];
+            long sequence = session == 0 ? 0 : request.sequences()[i];
+            commands.add(new Payload.Command(session, sequence, request.firstUnacknowledged()[i], command));
+        }
+        return propose(request, commands);
+    }
+
+    private boolean isTooLarge(byte[] command) {
+        return command.length > node.settings().limits().maxCommandBytes() + ClientRequest.ROOM;
     }
 
     private Behavior<RaftMessage> onOpenSession(ClientRequest.OpenSession request) {

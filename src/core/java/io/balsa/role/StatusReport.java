@@ -55,7 +55,8 @@ final class StatusReport {
                 Optional.of(new AdminReply.FormatLevels(
                         node.reachedFormatLevel(),
                         node.formats().newest(),
-                        node.formats().agreed())));
+                        node.formats().agreed(),
+                        Optional.of(true))));
     }
 
     /** Reports on the machine this server runs on, and on the peers whose messages it refuses. */

@@ -53,9 +53,11 @@ final class FormatLevelTest {
         assertThat(lastIndex()).isEqualTo(3);
         assertThat(formats())
                 .as("before the entry is committed")
-                .isEqualTo(new FormatLevels(1, FormatLevel.NEWEST, FormatLevel.NEWEST));
+                .isEqualTo(new FormatLevels(1, FormatLevel.NEWEST, FormatLevel.NEWEST, Optional.of(true)));
         follow(3);
-        assertThat(formats()).isEqualTo(new FormatLevels(FormatLevel.NEWEST, FormatLevel.NEWEST, FormatLevel.NEWEST));
+        assertThat(formats())
+                .isEqualTo(new FormatLevels(
+                        FormatLevel.NEWEST, FormatLevel.NEWEST, FormatLevel.NEWEST, Optional.of(true)));
         beat(3);
         assertThat(lastIndex()).as("it is taken once").isEqualTo(3);
     }
@@ -80,7 +82,7 @@ final class FormatLevelTest {
         lead();
         beat(2);
         assertThat(lastIndex()).isEqualTo(2);
-        assertThat(formats()).isEqualTo(new FormatLevels(1, FormatLevel.NEWEST, 1));
+        assertThat(formats()).isEqualTo(new FormatLevels(1, FormatLevel.NEWEST, 1, Optional.of(true)));
     }
 
     @Test

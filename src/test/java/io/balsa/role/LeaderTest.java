@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.Consistency;
 import io.balsa.model.EntryId;
+import io.balsa.model.LogEntry;
 import io.balsa.model.NodeId;
 import io.balsa.model.Payload;
 import io.balsa.protocol.AdminRequest;
@@ -66,6 +67,23 @@ final class LeaderTest {
         ClientReply.Submitted done = (ClientReply.Submitted) client.receiveMessage();
         assertThat(done.request()).isEqualTo(7);
         assertThat(done.indexes()).containsExactly(3);
+    }
+
+    @Test
+    void theCommandsOfABundleKeepTheirSessions() {
+        follow(N2, 2);
+        server.received(N2);
+        Client both = new Client(client.getRef(), client.getRef());
+        byte[][] commands = {{1}, {2}};
+
+        server.tell(new ClientRequest.Bundle(
+                TARGET, 7, both, new long[] {10, 20}, new long[] {5, 6}, new long[] {3, 4}, commands));
+
+        assertThat(nextWithEntries(N2).entries())
+                .map(LogEntry::payload)
+                .usingRecursiveFieldByFieldElementComparator()
+                .containsExactly(
+                        new Payload.Command(10, 5, 3, commands[0]), new Payload.Command(20, 6, 4, commands[1]));
     }
 
     @Test

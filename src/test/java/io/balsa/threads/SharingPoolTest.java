@@ -32,7 +32,8 @@ final class SharingPoolTest {
     @Test
     void aChainOfShortTasksStaysOnItsThread() {
         SharingPool transport = pool("transport", Sharing.LENDS, UNLIMITED);
-        pool("journal", Sharing.KEEPS_TASKS, UNLIMITED).execute(() -> raft.execute(() -> transport.execute(this::note)));
+        pool("journal", Sharing.KEEPS_TASKS, UNLIMITED)
+                .execute(() -> raft.execute(() -> transport.execute(this::note)));
 
         assertThat(ranOn).succeedsWithin(LONG).isEqualTo("journal");
     }
@@ -91,7 +92,8 @@ final class SharingPoolTest {
     /** Each task that this thread borrows meanwhile runs only when the timer has checked the thread again. */
     private void hangThroughChecks(int checks) {
         for (int i = 0; i < checks; i++) {
-            CompletableFuture.runAsync(this::note, pool("transport", Sharing.LENDS, UNLIMITED)).join();
+            CompletableFuture.runAsync(this::note, pool("transport", Sharing.LENDS, UNLIMITED))
+                    .join();
         }
         unstuck.complete(null);
     }

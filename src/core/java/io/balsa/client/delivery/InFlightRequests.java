@@ -2,6 +2,7 @@ package io.balsa.client.delivery;
 
 import io.balsa.client.link.Endpoint;
 import io.balsa.protocol.Client;
+import io.balsa.protocol.ClientRequest;
 import io.balsa.protocol.Target;
 import java.security.SecureRandom;
 import java.util.ArrayList;
@@ -54,9 +55,15 @@ public final class InFlightRequests {
 
     void send(PendingRequest pending, Endpoint endpoint, Target target, long now) {
         long request = ++requests;
+        boolean first = pending.attempts() == 0 && !pending.mayBeApplied();
         pending.sent(request, endpoint, now);
         attempts.put(request, new Attempt(pending, endpoint, pending.attempts(), now));
-        endpoint.send(pending.message(new PendingRequest.RequestHeader(target, request, client)), pending.bytes());
+        ClientRequest message = pending.message(new PendingRequest.RequestHeader(target, request, client));
+        if (first) {
+            endpoint.sendFirst(message, pending.bytes());
+        } else {
+            endpoint.send(message, pending.bytes());
+        }
     }
 
     /** Removes and returns the attempt with this request number; none if its request has ended. */
@@ -94,10 +101,13 @@ public final class InFlightRequests {
      * @param quietTime how long it may be silent when a request lets it wait for a change
      */
     OptionalLong silentSince(Endpoint endpoint, long quietTime) {
-        return open.stream()
-                .filter(pending -> pending.isWith(endpoint))
-                .mapToLong(pending ->
-                        Math.max(pending.sentAt(), endpoint.heardAt()) + (pending.answerAfter() > 0 ? quietTime : endpoint.allowance()))
-                .min();
+        long earliest = Long.MAX_VALUE;
+        for (PendingRequest pending : open) {
+            if (pending.isWith(endpoint)) {
+                long allowed = pending.answerAfter() > 0 ? quietTime : endpoint.allowance();
+                earliest = Math.min(earliest, Math.max(pending.sentAt(), endpoint.heardAt()) + allowed);
+            }
+        }
+        return earliest == Long.MAX_VALUE ? OptionalLong.empty() : OptionalLong.of(earliest);
     }
 }

@@ -181,12 +181,14 @@ public final class RequestDispatcher implements CommandBatch.Origin {
 
     /** Returns the nanoseconds until the first silent server must be probed. */
     private long untilProbe(long now) {
-        return endpoints.all().stream()
-                .filter(endpoint -> !endpoint.isLocal())
-                .flatMapToLong(endpoint -> unusedSince(endpoint).stream())
-                .map(since -> Math.min(since + PROBE_AFTER - now, KEEP_LINK_AFTER))
-                .min()
-                .orElse(PROBE_AFTER);
+        long soonest = Long.MAX_VALUE;
+        for (Endpoint endpoint : endpoints.all()) {
+            OptionalLong since = endpoint.isLocal() ? OptionalLong.empty() : unusedSince(endpoint);
+            if (since.isPresent()) {
+                soonest = Math.min(soonest, since.getAsLong() + PROBE_AFTER - now);
+            }
+        }
+        return soonest == Long.MAX_VALUE ? PROBE_AFTER : Math.min(soonest, KEEP_LINK_AFTER);
     }
 
     /** Returns the moment that is {@link #PROBE_AFTER} before the next message to this server is due. */

@@ -75,11 +75,9 @@ public final class Endpoints {
     public Optional<Endpoint> anyServer(long now) {
         Optional<Endpoint> found = Optional.empty();
         for (Endpoint endpoint : known.values()) {
-            if (endpoint.answers(now)) {
+            boolean wantsAnother = found.isEmpty() || (!found.get().isLocal() && isLeader(found.get()));
+            if (wantsAnother && endpoint.answers(now)) {
                 found = Optional.of(endpoint);
-                if (endpoint.isLocal() || !isLeader(endpoint)) {
-                    break;
-                }
             }
         }
         return found;

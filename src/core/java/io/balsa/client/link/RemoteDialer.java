@@ -1,5 +1,6 @@
 package io.balsa.client.link;
 
+import io.balsa.client.bundle.BundlingLink;
 import io.balsa.config.ActorSystemCheck;
 import io.balsa.protocol.link.ArteryLink;
 import io.balsa.protocol.link.Link;
@@ -14,6 +15,6 @@ public final class RemoteDialer implements Dialer {
     @Override
     public Link dial(String address, ActorContext<?> context) {
         ActorSystemCheck.requireClient(context.getSystem().settings().config());
-        return ArteryLink.to(address, context);
+        return BundlingLink.over(ArteryLink.to(address, context), context.getSystem());
     }
 }

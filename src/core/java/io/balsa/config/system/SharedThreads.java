@@ -53,7 +53,10 @@ final class SharedThreads {
                         "raft.transport-dispatcher",
                         POOLED,
                         config.getString("pekko.remote.artery.transport").equals("tcp") ? LENDS : KEEPS_TASKS),
-                new Pool("raft.http-dispatcher", POOLED, PekkoSettings.isSwitchedOn(config, "raft.http.tls") ? KEEPS_TASKS : LENDS),
+                new Pool(
+                        "raft.http-dispatcher",
+                        POOLED,
+                        PekkoSettings.isSwitchedOn(config, "raft.http.tls") ? KEEPS_TASKS : LENDS),
                 new Pool("raft.journal-dispatcher", PINNED, KEEPS_TASKS),
                 new Pool("raft.applier-dispatcher", PINNED, KEEPS_THREAD),
                 new Pool("raft.client-dispatcher", PINNED, KEEPS_TASKS),

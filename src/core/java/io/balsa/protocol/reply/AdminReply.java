@@ -48,8 +48,13 @@ public sealed interface AdminReply {
      * @param cluster the {@link io.balsa.model.FormatLevel} that the cluster has reached
      * @param newest the newest level that this server can read
      * @param agreed the newest level that this server's settings allow
+     * @param bundles whether this server can read a message with commands of several sessions; if missing, it cannot
      */
-    record FormatLevels(int cluster, int newest, int agreed) {}
+    record FormatLevels(int cluster, int newest, int agreed, Optional<Boolean> bundles) {
+        public FormatLevels(int cluster, int newest, int agreed) {
+            this(cluster, newest, agreed, Optional.empty());
+        }
+    }
 
     /**
      * @param voter whether its vote counts

@@ -1,0 +1,162 @@
+package io.balsa.client.bundle;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.client.link.Endpoint;
+import io.balsa.client.link.Endpoints;
+import io.balsa.protocol.AdminRequest;
+import io.balsa.protocol.Client;
+import io.balsa.protocol.ClientRequest;
+import io.balsa.protocol.RaftMessage;
+import io.balsa.protocol.Target;
+import io.balsa.protocol.reply.AdminReply;
+import io.balsa.protocol.reply.ClientReply;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.apache.pekko.actor.testkit.typed.javadsl.BehaviorTestKit;
+import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
+import org.junit.jupiter.api.Test;
+
+/** Which requests share a message, and that each client gets its own answer. */
+final class BundlerTest {
+    private static final Target TARGET = new Target("test", "main");
+
+    private final BehaviorTestKit<Object> bundler = BehaviorTestKit.create(Bundler.create());
+    private final List<RaftMessage> sent = new ArrayList<>();
+    private final BundlingLink link = new BundlingLink(sent::add, bundler.getRef());
+    private final TestInbox<ClientReply> one = TestInbox.create();
+    private final TestInbox<ClientReply> other = TestInbox.create();
+
+    @Test
+    void eachClientGetsTheResultsOfItsCommands() {
+        ClientRequest.Bundle bundle = bundleOfBoth();
+        assertThat(bundle.sessions()).containsExactly(1, 1, 2);
+        assertThat(bundle.sequences()).containsExactly(10, 11, 20);
+        assertThat(bundle.firstUnacknowledged()).containsExactly(5, 5, 10);
+
+        ClientReply.Status done = ClientReply.Status.DONE;
+        ClientReply.Status expired = ClientReply.Status.SESSION_EXPIRED;
+        bundler.run(submitted(bundle.request(), 7, done, done, expired));
+
+        assertThat(one.receiveMessage()).usingRecursiveComparison().isEqualTo(submitted(100, 7, done, done));
+        assertThat(other.receiveMessage()).usingRecursiveComparison().isEqualTo(submitted(200, 9, expired));
+    }
+
+    @Test
+    void aRejectionIsForAll() {
+        bundler.run(rejected(bundleOfBoth().request()));
+
+        one.expectMessage(rejected(100));
+        other.expectMessage(rejected(200));
+    }
+
+    @Test
+    void anAnswerThatDoesNotFitReachesNoClient() {
+        bundler.run(submitted(bundleOfBoth().request(), 7, ClientReply.Status.DONE));
+
+        assertThat(one.hasMessages()).isFalse();
+    }
+
+    @Test
+    void theOldestOfTooManyBundlesIsForgotten() {
+        long oldest = bundleOfBoth().request();
+        IntStream.range(0, Bundler.MOST_UNANSWERED).forEach(more -> bundleOfBoth());
+
+        bundler.run(rejected(oldest));
+        bundler.run(rejected(oldest + 1));
+
+        assertThat(one.getAllReceived()).hasSize(1);
+    }
+
+    @Test
+    void singleRequestsPassUnchangedAndInOrder() {
+        ClientRequest.Submit submit = submit(TARGET, one, 1, new byte[1][1]);
+        ClientRequest close = new ClientRequest.CloseSession(TARGET, 2, submit.client(), 1);
+        link.bundle(submit);
+        link.tell(close);
+
+        assertThat(send()).containsExactly(submit, close);
+    }
+
+    @Test
+    void otherGroupsAndServersGetMessagesOfTheirOwn() {
+        link.bundle(submit(TARGET, one, 1, new byte[1][1]));
+        new BundlingLink(sent::add, bundler.getRef()).bundle(submit(TARGET, other, 2, new byte[1][1]));
+        link.bundle(submit(new Target("test", "second"), other, 3, new byte[1][1]));
+
+        assertThat(send()).hasSize(3).hasOnlyElementsOfType(ClientRequest.Submit.class);
+    }
+
+    @Test
+    void aBundleStaysASmallMessage() {
+        for (int session = 1; session <= 10; session++) {
+            link.bundle(submit(TARGET, one, session, new byte[1][BundlingLink.LARGEST_PART]));
+        }
+
+        assertThat(send())
+                .map(message -> ((ClientRequest.Bundle) message).commands().length)
+                .containsExactly(7, 3);
+    }
+
+    @Test
+    void aServerIsAskedOnceForAllClients() {
+        TestInbox<AdminReply> answers = TestInbox.create();
+        link.probe(new AdminRequest.GetStatus(TARGET, 1, answers.getRef()));
+        link.probe(new AdminRequest.GetStatus(TARGET, 2, answers.getRef()));
+        assertThat(send()).hasSize(1);
+
+        bundler.run(new AdminReply.Foreign(((AdminRequest) sent.get(0)).request(), "other", "main"));
+
+        assertThat(answers.getAllReceived()).map(AdminReply::request).containsExactly(1L, 2L);
+    }
+
+    @Test
+    void anOlderServerGetsNoBundle() {
+        Endpoint server = new Endpoints(address -> link).at("server");
+        ClientRequest.Submit submit = submit(TARGET, one, 1, new byte[1][1]);
+        List.of(submit, submit).forEach(request -> server.sendFirst(request, 1));
+        assertThat(send()).hasSize(2);
+
+        server.readsBundles(true);
+        List.of(submit, submit).forEach(request -> server.sendFirst(request, 1));
+        assertThat(send()).hasSize(1);
+    }
+
+    private ClientRequest.Bundle bundleOfBoth() {
+        link.bundle(submit(TARGET, one, 1, new byte[2][1]));
+        link.bundle(submit(TARGET, other, 2, new byte[1][1]));
+        assertThat(send()).hasSize(1);
+        return (ClientRequest.Bundle) sent.get(0);
+    }
+
+    /** Lets the bundler handle its mailbox, and returns what it has sent. */
+    private List<RaftMessage> send() {
+        sent.clear();
+        while (bundler.selfInbox().hasMessages()) {
+            bundler.runOne();
+        }
+        return sent;
+    }
+
+    private static ClientRequest.Submit submit(
+            Target target, TestInbox<ClientReply> of, long session, byte[][] commands) {
+        Client client = new Client(of.getRef(), of.getRef());
+        return new ClientRequest.Submit(target, 100 * session, client, session, 10 * session, 5 * session, commands);
+    }
+
+    private static ClientReply submitted(long request, long firstIndex, ClientReply.Status... statuses) {
+        long[] indexes =
+                LongStream.range(firstIndex, firstIndex + statuses.length).toArray();
+        byte[][] replies = LongStream.of(indexes)
+                .mapToObj(index -> new byte[] {(byte) index})
+                .toArray(byte[][]::new);
+        return new ClientReply.Submitted(request, statuses, indexes, replies);
+    }
+
+    private static ClientReply rejected(long request) {
+        return new ClientReply.Rejected(request, ClientReply.Reason.NOT_LEADER, Optional.of("elsewhere"));
+    }
+}

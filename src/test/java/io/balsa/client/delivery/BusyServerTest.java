@@ -1,0 +1,37 @@
+package io.balsa.client.delivery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A client adds no load to a server that has become slow, and still leaves one that has failed. */
+final class BusyServerTest {
+    private static final String LEADER = DispatcherHarness.S1;
+
+    private final DispatcherHarness client = DispatcherHarness.withRoom();
+
+    @BeforeEach
+    void theLeaderTakesLongToOpenASession() {
+        client.leads(LEADER).submit(1);
+        client.passes(Duration.ofMillis(400)).opensSession(LEADER, 7).asked();
+    }
+
+    @Test
+    void itIsProbedOnlyAfterTwiceThatTime() {
+        assertThat(client.passes(Duration.ofMillis(880)).asked()).isEmpty();
+        assertThat(client.countFor(LEADER)).isEqualTo(1);
+
+        assertThat(client.passes(Duration.ofMillis(20)).asked()).contains(LEADER, DispatcherHarness.S2);
+    }
+
+    @Test
+    void quickAnswersEndTheAllowance() {
+        for (int index = 1; index <= 6; index++) {
+            client.applies(client.getsCommands(LEADER), index).submit(1);
+        }
+
+        assertThat(client.passes(Duration.ofMillis(120)).asked()).contains(LEADER);
+    }
+}
