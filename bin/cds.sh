@@ -28,6 +28,8 @@ fail() {
     echo "hint: $3" >&2
     exit "$1"
 }
+# Settings in the environment belong to a real node, and may name its data folder.
+for variable in $(env | sed -n 's/^\(RAFT_[A-Z0-9_]*\)=.*/\1/p'); do unset "$variable"; done
 archive_folders
 place=$beside
 mkdir -p "$place" 2>/dev/null && [ -w "$place" ] || place=$cache

@@ -133,13 +133,12 @@ archive() {
         [ ! -r "$archive" ] || return 0
     done
     archive=
-    [ -n "${BALSA_MAKE_ARCHIVE:-}" ] || { [ -t 1 ] && [ -t 2 ]; } || return 0
-    [ $new = false ] || [ -d "$beside" ] || [ -d "$cache" ] || learn
+    [ $new = false ] || [ ! -t 1 ] || [ ! -t 2 ] || [ -d "$beside" ] || [ -d "$cache" ] || learn
 }
 
 # Creates the archives in the background with low priority, when the first program that is started from a terminal has
-# ended or after half a minute. The folder shows that this was tried, so it happens once. Services and scripts must ask
-# for it with BALSA_MAKE_ARCHIVE, because it needs memory that a limit for the node may not allow.
+# ended or after half a minute. The folder shows that this was tried, so it happens once. It never happens for services
+# and scripts.
 learn() {
     mkdir "$beside" 2>/dev/null || mkdir -p "$cache" 2>/dev/null || return 0
     echo "(the next starts are faster: bin/cds.sh prepares them in the background, once)" >&2

@@ -114,18 +114,6 @@ final class NodeScriptIT {
         assertThat(made).content().isEqualTo("once\n");
     }
 
-    @Test
-    void aServiceMayAskForTheArchives() throws Exception {
-        Path home = unpack(Files.createDirectory(folder.resolve("service")));
-        Path made = folder.resolve("made");
-        Files.writeString(home.resolve("bin/cds.sh"), "#!/bin/sh\necho once >>" + made + "\n");
-
-        Shell.Result started = Shell.run(Map.of("BALSA_MAKE_ARCHIVE", "1"), home + "/bin/node.sh", "--version");
-
-        assertThat(started.err()).contains("the next starts are faster");
-        Waiting.await("it is made", () -> Files.exists(made));
-    }
-
     private static Path unpack(Path place) throws Exception {
         Path archive = Path.of(System.getProperty("balsa.distribution") + ".tar.gz");
         assertThat(Shell.run("tar", "-xzf", archive.toString(), "-C", place.toString())
