@@ -54,7 +54,7 @@ final class Bundler extends AbstractBehavior<Object> {
     record Question(Link link, boolean probe, AdminRequest.GetStatus request) {}
 
     /** Any other message. It must not overtake commands. */
-    record Alone(Link link, RaftMessage message) {}
+    record Alone(Link link, boolean large, RaftMessage message) {}
 
     private record Destination(Link link, boolean probe, Target target) {}
 
@@ -112,7 +112,11 @@ final class Bundler extends AbstractBehavior<Object> {
 
     private Behavior<Object> onAlone(Alone alone) {
         sendCommands(alone.link());
-        alone.link().tell(alone.message());
+        if (alone.large()) {
+            alone.link().bulk(alone.message());
+        } else {
+            alone.link().tell(alone.message());
+        }
         return this;
     }
 

@@ -10,7 +10,7 @@ import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
 
-/** A link whose small messages pass the {@link Bundler} of the actor system. */
+/** A link whose messages pass the {@link Bundler} of the actor system. */
 public final class BundlingLink implements Link {
     /** The most bytes of commands in a request that may be bundled. No server refuses so few as too large. */
     public static final int LARGEST_PART = ClientRequest.ROOM;
@@ -51,12 +51,12 @@ public final class BundlingLink implements Link {
         bundler.tell(
                 message instanceof AdminRequest.GetStatus question
                         ? new Bundler.Question(link, false, question)
-                        : new Bundler.Alone(link, message));
+                        : new Bundler.Alone(link, false, message));
     }
 
     @Override
     public void bulk(RaftMessage message) {
-        link.bulk(message);
+        bundler.tell(new Bundler.Alone(link, true, message));
     }
 
     @Override

@@ -19,10 +19,14 @@ import org.apache.pekko.annotation.InternalApi;
 /** The open requests, in the order in which they were accepted, and every attempt that may still be answered. */
 @InternalApi
 public final class InFlightRequests {
+    /** The replies of a full bundle fit into one message if none has more bytes. */
+    private static final int SMALL_REPLY = 2048;
+
     private final Client client;
     private final Set<PendingRequest> open = new LinkedHashSet<>();
     private final Map<Long, Attempt> attempts = new HashMap<>();
     private long requests;
+    private boolean repliesAreLarge;
 
     /** One message to one server for a request. */
     record Attempt(PendingRequest pending, Endpoint endpoint, int number, long sentAt) {
@@ -59,10 +63,18 @@ public final class InFlightRequests {
         pending.sent(request, endpoint, now);
         attempts.put(request, new Attempt(pending, endpoint, pending.attempts(), now));
         ClientRequest message = pending.message(new PendingRequest.RequestHeader(target, request, client));
-        if (first) {
+        if (first && !repliesAreLarge) {
             endpoint.sendFirst(message, pending.bytes());
         } else {
             endpoint.send(message, pending.bytes());
+        }
+    }
+
+    /** Keeps commands out of bundles while their replies are large. */
+    void noteReplies(byte[][] replies) {
+        repliesAreLarge = false;
+        for (byte[] reply : replies) {
+            repliesAreLarge |= reply != null && reply.length > SMALL_REPLY;
         }
     }
 
@@ -104,7 +116,7 @@ public final class InFlightRequests {
         long earliest = Long.MAX_VALUE;
         for (PendingRequest pending : open) {
             if (pending.isWith(endpoint)) {
-                long allowed = pending.answerAfter() > 0 ? quietTime : endpoint.allowance();
+                long allowed = pending.answerAfter() > 0 ? quietTime : pending.allowance();
                 earliest = Math.min(earliest, Math.max(pending.sentAt(), endpoint.heardAt()) + allowed);
             }
         }

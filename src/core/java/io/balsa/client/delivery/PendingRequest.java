@@ -152,9 +152,14 @@ public abstract class PendingRequest {
         doubtful = whole.mayBeApplied();
     }
 
+    /** Returns the {@link Endpoint#allowance} for the latest attempt, as far as it leaves time for another server. */
+    long allowance() {
+        return Math.max(0, Math.min(server.orElseThrow().allowance(), (deadline - sentAt) / 5));
+    }
+
     /** Returns whether the latest attempt counts as lost. */
     final boolean isLost(long now) {
         int doublings = Math.min(requests.size() - 1, MOST_DOUBLINGS);
-        return !waiting && now - sentAt - answerAfter() - server.orElseThrow().allowance() >= LOST << doublings;
+        return !waiting && now - sentAt - answerAfter() - allowance() >= LOST << doublings;
     }
 }

@@ -109,6 +109,12 @@ public final class SingleRequest<T> extends PendingRequest {
         return message.apply(header);
     }
 
+    /** It may renew a short session, which must find a new leader at once. */
+    @Override
+    long allowance() {
+        return 0;
+    }
+
     @Override
     long bytes() {
         return bytes;

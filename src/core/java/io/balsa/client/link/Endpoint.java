@@ -114,6 +114,7 @@ public final class Endpoint {
     /** Records that the server has not answered in time. */
     public void fellSilent() {
         answering = false;
+        readsBundles = false; // it may come back with an older version
     }
 
     /**

@@ -77,8 +77,10 @@ final class BundlerTest {
         ClientRequest close = new ClientRequest.CloseSession(TARGET, 2, submit.client(), 1);
         link.bundle(submit);
         link.tell(close);
+        link.bundle(submit);
+        link.bulk(close);
 
-        assertThat(send()).containsExactly(submit, close);
+        assertThat(send()).containsExactly(submit, close, submit, close);
     }
 
     @Test

@@ -27,6 +27,13 @@ final class BusyServerTest {
     }
 
     @Test
+    void aRenewalGetsNoAllowance() {
+        client.run(SingleRequest.submit(8, 1, new byte[1]));
+
+        assertThat(client.passes(Duration.ofMillis(100)).asked()).contains(LEADER);
+    }
+
+    @Test
     void quickAnswersEndTheAllowance() {
         for (int index = 1; index <= 6; index++) {
             client.applies(client.getsCommands(LEADER), index).submit(1);
