@@ -355,7 +355,7 @@ public final class KeptSession implements AutoCloseable {
         }
     }
 
-    /** Repeats it once if it has no answer: the client repeats lost messages too late for a short session. */
+    /** Sends a renewal, and once more if it has no answer. The client repeats too late for a short session. */
     private void sendRenewal(long sequence) {
         send(sequence);
         after(TimeUnit.NANOSECONDS.toMillis(lifetime / 6), () -> send(sequence));

@@ -109,7 +109,7 @@ public final class SingleRequest<T> extends PendingRequest {
         return message.apply(header);
     }
 
-    /** It may renew a short session, which must find a new leader at once. */
+    /** This request may renew a short session, which must find a new leader at once. */
     @Override
     long allowance() {
         return 0;
