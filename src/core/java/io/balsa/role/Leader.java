@@ -7,6 +7,7 @@ import io.balsa.machine.Applier;
 import io.balsa.machine.SessionMachine;
 import io.balsa.model.Entries;
 import io.balsa.model.EntryId;
+import io.balsa.model.FormatLevel;
 import io.balsa.model.Invariant;
 import io.balsa.model.LogEntry;
 import io.balsa.model.NodeId;
@@ -209,6 +210,9 @@ final class Leader extends Role implements Observer.Leadership {
     }
 
     private Behavior<RaftMessage> onOpenSession(ClientRequest.OpenSession request) {
+        if (request.expireAfterMillis().isPresent() && expectsKeptSessions()) {
+            return reject(request, Reason.BUSY);
+        }
         Settings.Sessions limits = node.settings().sessions();
         long longest = limits.expireAfter().toMillis();
         return propose(
@@ -219,6 +223,12 @@ final class Leader extends Role implements Observer.Leadership {
                         limits.window(),
                         Math.min(Math.max(1, request.expireAfterMillis().orElse(longest)), longest),
                         limits.maxReplyBytes())));
+    }
+
+    /** A new cluster has a leader before its last node has said which formats it reads. A client should ask again. */
+    private boolean expectsKeptSessions() {
+        return node.clock().isWithin(node.clock().timing().firstWord(), electedAt)
+                && reconfiguration.mayRiseTo(FormatLevel.THIRD);
     }
 
     private Behavior<RaftMessage> onCloseSession(ClientRequest.CloseSession request) {

@@ -201,6 +201,14 @@ final class Peers {
                 .orElse(FormatLevel.NEWEST);
     }
 
+    /** Whether another member has said that it does not agree to this format level. */
+    boolean holdBack(int formatLevel) {
+        return members.keySet().stream()
+                .filter(member -> !member.equals(self) && knows(member))
+                .flatMap(member -> link(member).formats().stream())
+                .anyMatch(formats -> formats.agreed() < formatLevel);
+    }
+
     /** Whether the peer is up and its priority allows it to lead. */
     boolean mayLead(NodeId peer) {
         return !isQuiet(peer) && links.get(peer).priority() > 0;

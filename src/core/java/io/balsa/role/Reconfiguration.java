@@ -96,6 +96,13 @@ final class Reconfiguration {
         }
     }
 
+    /** Whether the log is below this format level, and no member has said that it must stay there. */
+    boolean mayRiseTo(int formatLevel) {
+        return node.log().configuration().formatLevel() < formatLevel
+                && node.formats().agreed() >= formatLevel
+                && !node.peers().holdBack(formatLevel);
+    }
+
     /** The newest format level that all members agree to. */
     private int agreedFormatLevel() {
         return Math.min(node.formats().agreed(), node.peers().agreedFormatLevel());

@@ -12,6 +12,8 @@ import io.balsa.model.FormatLevel;
 import io.balsa.model.Sender;
 import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.AppendEntries;
+import io.balsa.protocol.Client;
+import io.balsa.protocol.ClientRequest;
 import io.balsa.protocol.Hello;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.AdminReply;
@@ -19,6 +21,9 @@ import io.balsa.protocol.reply.AdminReply.Condition;
 import io.balsa.protocol.reply.AdminReply.FormatLevels;
 import io.balsa.protocol.reply.AdminReply.MembersChanged;
 import io.balsa.protocol.reply.AdminReply.Refused;
+import io.balsa.protocol.reply.ClientReply;
+import io.balsa.protocol.reply.ClientReply.Reason;
+import io.balsa.protocol.reply.ClientReply.Rejected;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,6 +40,7 @@ final class FormatLevelTest {
 
     private ServerHarness server = new ServerHarness(3);
     private final TestProbe<AdminReply> operator = server.kit().createTestProbe();
+    private final TestProbe<ClientReply> client = server.kit().createTestProbe();
 
     @AfterEach
     void close() {
@@ -62,14 +68,41 @@ final class FormatLevelTest {
         assertThat(lastIndex()).as("it is taken once").isEqualTo(3);
     }
 
+    /** Two nodes of a new cluster can elect a leader that does not hear the third one yet. */
+    @Test
+    void aKeptSessionWaitsForTheLastNodeOfANewCluster() {
+        leadWithoutN3();
+
+        assertThat(appendsKeptSession()).isFalse();
+        assertThat(client.expectMessageClass(Rejected.class).reason()).isEqualTo(Reason.BUSY);
+
+        for (int i = 0; i < 26; i++) {
+            beat(2);
+        }
+        assertThat(appendsKeptSession())
+                .as("after first-word-timeout, so that its answer tells the level")
+                .isTrue();
+    }
+
+    @Test
+    void aKeptSessionDoesNotWaitForAnOlderNode() {
+        server.announceFormats(N2, TODAYS);
+        server.announceFormats(N3, Hello.Formats.FIRST);
+        lead();
+
+        assertThat(appendsKeptSession()).isTrue();
+    }
+
+    @Test
+    void aKeptSessionDoesNotWaitAtTheNewestLevel() {
+        reachTheNewest();
+
+        assertThat(appendsKeptSession()).isTrue();
+    }
+
     @Test
     void aMemberThatIsDownMayComeBackWithAnOlderVersion() {
-        allReadTheNewest();
-        server.pass(300);
-        server.silence(N3);
-        server.tell(ServerHarness.heartbeat(N2, server.term() + 1, EntryId.NONE));
-        server.pass(1000);
-        lead();
+        leadWithoutN3();
         beat(2);
         assertThat(formats().cluster()).isEqualTo(FormatLevel.FIRST);
     }
@@ -131,9 +164,25 @@ final class FormatLevelTest {
         assertThat(lastIndex()).isEqualTo(2);
     }
 
+    private boolean appendsKeptSession() {
+        long before = lastIndex();
+        Client receiver = new Client(client.ref(), client.ref());
+        server.tell(new ClientRequest.OpenSession(TARGET, 1, receiver, Optional.of(1000L)));
+        return lastIndex() > before;
+    }
+
     private List<Refused> refused() {
         server.tell(new AdminRequest.GetCondition(TARGET, 1, operator.ref()));
         return ((Condition) operator.receiveMessage()).refused();
+    }
+
+    private void leadWithoutN3() {
+        allReadTheNewest();
+        server.pass(300);
+        server.silence(N3);
+        server.tell(ServerHarness.heartbeat(N2, server.term() + 1, EntryId.NONE));
+        server.pass(1000);
+        lead();
     }
 
     private void reachTheNewest() {
