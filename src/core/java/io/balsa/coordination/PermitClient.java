@@ -153,7 +153,7 @@ final class PermitClient {
         boolean decided = false;
         try {
             LockReply reply = decode(deadline.await(asked));
-            reply = reply.status() == LockReply.Status.WAITING ? awaitGrant(attempt, deadline) : reply;
+            reply = reply.status() == LockReply.Status.WAITING ? awaitGrant(attempt, deadline, reply) : reply;
             if (!attempt.session().isAlive()) {
                 throw new SessionLostException("the session has ended before the answer came");
             }
@@ -169,8 +169,25 @@ final class PermitClient {
         }
     }
 
-    /** Waits in the queue for the grant. Returns {@code WAITING} when the time is over before. */
-    private LockReply awaitGrant(Attempt attempt, Deadline deadline) throws TimeoutException, InterruptedException {
+    /**
+     * Waits in the queue for the grant. Returns {@code WAITING} when the time is over before, and the cluster has said
+     * so at its end. A short wait leaves too little time for that answer, but then the first one is just as recent.
+     */
+    private LockReply awaitGrant(Attempt attempt, Deadline deadline, LockReply first)
+            throws TimeoutException, InterruptedException {
+        boolean isShort = deadline.left().compareTo(LONGEST_ANSWER) <= 0;
+        try {
+            return askUntilGranted(attempt, deadline);
+        } catch (TimeoutException late) {
+            if (isShort) {
+                return first;
+            }
+            throw late;
+        }
+    }
+
+    private LockReply askUntilGranted(Attempt attempt, Deadline deadline)
+            throws TimeoutException, InterruptedException {
         Duration answer = min(deadline.left().dividedBy(5), LONGEST_ANSWER);
         while (true) {
             Deadline nextQuery = Deadline.after(PAUSE);

@@ -19,7 +19,7 @@ public final class SharedLock {
      * Waits for the lock.
      *
      * @param timeout how long to wait for the lock, and for the answer of the cluster. Use {@link #tryAcquire} to get
-     *     the lock only if it is free
+     *     the lock only if it is free. If no session can be opened, the wait ends after {@code raft.client.timeout}
      * @throws TakenException when another owner certainly has it
      * @throws UnavailableException when the cluster does not answer in time. The lock is not held then
      */

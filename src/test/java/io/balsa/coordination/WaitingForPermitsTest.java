@@ -61,6 +61,21 @@ final class WaitingForPermitsTest {
         assertThat(one.lock("a").acquire(LONG).isHeld()).isTrue();
     }
 
+    /** This cluster never answers a query that waits in vain. */
+    @Test
+    void aShortWaitNeedsNoSecondAnswerToKnowThatTheLockIsTaken() {
+        one.lock("a").acquire(LONG);
+
+        assertThatThrownBy(() -> one.lock("a").acquire(SHORT)).isInstanceOf(TakenException.class);
+    }
+
+    @Test
+    void aLongWaitWithoutASecondAnswerDoesNotSayTaken() {
+        one.lock("a").acquire(LONG);
+
+        assertThatThrownBy(() -> one.lock("a").acquire(Duration.ofSeconds(2))).isInstanceOf(UnavailableException.class);
+    }
+
     @Test
     void withoutASessionTheLockIsCertainlyNotAcquired() {
         cluster.leaveOpeningsUnanswered(1);

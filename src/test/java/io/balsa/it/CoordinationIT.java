@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What programs share through a cluster, each program as a client of another node. */
 final class CoordinationIT {
-    private static final Duration SOON = Duration.ofMillis(300);
+    private static final Duration SOON = Duration.ofSeconds(3);
     private static final Duration LONG = Duration.ofSeconds(30);
 
     private static EmbeddedCluster cluster;
@@ -40,7 +40,7 @@ final class CoordinationIT {
         List<Raft> nodes = cluster.all();
         cluster.leader();
         one = Coordination.of(nodes.get(0));
-        other = Coordination.of(nodes.get(1), Duration.ofSeconds(2));
+        other = Coordination.of(nodes.get(1), Duration.ofSeconds(6));
     }
 
     @AfterAll
