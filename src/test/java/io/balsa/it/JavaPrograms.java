@@ -63,7 +63,23 @@ final class JavaPrograms implements AutoCloseable {
     }
 
     void signal(String name, String signal) throws IOException, InterruptedException {
-        Shell.run("kill", "-" + signal, Long.toString(running.get(name).pid()));
+        Shell.Result sent =
+                Shell.run("kill", "-" + signal, Long.toString(running.get(name).pid()));
+        assertThat(sent.code()).as("SIG%s to %s: %s", signal, name, sent.err()).isZero();
+    }
+
+    /** Prints the state, the output and the threads of each program, for a test that has failed. */
+    void printAll() throws IOException, InterruptedException {
+        String jstack =
+                Path.of(System.getProperty("java.home"), "bin", "jstack").toString();
+        for (Map.Entry<String, Process> program : running.entrySet()) {
+            String pid = Long.toString(program.getValue().pid());
+            System.out.println(program.getKey() + ": " + program.getValue());
+            System.out.println(
+                    Shell.run("grep", "State", "/proc/" + pid + "/status").text());
+            said(program.getKey()).forEach(System.out::println);
+            System.out.println(Shell.run(jstack, pid).text());
+        }
     }
 
     /** SIGTERM; waits for the end. */

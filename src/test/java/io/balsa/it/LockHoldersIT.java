@@ -29,6 +29,9 @@ final class LockHoldersIT {
     private static final Map<String, String> NODES = Map.of("db1", "db1:7051", "db2", "db2:7051", "db3", "db3:7051");
     private static final String ADDRESSES = "pekko://raft@db1:7051/user/raft,pekko://raft@db2:7051/user/raft";
 
+    /** The log of tests would keep the errors of a program in its memory. */
+    private static final Path LOG = Path.of("conf", "logback-client.xml").toAbsolutePath();
+
     private final List<Long> waits = new ArrayList<>();
 
     @TempDir
@@ -53,9 +56,7 @@ final class LockHoldersIT {
             for (String holder : HOLDERS) {
                 start(holder, machines, programs);
             }
-            for (int round = 0; round < ROUNDS; round++) {
-                play(Trouble.values()[round % Trouble.values().length], machines, programs);
-            }
+            playAll(machines, programs);
         }
         long[] sorted = waits.stream().mapToLong(wait -> wait).sorted().toArray();
         System.out.println(
@@ -63,6 +64,17 @@ final class LockHoldersIT {
                         + " ms, at most " + LongStream.of(sorted).max().orElseThrow() + " ms");
         int pauses = (ROUNDS + 1) / Trouble.values().length;
         new FencedStore(folder).assertOneWriterAtATime(ROUNDS + 1, pauses);
+    }
+
+    private void playAll(NamespaceHosts machines, JavaPrograms programs) throws Exception {
+        try {
+            for (int round = 0; round < ROUNDS; round++) {
+                play(Trouble.values()[round % Trouble.values().length], machines, programs);
+            }
+        } catch (AssertionError failed) {
+            programs.printAll();
+            throw failed;
+        }
     }
 
     private void play(Trouble trouble, NamespaceHosts machines, JavaPrograms programs) throws Exception {
@@ -95,7 +107,7 @@ final class LockHoldersIT {
     private void start(String holder, NamespaceHosts machines, JavaPrograms programs) throws IOException {
         List<String> program = JavaPrograms.command(
                 LockingProgram.class,
-                List.of("-Xmx64m"),
+                List.of("-Xmx64m", "-Dlogback.configurationFile=" + LOG),
                 holder,
                 folder.toString(),
                 Long.toString(TIME_TO_LIVE),

@@ -9,6 +9,7 @@ import io.balsa.coordination.TakenException;
 import io.balsa.protocol.Target;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -40,6 +41,7 @@ public final class LockingProgram {
                 TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
             }
         } catch (TakenException | UnavailableException again) {
+            System.out.println(Instant.now() + " " + again);
             TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
         }
     }
