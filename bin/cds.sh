@@ -2,18 +2,19 @@
 # Makes nodes and clients start faster: once where Balsa is unpacked, and again after an update of it or of Java.
 usage() {
     cat <<'END'
-usage: bin/cds.sh
+usage: bin/cds.sh [--if-missing]
 
 Starts a node and a client for some seconds, and saves what Java has learnt about their classes in lib/cds-…/, or in
 ~/.cache/balsa if lib cannot be written. From then on bin/node.sh and bin/client.sh use these files. They fit only this
 version of Java and these jars: after an update of either, run this again. The first start from a terminal also runs it, in
 the background. To turn this off, delete the files; with BALSA_ARCHIVE= in the environment they are neither used nor made.
+With --if-missing it does nothing when the files exist.
 Exit codes: 0 made, 2 usage or no Java, 6 no folder can be written, 70 the node or the client has failed, 130 interrupted.
 After any code but 0 the old files are unchanged.
 END
 }
 case $#:${1:-} in
-    0:) ;;
+    0: | 1:--if-missing) ;;
     1:--help | 1:-h) usage; exit 0 ;;
     *) usage >&2; exit 2 ;;
 esac
@@ -31,6 +32,9 @@ fail() {
 # Settings in the environment belong to a real node, and may name its data folder.
 for variable in $(env | sed -n 's/^\(RAFT_[A-Z0-9_]*\)=.*/\1/p'); do unset "$variable"; done
 archive_folders
+for place in "$beside" "$cache"; do
+    if [ $# = 1 ] && [ -r "$place/node.jsa" ] && [ -r "$place/client.jsa" ]; then exit 0; fi
+done
 place=$beside
 mkdir -p "$place" 2>/dev/null && [ -w "$place" ] || place=$cache
 mkdir -p "$place" 2>/dev/null && [ -w "$place" ] ||

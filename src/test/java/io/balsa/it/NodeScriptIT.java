@@ -114,6 +114,22 @@ final class NodeScriptIT {
         assertThat(made).content().isEqualTo("once\n");
     }
 
+    /** A service asks for the archives at each start, and its environment may name the data of a real node. */
+    @Test
+    void onlyMissingArchivesAreMadeAndWithoutTheSettingsOfANode() throws Exception {
+        Shell.Result present = Shell.run(Shell.HOME.resolve("bin/cds.sh").toString(), "--if-missing");
+        assertThat(present.code()).as(present.err()).isZero();
+        assertThat(present.text()).as("the list of new files").isEmpty();
+
+        Path home = unpack(Files.createDirectory(folder.resolve("new")));
+        Files.writeString(home.resolve("bin/node.sh"), "#!/bin/sh\necho \"started with [$RAFT_DATA_DIR]\"\nexit 1\n");
+        Shell.Result missing = Shell.run(
+                Map.of("RAFT_DATA_DIR", "real", "XDG_CACHE_HOME", folder.toString()),
+                home.resolve("bin/cds.sh").toString(),
+                "--if-missing");
+        assertThat(missing.err()).contains("started with []");
+    }
+
     private static Path unpack(Path place) throws Exception {
         Path archive = Path.of(System.getProperty("balsa.distribution") + ".tar.gz");
         assertThat(Shell.run("tar", "-xzf", archive.toString(), "-C", place.toString())
