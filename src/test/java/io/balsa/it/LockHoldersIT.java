@@ -29,8 +29,8 @@ final class LockHoldersIT {
     private static final Map<String, String> NODES = Map.of("db1", "db1:7051", "db2", "db2:7051", "db3", "db3:7051");
     private static final String ADDRESSES = "pekko://raft@db1:7051/user/raft,pekko://raft@db2:7051/user/raft";
 
-    /** The log of tests would keep the errors of a program in its memory. */
-    private static final Path LOG = Path.of("conf", "logback-client.xml").toAbsolutePath();
+    /** The log of tests would keep the warnings of a program in its memory. */
+    private static final Path LOG = Path.of("conf", "logback.xml").toAbsolutePath();
 
     private final List<Long> waits = new ArrayList<>();
 
