@@ -8,7 +8,7 @@ Starts a node and a client for some seconds, and saves what Java has learnt abou
 ~/.cache/balsa if lib cannot be written. From then on bin/node.sh and bin/client.sh use these files. They fit only this
 version of Java and these jars: after an update of either, run this again. The first start from a terminal also runs it, in
 the background. To turn this off, delete the files; with BALSA_ARCHIVE= in the environment they are neither used nor made.
-With --if-missing it does nothing when the files exist.
+With --if-missing it does nothing when the files exist, or BALSA_ARCHIVE is set.
 Exit codes: 0 made, 2 usage or no Java, 6 no folder can be written, 70 the node or the client has failed, 130 interrupted.
 After any code but 0 the old files are unchanged.
 END
@@ -19,6 +19,7 @@ case $#:${1:-} in
     *) usage >&2; exit 2 ;;
 esac
 set -eu
+[ $# = 0 ] || [ -z "${BALSA_ARCHIVE+set}" ] || exit 0
 
 home=$(readlink -f "$0")
 home=${home%/bin/*}
