@@ -141,7 +141,9 @@ final class PermitClient {
         try {
             return new Attempt(deadline.await(session.get()), wanted, owners.incrementAndGet());
         } catch (TimeoutException | OutcomeUnknownException late) {
-            throw new UnavailableException("the cluster does not answer, so " + wanted.name() + " was not acquired");
+            String reason = late.getMessage() == null ? "" : ": " + late.getMessage();
+            throw new UnavailableException(
+                    "the cluster does not answer, so " + wanted.name() + " was not acquired" + reason);
         }
     }
 
@@ -149,11 +151,12 @@ final class PermitClient {
     private LockReply ask(Attempt attempt, Deadline deadline, boolean waits) throws InterruptedException {
         Wanted wanted = attempt.wanted();
         byte[] acquire = wanted.by(attempt.owner(), waits).encode();
+        boolean isShort = deadline.left().compareTo(LONGEST_ANSWER) <= 0;
         CompletionStage<Applied> asked = attempt.session().submit(CoordinationMachines.LOCKS, acquire);
         boolean decided = false;
         try {
             LockReply reply = decode(deadline.await(asked));
-            reply = reply.status() == LockReply.Status.WAITING ? awaitGrant(attempt, deadline, reply) : reply;
+            reply = reply.status() == LockReply.Status.WAITING ? awaitGrant(attempt, deadline, reply, isShort) : reply;
             if (!attempt.session().isAlive()) {
                 throw new SessionLostException("the session has ended before the answer came");
             }
@@ -173,9 +176,8 @@ final class PermitClient {
      * Waits in the queue for the grant. Returns {@code WAITING} when the time is over before, and the cluster has said
      * so at its end. A short wait leaves too little time for that answer, but then the first one is just as recent.
      */
-    private LockReply awaitGrant(Attempt attempt, Deadline deadline, LockReply first)
+    private LockReply awaitGrant(Attempt attempt, Deadline deadline, LockReply first, boolean isShort)
             throws TimeoutException, InterruptedException {
-        boolean isShort = deadline.left().compareTo(LONGEST_ANSWER) <= 0;
         try {
             return askUntilGranted(attempt, deadline);
         } catch (TimeoutException late) {

@@ -80,7 +80,9 @@ final class WaitingForPermitsTest {
     void withoutASessionTheLockIsCertainlyNotAcquired() {
         cluster.leaveOpeningsUnanswered(1);
 
-        assertThatThrownBy(() -> one.lock("a").acquire(LONG)).isInstanceOf(UnavailableException.class);
+        assertThatThrownBy(() -> one.lock("a").acquire(LONG))
+                .isInstanceOf(UnavailableException.class)
+                .hasMessageContaining("no server answers");
         assertThat(one.lock("a").acquire(LONG).isHeld()).as("the next attempt").isTrue();
     }
 
