@@ -30,6 +30,8 @@ final class PrintedCommandsIT {
      */
     private static final Set<String> ELSEWHERE = Set.of("bin/demo.sh\n", "bin/node.sh --dev\n", "mvn verify\n");
 
+    private static final List<String> PRINTED_PORTS = List.of("7051", "7052", "7053", "8051", "8052", "8053");
+
     @TempDir
     private Path folder;
 
@@ -89,14 +91,11 @@ final class PrintedCommandsIT {
         }
     }
 
-    /** Replaces the ports with free ones. */
+    /** Replaces the ports with free ones. It needs one pass, because a free port such as 17052 contains another one. */
     private String elsewhere(String text) {
-        String moved = text;
-        for (int i = 0; i < 3; i++) {
-            moved = moved.replace(Integer.toString(7051 + i), ports.get(i).toString())
-                    .replace(Integer.toString(8051 + i), ports.get(3 + i).toString());
-        }
-        return moved;
+        return Pattern.compile(String.join("|", PRINTED_PORTS)).matcher(text).replaceAll(found -> ports.get(
+                        PRINTED_PORTS.indexOf(found.group()))
+                .toString());
     }
 
     private void start(List<String> lines) throws Exception {
@@ -108,8 +107,21 @@ final class PrintedCommandsIT {
                             folder.resolve("node-" + nodes.size() + ".log").toFile());
             nodes.add(builder.start());
         }
-        String status = folder.resolve("bin/client.sh").toString();
-        Waiting.await("a quorum", () -> Shell.run(status, "status").text().contains("quorum ok"));
+        awaitQuorum();
+    }
+
+    private void awaitQuorum() throws Exception {
+        String client = folder.resolve("bin/client.sh").toString();
+        try {
+            Waiting.await("a quorum", () -> Shell.run(client, "status").text().contains("quorum ok"));
+        } catch (AssertionError none) {
+            Shell.Result status = Shell.run(client, "status");
+            StringBuilder said = new StringBuilder(status.text()).append(status.err());
+            for (int node = 0; node < nodes.size(); node++) {
+                said.append(Files.readString(folder.resolve("node-" + node + ".log")));
+            }
+            throw new AssertionError("no quorum at the ports " + ports + ": " + said, none);
+        }
     }
 
     private void run(String block) throws Exception {
