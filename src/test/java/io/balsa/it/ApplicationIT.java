@@ -271,8 +271,8 @@ final class ApplicationIT {
         Path place = Files.createDirectory(folder.resolve("conf-" + number));
         Files.writeString(
                 place.resolve("application.conf"),
-                text.replace("7051", ports.get(0).toString())
-                        .replace("7052", ports.get(1).toString())
+                text.replaceAll("\\b7051\\b", ports.get(0).toString())
+                        .replaceAll("\\b7052\\b", ports.get(1).toString())
                         .replace("/var/lib/shop", folder.toString()));
         try (URLClassLoader loader = new URLClassLoader(new URL[] {place.toUri().toURL()})) {
             return ConfigFactory.load(loader);
