@@ -130,6 +130,9 @@ final class ClientSubscriptions {
 
     /** Ends subscriptions that no server has started in time, and subscribes the others. */
     void tick(AdminRequests adminRequests) {
+        if (isIdle()) {
+            return;
+        }
         List<ActorRef<Deliver>> late = subscriptions.keySet().stream()
                 .filter(subscriber -> isLate(subscriptions.get(subscriber), adminRequests.nanos()))
                 .toList();
@@ -176,7 +179,8 @@ final class ClientSubscriptions {
 
     /** Returns whether all subscriptions are running. */
     boolean isIdle() {
-        return subscriptions.values().stream().allMatch(state -> state.begun && !state.waiting);
+        return subscriptions.isEmpty()
+                || subscriptions.values().stream().allMatch(state -> state.begun && !state.waiting);
     }
 
     /** Handles a rejection: the subscription fails, or is tried again at another server. */

@@ -70,10 +70,10 @@ public final class RaftClient extends AbstractBehavior<RaftClient.Command> {
     private final AdminRequests adminRequests;
     private final ClientSubscriptions subscriptions;
     private final ActorRef<EntrySubscriber.Report> reports;
+    private final SendSignal sendSignal;
     private Optional<Leave> pendingClose = Optional.empty();
     private int subscriberCount;
     private boolean ticking;
-    private boolean sendingSoon;
 
     /** Requests to the client. */
     public sealed interface Command {}
@@ -170,7 +170,6 @@ public final class RaftClient extends AbstractBehavior<RaftClient.Command> {
     record ListServers(Consumer<? super Outcome<List<String>>> answer) implements Command {}
 
     private enum Signal implements Command {
-        WAKE,
         SEND,
         TICK
     }
@@ -215,7 +214,9 @@ public final class RaftClient extends AbstractBehavior<RaftClient.Command> {
         super(context);
         this.timers = timers;
         this.requestQueue = requestQueue;
-        ActorRef<Object> bulk = context.spawn(receiveLarge(context.getSelf()), BULK);
+        ActorRef<Command> self = context.getSelf();
+        this.sendSignal = new SendSignal(() -> self.tell(Signal.SEND));
+        ActorRef<Object> bulk = context.spawn(receiveLarge(self), BULK);
         Client client = new Client(context.messageAdapter(ClientReply.class, Replied::new), bulk.narrow());
         Endpoints endpoints = new Endpoints(address -> setup.dialer().dial(address, context));
         setup.endpoints().forEach(endpoints::at);
@@ -241,8 +242,7 @@ public final class RaftClient extends AbstractBehavior<RaftClient.Command> {
     public static Behavior<Command> create(Setup setup, RequestQueue requestQueue) {
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
             RaftClient client = new RaftClient(context, timers, setup, requestQueue);
-            ActorRef<Command> self = context.getSelf();
-            requestQueue.setWaker(() -> self.tell(Signal.WAKE));
+            requestQueue.setWaker(client.sendSignal::raise);
             return client.sendPending();
         }));
     }
@@ -250,7 +250,6 @@ public final class RaftClient extends AbstractBehavior<RaftClient.Command> {
     @Override
     public Receive<Command> createReceive() {
         return newReceiveBuilder()
-                .onMessageEquals(Signal.WAKE, this::sendPending)
                 .onMessageEquals(Signal.SEND, this::onSend)
                 .onMessage(Replied.class, this::onReplied)
                 .onMessageEquals(Signal.TICK, this::onTick)
@@ -360,15 +359,12 @@ public final class RaftClient extends AbstractBehavior<RaftClient.Command> {
      * open requests are looked through once.
      */
     private Behavior<Command> sendSoon() {
-        if (!sendingSoon) {
-            sendingSoon = true;
-            getContext().getSelf().tell(Signal.SEND);
-        }
+        sendSignal.raise();
         return this;
     }
 
     private Behavior<Command> onSend() {
-        sendingSoon = false;
+        sendSignal.clear();
         return sendPending();
     }
 
