@@ -10,6 +10,7 @@ import io.balsa.protocol.link.Link;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.protocol.reply.ClientReply;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -23,10 +24,12 @@ import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
  * The actor that sends the requests in its mailbox together, and divides the answers among their clients. It passes a
- * single request on unchanged, so that the answer goes straight to the client.
+ * single request on unchanged, so that the answer goes straight to the client. A bundle that has room waits while the
+ * {@link BundleWindow} of its server is full.
  */
 final class Bundler extends AbstractBehavior<Object> {
     /** Its child {@code bulk} is listed in {@code large-message-destinations}. */
@@ -37,7 +40,12 @@ final class Bundler extends AbstractBehavior<Object> {
 
     private static final int MOST_QUESTIONS = 512;
 
+    /** How long a bundle waits for the answer to an earlier one, which may be lost. */
+    private static final Duration LONGEST_WAIT = Duration.ofMillis(50);
+
+    private final TimerScheduler<Object> timers;
     private final Client self;
+    private final BundleWindow window = new BundleWindow();
     private final Map<Link, CommandBundle> commands = new LinkedHashMap<>();
     private final Map<Destination, List<AdminRequest.GetStatus>> questions = new LinkedHashMap<>();
     private final NavigableMap<Long, Recipients> unanswered = new TreeMap<>();
@@ -58,12 +66,16 @@ final class Bundler extends AbstractBehavior<Object> {
 
     private record Destination(Link link, boolean probe, Target target) {}
 
+    /** The bundle for this server has waited for {@link #LONGEST_WAIT}. */
+    private record Overdue(Link link) {}
+
     private enum Signal {
         SEND
     }
 
-    private Bundler(ActorContext<Object> context) {
+    private Bundler(ActorContext<Object> context, TimerScheduler<Object> timers) {
         super(context);
+        this.timers = timers;
         ActorRef<Object> parent = context.getSelf();
         Behavior<Object> forward = Behaviors.receiveMessage(reply -> {
             parent.tell(reply);
@@ -75,7 +87,9 @@ final class Bundler extends AbstractBehavior<Object> {
 
     /** All clients depend on this actor, so a message that makes it fail is only lost. */
     static Behavior<Object> create() {
-        return Behaviors.supervise(Behaviors.setup(Bundler::new)).onFailure(SupervisorStrategy.resume());
+        Behavior<Object> bundler =
+                Behaviors.setup(context -> Behaviors.withTimers(timers -> new Bundler(context, timers)));
+        return Behaviors.supervise(bundler).onFailure(SupervisorStrategy.resume());
     }
 
     @Override
@@ -87,6 +101,7 @@ final class Bundler extends AbstractBehavior<Object> {
                 .onMessage(AdminReply.class, reply -> onAnswer(reply.request(), reply))
                 .onMessage(Question.class, this::onQuestion)
                 .onMessage(Alone.class, this::onAlone)
+                .onMessage(Overdue.class, this::onOverdue)
                 .build();
     }
 
@@ -131,16 +146,37 @@ final class Bundler extends AbstractBehavior<Object> {
 
     private Behavior<Object> onSend() {
         sendingSoon = false;
-        List.copyOf(commands.keySet()).forEach(this::sendCommands);
+        List.copyOf(commands.keySet()).forEach(this::sendOrWait);
         List.copyOf(questions.keySet()).forEach(this::sendQuestions);
+        return this;
+    }
+
+    private void sendOrWait(Link link) {
+        if (!window.isFull(link)) {
+            sendCommands(link);
+        } else if (!timers.isTimerActive(link)) {
+            timers.startSingleTimer(link, new Overdue(link), LONGEST_WAIT);
+        }
+    }
+
+    private Behavior<Object> onOverdue(Overdue overdue) {
+        window.forget(overdue.link());
+        sendCommands(overdue.link());
         return this;
     }
 
     private void sendCommands(Link link) {
         CommandBundle bundle = commands.remove(link);
         if (bundle != null) {
-            link.tell(bundle.single().orElseGet(() -> bundle.message(expect(bundle.recipients()), self)));
+            timers.cancel(link);
+            link.tell(bundle.single().orElseGet(() -> numbered(bundle, link)));
         }
+    }
+
+    private ClientRequest numbered(CommandBundle bundle, Link link) {
+        long request = expect(bundle.recipients());
+        window.sent(link, request);
+        return bundle.message(request, self);
     }
 
     private void sendQuestions(Destination to) {
@@ -172,6 +208,7 @@ final class Bundler extends AbstractBehavior<Object> {
         if (recipients != null) {
             recipients.deliver(answer);
         }
-        return this;
+        window.answered(request);
+        return commands.isEmpty() ? this : sendSoon();
     }
 }

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.apache.pekko.actor.testkit.typed.Effect;
 import org.apache.pekko.actor.testkit.typed.javadsl.BehaviorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
 import org.junit.jupiter.api.Test;
@@ -63,12 +64,64 @@ final class BundlerTest {
     @Test
     void theOldestOfTooManyBundlesIsForgotten() {
         long oldest = bundleOfBoth().request();
-        IntStream.range(0, Bundler.MOST_UNANSWERED).forEach(more -> bundleOfBoth());
+        IntStream.range(0, Bundler.MOST_UNANSWERED).forEach(more -> {
+            submitForBoth();
+            link.tell(new ClientRequest.CloseSession(TARGET, 1, new Client(one.getRef(), one.getRef()), 1));
+        });
+        send();
 
         bundler.run(rejected(oldest));
         bundler.run(rejected(oldest + 1));
 
         assertThat(one.getAllReceived()).hasSize(1);
+    }
+
+    @Test
+    void commandsGatherUntilABusyServerAnswers() {
+        List<ClientRequest.Bundle> underWay = fillWindow();
+        submitForBoth();
+        assertThat(send()).isEmpty();
+        submitForBoth();
+        assertThat(send()).isEmpty();
+
+        bundler.run(rejected(underWay.get(0).request()));
+
+        assertThat(send()).map(BundlerTest::commands).containsExactly(6);
+        submitForBoth();
+        assertThat(send()).as("the window is full again").isEmpty();
+    }
+
+    @Test
+    void anAnswerMakesRoomForTheLostBundlesBeforeIt() {
+        bundler.run(rejected(fillWindow().get(BundleWindow.SIZE - 1).request()));
+
+        assertThat(fillWindow()).hasSize(BundleWindow.SIZE);
+    }
+
+    @Test
+    void commandsDoNotWaitForEverWhenAllAnswersAreLost() {
+        fillWindow();
+        bundler.getAllEffects();
+        submitForBoth();
+        assertThat(send()).isEmpty();
+
+        bundler.expectEffectClass(Effect.TimerScheduled.class).send().apply();
+
+        assertThat(send()).map(BundlerTest::commands).containsExactly(3);
+        assertThat(commands(bundleOfBoth())).as("the next ones do not wait").isEqualTo(3);
+    }
+
+    @Test
+    void aBusyServerDelaysNeitherFullBundlesNorOtherServers() {
+        fillWindow();
+        for (int session = 1; session <= 10; session++) {
+            link.bundle(submit(TARGET, one, session, new byte[1][BundlingLink.LARGEST_PART]));
+        }
+        assertThat(send()).map(BundlerTest::commands).containsExactly(7);
+
+        ClientRequest.Submit elsewhere = submit(TARGET, other, 2, new byte[1][1]);
+        new BundlingLink(sent::add, bundler.getRef()).bundle(elsewhere);
+        assertThat(send()).containsExactly(elsewhere);
     }
 
     @Test
@@ -98,9 +151,7 @@ final class BundlerTest {
             link.bundle(submit(TARGET, one, session, new byte[1][BundlingLink.LARGEST_PART]));
         }
 
-        assertThat(send())
-                .map(message -> ((ClientRequest.Bundle) message).commands().length)
-                .containsExactly(7, 3);
+        assertThat(send()).map(BundlerTest::commands).containsExactly(7, 3);
     }
 
     @Test
@@ -127,11 +178,25 @@ final class BundlerTest {
         assertThat(send()).hasSize(1);
     }
 
-    private ClientRequest.Bundle bundleOfBoth() {
+    private void submitForBoth() {
         link.bundle(submit(TARGET, one, 1, new byte[2][1]));
         link.bundle(submit(TARGET, other, 2, new byte[1][1]));
+    }
+
+    private ClientRequest.Bundle bundleOfBoth() {
+        submitForBoth();
         assertThat(send()).hasSize(1);
         return (ClientRequest.Bundle) sent.get(0);
+    }
+
+    private List<ClientRequest.Bundle> fillWindow() {
+        return IntStream.range(0, BundleWindow.SIZE)
+                .mapToObj(each -> bundleOfBoth())
+                .toList();
+    }
+
+    private static int commands(RaftMessage bundle) {
+        return ((ClientRequest.Bundle) bundle).commands().length;
     }
 
     /** Lets the bundler handle its mailbox, and returns what it has sent. */
