@@ -103,11 +103,16 @@ final class HttpProblem extends RuntimeException {
                         case 413 -> ProblemType.TOO_LARGE;
                         case 414 -> ProblemType.TARGET_TOO_LONG;
                         case 431 -> ProblemType.HEAD_TOO_LARGE;
-                        case 501 -> ProblemType.UNKNOWN_METHOD;
+                        case 501 -> isHttp2(error) ? ProblemType.UNSUPPORTED_VERSION : ProblemType.UNKNOWN_METHOD;
                         case 505 -> ProblemType.UNSUPPORTED_VERSION;
                         default -> ProblemType.BAD_REQUEST;
                     };
             return of(type, detail(type, error)).toResponse(Optional.empty());
+        }
+
+        /** A connection of HTTP/2 begins like a request with the method PRI (RFC 9113, section 3.4). */
+        private static boolean isHttp2(ErrorInfo unknownMethod) {
+            return unknownMethod.detail().equals("PRI");
         }
 
         private static String detail(ProblemType type, ErrorInfo error) {

@@ -64,6 +64,30 @@ final class HttpConnectionsIT {
     }
 
     @Test
+    void aClientThatOffersHttp2KeepsItsConnection() throws Exception {
+        String offer = "Host: localhost\r\nUpgrade: h2c\r\nHTTP2-Settings: AAMAAABk\r\n";
+        String put = "PUT /api/v1/kv/k HTTP/1.1\r\nConnection: Upgrade, HTTP2-Settings\r\nContent-Length: 3\r\n";
+        String get = "GET /api/v1/kv/k HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n";
+
+        Socket socket = send(put + offer + "\r\nnew" + get);
+
+        assertThat(socket.getInputStream())
+                .asString(StandardCharsets.UTF_8)
+                .startsWith("HTTP/1.1 20")
+                .endsWith("new");
+    }
+
+    @Test
+    void aClientThatInsistsOnHttp2IsToldWhatToSend() throws Exception {
+        Socket socket = send("PRI * HTTP/2.0", "", "SM", "", "");
+
+        assertThat(socket.getInputStream())
+                .asString(StandardCharsets.UTF_8)
+                .startsWith("HTTP/1.1 505")
+                .contains("send HTTP/1.1");
+    }
+
+    @Test
     void theLongestIdleConnectionGivesWayToANewOne() throws Exception {
         for (int i = 0; i < MANY; i++) {
             assertThat(firstLine(get("/alive"))).isEqualTo("HTTP/1.1 200 OK");
