@@ -14,7 +14,7 @@ import org.slf4j.spi.MDCAdapter;
 import org.slf4j.spi.SLF4JServiceProvider;
 
 /**
- * Starts logback at the first error. To read its configuration takes a tenth of the time of a verb, and nearly all
+ * Starts logback at the first error. To read its configuration takes 7 % of the time of a verb, and nearly all
  * verbs log nothing. SLF4J creates this class by its name.
  */
 public final class DeferredLog implements SLF4JServiceProvider {
