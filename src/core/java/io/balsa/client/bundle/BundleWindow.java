@@ -21,23 +21,19 @@ final class BundleWindow {
         return requests != null && requests.size() >= SIZE;
     }
 
-    /** Adds a bundle. Only the newest ones count, so that a silent server takes no memory. */
     void sent(Link link, long request) {
-        NavigableSet<Long> requests = unanswered.computeIfAbsent(link, absent -> new TreeSet<>());
-        requests.add(request);
-        if (requests.size() > SIZE) {
-            requests.pollFirst();
-        }
+        unanswered.computeIfAbsent(link, absent -> new TreeSet<>()).add(request);
     }
 
-    /** Removes a bundle, and the earlier ones of its server: these were answered before it, or are lost. */
-    void answered(long request) {
-        for (NavigableSet<Long> requests : unanswered.values()) {
-            if (requests.contains(request)) {
-                requests.headSet(request, true).clear();
+    /** Removes a bundle that is answered or lost. Earlier ones go with it, because their answers may be lost. */
+    void ended(Link link, long request) {
+        NavigableSet<Long> requests = unanswered.get(link);
+        if (requests != null && requests.contains(request)) {
+            requests.headSet(request, true).clear();
+            if (requests.isEmpty()) {
+                forget(link);
             }
         }
-        unanswered.values().removeIf(NavigableSet::isEmpty);
     }
 
     /** Stops waiting for the answers of a server. */

@@ -29,7 +29,7 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 /**
  * The actor that sends the requests in its mailbox together, and divides the answers among their clients. It passes a
  * single request on unchanged, so that the answer goes straight to the client. A bundle that has room waits while the
- * {@link BundleWindow} of its server is full.
+ * {@link BundleWindow} of its server is full, unless another request must follow it.
  */
 final class Bundler extends AbstractBehavior<Object> {
     /** Its child {@code bulk} is listed in {@code large-message-destinations}. */
@@ -48,7 +48,7 @@ final class Bundler extends AbstractBehavior<Object> {
     private final BundleWindow window = new BundleWindow();
     private final Map<Link, CommandBundle> commands = new LinkedHashMap<>();
     private final Map<Destination, List<AdminRequest.GetStatus>> questions = new LinkedHashMap<>();
-    private final NavigableMap<Long, Recipients> unanswered = new TreeMap<>();
+    private final NavigableMap<Long, Expected> unanswered = new TreeMap<>();
 
     /** An answer is matched only by its number, so other processes must not be able to guess it. */
     private long requests = new SecureRandom().nextLong() >>> 2;
@@ -65,6 +65,8 @@ final class Bundler extends AbstractBehavior<Object> {
     record Alone(Link link, boolean large, RaftMessage message) {}
 
     private record Destination(Link link, boolean probe, Target target) {}
+
+    private record Expected(Link from, Recipients recipients) {}
 
     /** The bundle for this server has waited for {@link #LONGEST_WAIT}. */
     private record Overdue(Link link) {}
@@ -174,7 +176,7 @@ final class Bundler extends AbstractBehavior<Object> {
     }
 
     private ClientRequest numbered(CommandBundle bundle, Link link) {
-        long request = expect(bundle.recipients());
+        long request = expect(link, bundle.recipients());
         window.sent(link, request);
         return bundle.message(request, self);
     }
@@ -185,7 +187,7 @@ final class Bundler extends AbstractBehavior<Object> {
                 ? same.get(0)
                 : new AdminRequest.GetStatus(
                         to.target(),
-                        expect(new Recipients.OfStatus(same)),
+                        expect(to.link(), new Recipients.OfStatus(same)),
                         getContext().getSelf().narrow());
         if (to.probe()) {
             to.link().probe(question);
@@ -195,20 +197,21 @@ final class Bundler extends AbstractBehavior<Object> {
     }
 
     /** Returns the number of a new request, whose answer is for these recipients. */
-    private long expect(Recipients recipients) {
+    private long expect(Link from, Recipients recipients) {
         if (unanswered.size() == MOST_UNANSWERED) {
-            unanswered.pollFirstEntry();
+            Map.Entry<Long, Expected> lost = unanswered.pollFirstEntry();
+            window.ended(lost.getValue().from(), lost.getKey());
         }
-        unanswered.put(++requests, recipients);
+        unanswered.put(++requests, new Expected(from, recipients));
         return requests;
     }
 
     private Behavior<Object> onAnswer(long request, Object answer) {
-        Recipients recipients = unanswered.remove(request);
-        if (recipients != null) {
-            recipients.deliver(answer);
+        Expected expected = unanswered.remove(request);
+        if (expected != null) {
+            window.ended(expected.from(), request);
+            expected.recipients().deliver(answer);
         }
-        window.answered(request);
         return commands.isEmpty() ? this : sendSoon();
     }
 }

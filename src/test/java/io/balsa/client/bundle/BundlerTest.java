@@ -11,6 +11,7 @@ import io.balsa.protocol.RaftMessage;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.protocol.reply.ClientReply;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -87,6 +88,7 @@ final class BundlerTest {
         bundler.run(rejected(underWay.get(0).request()));
 
         assertThat(send()).map(BundlerTest::commands).containsExactly(6);
+        assertThat(bundler.getAllEffects()).last().isInstanceOf(Effect.TimerCancelled.class);
         submitForBoth();
         assertThat(send()).as("the window is full again").isEmpty();
     }
@@ -104,10 +106,17 @@ final class BundlerTest {
         bundler.getAllEffects();
         submitForBoth();
         assertThat(send()).isEmpty();
+        Effect.TimerScheduled<?> timer = bundler.expectEffectClass(Effect.TimerScheduled.class);
+        assertThat(timer.duration()).isEqualTo(Duration.ofMillis(50));
+        submitForBoth();
+        assertThat(send()).isEmpty();
+        assertThat(bundler.getAllEffects())
+                .as("more commands do not prolong the wait")
+                .isEmpty();
 
-        bundler.expectEffectClass(Effect.TimerScheduled.class).send().apply();
+        timer.send().apply();
 
-        assertThat(send()).map(BundlerTest::commands).containsExactly(3);
+        assertThat(send()).map(BundlerTest::commands).containsExactly(6);
         assertThat(commands(bundleOfBoth())).as("the next ones do not wait").isEqualTo(3);
     }
 
