@@ -3,8 +3,8 @@ package io.balsa.client;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * The message that makes a {@link RaftClient} send its waiting requests. At most one is in its mailbox, so an answer and
- * the command that its callback submits cost one message together. Any thread may raise it.
+ * The message that makes a {@link RaftClient} send its waiting requests. At most one is in its mailbox, so an answer
+ * and the command that its callback submits cost one message together. Any thread may raise it.
  */
 final class SendSignal {
     private final AtomicBoolean raised = new AtomicBoolean();
