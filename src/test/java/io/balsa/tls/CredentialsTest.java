@@ -3,18 +3,21 @@ package io.balsa.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.config.access.KeyFiles;
 import io.balsa.config.access.TlsSettings;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.X509KeyManager;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,6 +33,7 @@ final class CredentialsTest {
 
     private final CertificateAuthority ours = new CertificateAuthority("ours");
     private Path keys;
+    private TlsSettings settings;
     private Credentials credentials;
 
     @BeforeEach
@@ -37,8 +41,19 @@ final class CredentialsTest {
         keys = ours.issue(folder.resolve("keys"), "urn:balsa:node:n1");
         Path trust = ours.trust(folder.resolve("trust"));
         Path password = CertificateAuthority.password(folder.resolve("password"));
-        credentials = new Credentials(
-                new TlsSettings(true, keys, trust, password, Duration.ZERO, ANY, 1), new RateLimitedLogger("test"));
+        settings = new TlsSettings(true, keys, trust, password, Duration.ZERO, ANY, 1);
+        credentials = new Credentials(settings, new RateLimitedLogger("test"));
+    }
+
+    /** A key store is made slow to decrypt, against guessing its password. */
+    @Test
+    void theKeyIsNotDecryptedForEachHandshake() {
+        X509KeyManager manager = (X509KeyManager) KeyFiles.read(settings).keys().get(0);
+
+        PrivateKey first = manager.getPrivateKey(manager.chooseServerAlias("EC", null, null));
+        PrivateKey second = manager.getPrivateKey(manager.chooseServerAlias("EC", null, null));
+
+        assertThat(second).isNotNull().isSameAs(first);
     }
 
     /** Such a certificate was meant for another node, and all peers would reject this one. */

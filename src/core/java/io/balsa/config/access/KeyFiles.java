@@ -69,9 +69,7 @@ public record KeyFiles(
                             KEYS,
                             settings.keyStore(),
                             "holds a certificate without exactly one name of the form urn:balsa:KIND:NAME" + MAKE));
-            KeyManagerFactory factory = KeyManagerFactory.getInstance("PKIX");
-            factory.init(keys, password);
-            return new KeyFiles(List.of(factory.getKeyManagers()), authorities, certificate, identity);
+            return new KeyFiles(keyManagers(keys, password), authorities, certificate, identity);
         } catch (GeneralSecurityException unusable) {
             throw new UnusableFileException(KEYS, settings.keyStore(), "cannot be used: " + unusable.getMessage());
         } finally {
@@ -154,6 +152,20 @@ public record KeyFiles(
             String reason = locked ? "does not open with the password in " + PASSWORD : "is no PKCS12 store" + MAKE;
             throw new UnusableFileException(key, file, reason);
         }
+    }
+
+    /**
+     * SunX509 decrypts a key once. PKIX does it for every handshake, which nearly doubles its cost, but it chooses
+     * better among several keys.
+     */
+    private static List<KeyManager> keyManagers(KeyStore keys, char[] password) throws GeneralSecurityException {
+        int count = 0;
+        for (String alias : Collections.list(keys.aliases())) {
+            count += keys.isKeyEntry(alias) ? 1 : 0;
+        }
+        KeyManagerFactory factory = KeyManagerFactory.getInstance(count == 1 ? "SunX509" : "PKIX");
+        factory.init(keys, password);
+        return List.of(factory.getKeyManagers());
     }
 
     private static X509ExtendedTrustManager authorities(TlsSettings settings, KeyStore trust)
