@@ -6,6 +6,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.balsa.cli.InProcessClient;
 import io.balsa.client.Connection;
+import io.balsa.config.PekkoSettings;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.AdminReply.Status;
 import java.io.IOException;
@@ -34,6 +35,9 @@ final class NodeProcesses implements AutoCloseable {
     private static final String HEAD = "raft {\n  cluster-id = \"it\"\n  rehearsal = off\n  peers {\n";
 
     private static final Config IMPATIENT = ConfigFactory.parseString("raft.client.timeout = 1 s");
+
+    /** After a pause, a question and its answer each need a new connection, and so a handshake. */
+    private static final Config WITH_TLS = ConfigFactory.parseString("raft.client.timeout = 10 s");
 
     /** Flags for a fast start, because the nodes run for a few seconds only. */
     static final String JAVA_OPTS = "-XX:TieredStopAtLevel=1 -Xmx512m";
@@ -381,7 +385,7 @@ final class NodeProcesses implements AutoCloseable {
     /** The client for all questions about the nodes themselves. */
     private Connection observer() {
         if (observer == null) {
-            observer = connect(IMPATIENT.withFallback(clients));
+            observer = connect((PekkoSettings.isTls(clients) ? WITH_TLS : IMPATIENT).withFallback(clients));
         }
         return observer;
     }
