@@ -29,6 +29,7 @@ final class ConfigFiles {
 
     private static final String UTF16 = "is in UTF-16, as Notepad and PowerShell save it. Use UTF-8";
     private static final String QUOTES = "the line has typographic quotation marks; HOCON knows only straight ones. ";
+    private static final String SYNTAX = ". Check the braces, brackets and quotation marks up to this line";
 
     private ConfigFiles() {}
 
@@ -175,6 +176,7 @@ final class ConfigFiles {
             return new BadConfigException(List.of(Problem.at(failure.origin().withLineNumber(-1), UTF16)));
         }
         boolean quotes = saved.hasTypographicQuotes(failure.origin().lineNumber());
-        return new BadConfigException(List.of(Problem.at(failure.origin(), quotes ? QUOTES + text : text)));
+        String next = failure instanceof ConfigException.Parse ? SYNTAX : "";
+        return new BadConfigException(List.of(Problem.at(failure.origin(), quotes ? QUOTES + text : text + next)));
     }
 }

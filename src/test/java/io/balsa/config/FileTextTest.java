@@ -62,6 +62,12 @@ final class FileTextTest {
     }
 
     @Test
+    void aBraceThatIsNotClosed() {
+        assertThatThrownBy(() -> load(SOUND + "raft {\n", StandardCharsets.UTF_8))
+                .hasMessageContaining("Check the braces, brackets and quotation marks up to this line");
+    }
+
+    @Test
     void quotationMarksOfAWordProcessor() {
         String peer = "raft.peers.n2 = \u201Cpekko://raft@127.0.0.1:7052/user/raft\u201D";
 
