@@ -28,9 +28,9 @@ import org.apache.pekko.annotation.InternalApi;
 final class ArchitectureTest {
 
     /**
-     * Each package with the packages that it may import. Every package may also import itself, {@code model}, and the
-     * two value classes of the entry point for plain Java. A nested package has its own rules: the verbs for the folder
-     * of a stopped node do not use the cluster, and they are the only verbs that use the storage.
+     * Each package with the packages that it may import. Every package may also import itself, {@code model}, {@code
+     * threads}, and the two value classes of the entry point for plain Java. A nested package has its own rules: the
+     * verbs for the folder of a stopped node do not use the cluster, and they are the only verbs that use the storage.
      */
     private static final Map<String, List<String>> ALLOWED_IMPORTS = Map.ofEntries(
             Map.entry("model", List.of()),
@@ -137,7 +137,7 @@ final class ArchitectureTest {
     }
 
     private static ArchRule wall(String room, List<String> doors) {
-        String[] open = Stream.concat(Stream.of(room, "model"), doors.stream())
+        String[] open = Stream.concat(Stream.of(room, "model", "threads"), doors.stream())
                 .map(ArchitectureTest::room)
                 .toArray(String[]::new);
         return noClasses()
@@ -146,7 +146,7 @@ final class ArchitectureTest {
                 .dependOnClassesThat(resideInAPackage("io.balsa..")
                         .and(not(resideInAnyPackage(open)))
                         .and(not(belongToAnyOf(Applied.class, Consistency.class))))
-                .as(room + " imports only itself, model and " + doors);
+                .as(room + " imports only itself, model, threads and " + doors);
     }
 
     private static String[] within(String room) {
