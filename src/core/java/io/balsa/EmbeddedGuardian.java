@@ -38,15 +38,15 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
  */
 final class EmbeddedGuardian extends AbstractBehavior<EmbeddedGuardian.Command> {
     /** How long the client may wait for outstanding answers and close its session. */
-    private static final Duration CLIENT_CLOSE_TIMEOUT = Duration.ofSeconds(1);
+    static final Duration CLIENT_CLOSE_TIMEOUT = Duration.ofSeconds(1);
 
     /** How long a leader may try to transfer leadership before it is stopped anyway. */
-    private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(3);
+    static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(3);
 
     private final TimerScheduler<Command> timers;
     private final ActorRef<RaftMessage> server;
     private final ActorRef<RaftClient.Command> client;
-    private final NodeConfig config;
+    private final ClientSetup clientSetup;
     private final CompletableFuture<ActorRef<RaftClient.Command>> recovered;
 
     /** Messages for the guardian. */
@@ -61,6 +61,9 @@ final class EmbeddedGuardian extends AbstractBehavior<EmbeddedGuardian.Command> 
         /** Stop now. */
         STOP
     }
+
+    /** Transfer leadership, and go on. */
+    record Resign(ActorRef<Local.Resigned> replyTo) implements Command {}
 
     private record Answered(AdminReply reply) implements Command {}
 
@@ -78,11 +81,12 @@ final class EmbeddedGuardian extends AbstractBehavior<EmbeddedGuardian.Command> 
         this.timers = timers;
         this.server = children.server();
         this.client = children.client();
-        this.config = children.config();
+        this.clientSetup = children.clientSetup();
         this.recovered = recovered;
     }
 
-    private record Children(ActorRef<RaftMessage> server, ActorRef<RaftClient.Command> client, NodeConfig config) {}
+    private record Children(
+            ActorRef<RaftMessage> server, ActorRef<RaftClient.Command> client, ClientSetup clientSetup) {}
 
     /**
      * @param http provider of the HTTP server, if HTTP is enabled
@@ -117,7 +121,7 @@ final class EmbeddedGuardian extends AbstractBehavior<EmbeddedGuardian.Command> 
             serving.ifPresent(make -> context.watch(context.spawn(make.apply(server), HttpProvider.NAME)));
             context.spawn(AdmissionCheck.create(settings, server, environment.view()), "admission");
             server.tell(new AdminRequest.GetStatus(target, 1, context.messageAdapter(AdminReply.class, Answered::new)));
-            return new EmbeddedGuardian(context, timers, new Children(server, ref, clientSetup.config()), recovered);
+            return new EmbeddedGuardian(context, timers, new Children(server, ref, clientSetup), recovered);
         }));
     }
 
@@ -127,6 +131,7 @@ final class EmbeddedGuardian extends AbstractBehavior<EmbeddedGuardian.Command> 
                 .onMessage(Answered.class, this::onAnswered)
                 .onMessageEquals(Order.CLOSE, this::onClose)
                 .onMessageEquals(Order.TRANSFER_LEADERSHIP, this::onTransferLeadership)
+                .onMessage(Resign.class, this::onResign)
                 .onMessage(Resigned.class, resigned -> stopChildren())
                 .onMessageEquals(Order.STOP, this::stopChildren)
                 .onSignal(ChildFailed.class, this::onFailed)
@@ -137,7 +142,7 @@ final class EmbeddedGuardian extends AbstractBehavior<EmbeddedGuardian.Command> 
 
     private Behavior<Command> onAnswered(Answered answered) {
         recovered.complete(client);
-        JvmWarmup.schedule(config, getContext().getSystem(), server);
+        JvmWarmup.schedule(clientSetup.config(), getContext().getSystem(), server);
         return this;
     }
 
@@ -158,6 +163,11 @@ final class EmbeddedGuardian extends AbstractBehavior<EmbeddedGuardian.Command> 
         return this;
     }
 
+    private Behavior<Command> onResign(Resign resign) {
+        server.tell(new Local.Resign(resign.replyTo()));
+        return this;
+    }
+
     /** Stops the client before the server, so that the client can report the correct outcome of open requests. */
     private Behavior<Command> stopChildren() {
         getContext().unwatch(client);
@@ -170,6 +180,10 @@ final class EmbeddedGuardian extends AbstractBehavior<EmbeddedGuardian.Command> 
         getContext()
                 .getLog()
                 .error("{} has failed and is stopped for good", failed.getRef().path(), failed.getCause());
+        clientSetup
+                .requestQueue()
+                .setClosedReason("the node has failed and is stopped for good (" + failed.getCause()
+                        + "): end this process, mend the cause, and start the node in a new one");
         recovered.completeExceptionally(failed.getCause());
         return Behaviors.stopped();
     }

@@ -1,7 +1,6 @@
 package io.balsa;
 
 import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
 import io.balsa.client.Connection;
 import io.balsa.client.ConnectionSource;
 import io.balsa.client.MachineClient;
@@ -18,15 +17,14 @@ import io.balsa.machine.StateMachine;
 import io.balsa.role.Environment;
 import io.balsa.role.HttpProvider;
 import io.balsa.role.NodeView;
+import io.balsa.threads.OwnThreads;
+import io.balsa.threads.Waits;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import java.util.concurrent.Future;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 
@@ -37,12 +35,12 @@ import org.apache.pekko.actor.typed.ActorSystem;
  * necessary. Stages complete within {@code raft.client.timeout}, with a value or with one of {@link
  * io.balsa.client.RefusedException} (not carried out, and repeating it will not help), {@link
  * io.balsa.client.UnavailableException} (not carried out, and repeating it may help) and {@link
- * io.balsa.client.OutcomeUnknownException} (may or may not have been carried out). Callbacks run on the client's
- * thread. One that blocks delays all others, so use the {@code …Async} methods for it.
+ * io.balsa.client.OutcomeUnknownException} (may or may not have been carried out). Callbacks run as those of a
+ * {@link Connection} do: on one thread, which they should not block.
  *
- * <p>The server stops for good when its disk fails or is damaged, or when an invariant is violated. All later requests
- * fail. The process must then end, because after a disk failure only recovery in a new process can tell what is on
- * disk.
+ * <p>The server stops for good when its disk fails or is damaged, when the state machine throws an exception, or when
+ * an invariant is violated. All later requests fail with the cause, and {@link #whenStopped} completes. The program
+ * must then end its process, because after a disk failure only recovery in a new process can tell what is on disk.
  */
 public final class Raft implements ConnectionSource, AutoCloseable {
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(9);
@@ -51,28 +49,18 @@ public final class Raft implements ConnectionSource, AutoCloseable {
 
     private static final String BY_HOOK = "pekko.coordinated-shutdown.run-by-jvm-shutdown-hook";
 
-    /**
-     * Turns off Pekko's own shutdown hooks, which would close the connections before a leader could transfer
-     * leadership.
-     */
-    private static final Config WITHOUT_PEKKO_HOOKS =
-            ConfigFactory.parseMap(Map.of("pekko.jvm-shutdown-hooks", "off", BY_HOOK, "off"));
-
     private final ActorSystem<EmbeddedGuardian.Command> system;
     private final NodeView view;
-    private final RequestQueue requestQueue;
     private final CompletableFuture<Connection> connection;
+    private final ShutdownHook hook;
     private volatile boolean closed;
 
     private Raft(
-            ActorSystem<EmbeddedGuardian.Command> system,
-            NodeView view,
-            RequestQueue requestQueue,
-            CompletableFuture<Connection> connection) {
+            ActorSystem<EmbeddedGuardian.Command> system, NodeView view, CompletableFuture<Connection> connection) {
         this.system = system;
         this.view = view;
-        this.requestQueue = requestQueue;
         this.connection = connection;
+        this.hook = new ShutdownHook(system, connection);
     }
 
     /**
@@ -81,8 +69,9 @@ public final class Raft implements ConnectionSource, AutoCloseable {
      * which the class path must have the artifact {@code balsa}; if the port is in use, the server stops. A failed
      * start releases everything: no thread keeps the process alive, and the data folder is unlocked.
      *
-     * <p>When the process shuts down normally, for example after SIGTERM, the server is closed too. If {@code
-     * pekko.coordinated-shutdown.run-by-jvm-shutdown-hook} is off, the program must close it.
+     * <p>When the process shuts down normally, for example after SIGTERM, the server hands leadership over. It goes on
+     * serving the shutdown hooks of the program, until one of them closes it or the process has ended. If {@code
+     * pekko.coordinated-shutdown.run-by-jvm-shutdown-hook} is off, only {@link #close} hands leadership over.
      *
      * @param config the settings of {@code reference.conf}, of which at least {@code raft.cluster-id}, {@code
      *     raft.node-id} and {@code raft.peers} must be given
@@ -106,16 +95,21 @@ public final class Raft implements ConnectionSource, AutoCloseable {
                 EmbeddedGuardian.create(
                         environment, new EmbeddedGuardian.ClientSetup(node, requestQueue), http, recovered),
                 node.systemName(),
-                WITHOUT_PEKKO_HOOKS.withFallback(network));
-        CompletableFuture<Connection> connection = recovered.thenApply(client -> Connection.over(client, requestQueue));
-        Raft raft = new Raft(system, environment.view(), requestQueue, connection);
+                ActorSystemStarter.WITHOUT_HOOKS.withFallback(network));
+        Raft raft = new Raft(system, environment.view(), connect(recovered, requestQueue));
         system.getWhenTerminated().thenRun(requestQueue::close).thenRun(environment.view()::stopped);
-        system.getWhenTerminated().thenCompose(ended -> connection.thenAccept(Connection::close));
+        system.getWhenTerminated().thenCompose(ended -> raft.connection.thenAccept(Connection::endRequests));
         if (node.actorSystemConfig().getBoolean(BY_HOOK)) {
-            raft.closeOnShutdown();
+            raft.hook.register();
         }
         raft.awaitRecovery();
         return raft;
+    }
+
+    private static CompletableFuture<Connection> connect(
+            CompletableFuture<ActorRef<RaftClient.Command>> recovered, RequestQueue requestQueue) {
+        return recovered.thenApply(
+                client -> Connection.over(client, requestQueue).forProgram());
     }
 
     private static Optional<HttpProvider> http(NodeConfig node) {
@@ -137,7 +131,7 @@ public final class Raft implements ConnectionSource, AutoCloseable {
      *     than {@code raft.client.max-pending} bytes are waiting for an answer
      */
     public CompletionStage<Applied> submit(byte[] command) {
-        return requestQueue.submit(command);
+        return connection().submit(command);
     }
 
     /**
@@ -146,7 +140,7 @@ public final class Raft implements ConnectionSource, AutoCloseable {
      * @param query must not be changed afterwards
      */
     public CompletionStage<byte[]> query(byte[] query, Consistency consistency) {
-        return requestQueue.query(query, consistency);
+        return connection().query(query, consistency);
     }
 
     /**
@@ -158,7 +152,7 @@ public final class Raft implements ConnectionSource, AutoCloseable {
      *     raft.read.clock-drift-percent}
      */
     public CompletionStage<byte[]> query(byte[] query, Duration maxAge) {
-        return requestQueue.query(query, Freshness.within(maxAge));
+        return connection().query(query, Freshness.within(maxAge));
     }
 
     /**
@@ -188,15 +182,20 @@ public final class Raft implements ConnectionSource, AutoCloseable {
         return view.appliedIndex();
     }
 
-    /** Completes when the server has stopped: with true after {@link #close}, and with false after a failure. */
+    /**
+     * Completes when the server has stopped: with true after {@link #close}, and with false after a failure. A shutdown
+     * hook may wait for this, so after a call of this method the server is closed 30 seconds after its process has
+     * begun to shut down.
+     */
     public CompletionStage<Boolean> whenStopped() {
-        return system.getWhenTerminated().thenApply(ended -> closed);
+        hook.stopIsAwaited(this::close);
+        return system.getWhenTerminated().thenApplyAsync(ended -> closed, OwnThreads.CALLBACKS);
     }
 
     /**
      * Waits up to a second for outstanding answers and closes the client's session. Transfers leadership if this server
-     * is the leader, writes everything to disk, and stops. Requests without an answer then fail, and new requests are
-     * rejected.
+     * is the leader, for up to three seconds, writes everything to disk, and stops. Requests without an answer then
+     * fail, and new requests are rejected. Returns after at most twelve seconds, also on an interrupted thread.
      */
     @Override
     public void close() {
@@ -204,31 +203,10 @@ public final class Raft implements ConnectionSource, AutoCloseable {
             closed = true;
         }
         system.tell(EmbeddedGuardian.Order.CLOSE);
-        try {
-            system.getWhenTerminated().toCompletableFuture().get(CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-        } catch (ExecutionException | TimeoutException late) {
+        if (Waits.uninterruptibly(system.getWhenTerminated(), CLOSE_TIMEOUT)) {
+            Future<?> unused = connection.thenAccept(Connection::close);
+        } else {
             system.terminate();
-        }
-    }
-
-    private void closeOnShutdown() {
-        Thread hook = new Thread(this::close, "close-raft");
-        try {
-            Runtime.getRuntime().addShutdownHook(hook);
-        } catch (IllegalStateException alreadyEnding) {
-            system.terminate();
-            throw alreadyEnding;
-        }
-        system.getWhenTerminated().thenRun(() -> removeHook(hook));
-    }
-
-    private static void removeHook(Thread hook) {
-        try {
-            Runtime.getRuntime().removeShutdownHook(hook);
-        } catch (IllegalStateException alreadyEnding) {
-            // The process is ending, so the hook is running or has run.
         }
     }
 

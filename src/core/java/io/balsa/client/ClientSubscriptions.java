@@ -78,7 +78,11 @@ final class ClientSubscriptions {
     /** Returns a subscription whose entries are processed when its function returns. */
     static RaftClient.SubscribeAsync withBlockingConsumer(RaftClient.Subscribe request, CompletionStage<?> cancelled) {
         EntrySubscriber.EntryConsumer consumer = (entries, commitIndex) -> {
-            request.subscriber().accept(new Delivered(entries, commitIndex));
+            try {
+                request.subscriber().accept(new Delivered(entries, commitIndex));
+            } catch (Error fatal) {
+                throw new IllegalStateException(fatal); // Pekko would end the actor system, and a node with it
+            }
             return CompletableFuture.completedFuture(null);
         };
         return new RaftClient.SubscribeAsync(request.from(), consumer, cancelled, request.ended());

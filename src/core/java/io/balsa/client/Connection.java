@@ -6,31 +6,25 @@ import io.balsa.Consistency;
 import io.balsa.client.delivery.Freshness;
 import io.balsa.client.delivery.Outcome;
 import io.balsa.config.ClientSettings;
-import io.balsa.config.NetworkSettings;
 import io.balsa.config.PeerAddress;
 import io.balsa.config.PekkoSettings;
-import io.balsa.config.system.ActorSystemStarter;
 import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.protocol.reply.ClientReply;
+import io.balsa.threads.OwnThreads;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.DispatcherSelector;
-import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
@@ -38,13 +32,12 @@ import org.apache.pekko.annotation.InternalApi;
  * client.
  *
  * <p>Every stage completes within {@code raft.client.timeout}, with a value or with one of {@link RefusedException},
- * {@link UnavailableException} and {@link OutcomeUnknownException}. Callbacks run on the client's thread and must not
- * block. All methods may be called from any thread.
+ * {@link UnavailableException} and {@link OutcomeUnknownException}. Callbacks run on one thread, in the order of the
+ * answers, and should not block. One that does delays the others for a second, and never delays the renewal of a lock.
+ * All methods may be called from any thread, also in a shutdown hook.
  */
 public final class Connection implements ConnectionSource, AutoCloseable {
-    private static final String SYSTEM = "client";
-    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
-    private static final Duration SESSION_TIMEOUT = Duration.ofMillis(500);
+    private static final Duration CALLBACKS_TIMEOUT = Duration.ofSeconds(2);
 
     private final RequestQueue requestQueue;
     private final PendingFutures futures;
@@ -54,28 +47,28 @@ public final class Connection implements ConnectionSource, AutoCloseable {
     /** Present in a connection from {@link #share}; completes when that is closed. */
     private final Optional<CompletableFuture<Void>> shareClosed;
 
+    /** Empty when stages complete on the client's own thread. */
+    private final Optional<CallbackThread> callbacks;
+
+    private final Connection direct;
     private final AtomicReference<CompletableFuture<Void>> namedMachines = new AtomicReference<>();
 
     private Connection(
             RequestQueue requestQueue,
+            PendingFutures futures,
             ActorRef<RaftClient.Command> client,
-            Optional<ActorSystem<RaftClient.Command>> system) {
-        this.futures = new PendingFutures();
-        this.shareClosed = Optional.empty();
+            Optional<ActorSystem<RaftClient.Command>> system,
+            Optional<CompletableFuture<Void>> shareClosed,
+            Optional<CallbackThread> callbacks) {
         this.requestQueue = requestQueue;
+        this.futures = futures;
         this.client = client;
         this.system = system;
-        // Also when the system ends because its client has failed.
-        system.ifPresent(
-                own -> own.getWhenTerminated().thenRun(requestQueue::close).thenRun(futures::close));
-    }
-
-    private Connection(Connection shared) {
-        this.requestQueue = shared.requestQueue;
-        this.client = shared.client;
-        this.futures = shared.futures;
-        this.system = Optional.empty();
-        this.shareClosed = Optional.of(new CompletableFuture<>());
+        this.shareClosed = shareClosed;
+        this.callbacks = callbacks;
+        this.direct = callbacks.isEmpty()
+                ? this
+                : new Connection(requestQueue, futures, client, system, shareClosed, Optional.empty());
     }
 
     /**
@@ -99,19 +92,42 @@ public final class Connection implements ConnectionSource, AutoCloseable {
             PekkoSettings.requireKeys(config, Optional.empty());
         }
         RequestQueue requestQueue = new RequestQueue(settings, System::nanoTime);
-        RaftClient.Setup setup = RaftClient.Setup.remote(target, endpoints, settings);
-        ActorSystem<RaftClient.Command> own = ActorSystemStarter.start(
-                guardian(setup, requestQueue), SYSTEM, NetworkSettings.ofClient(config, endpoints));
-        return new Connection(requestQueue, own, Optional.of(own));
+        ActorSystem<RaftClient.Command> own =
+                ClientSystem.start(RaftClient.Setup.remote(target, endpoints, settings), requestQueue, config);
+        Connection connection = over(own, requestQueue).forProgram(Optional.of(own));
+        own.getWhenTerminated().thenRun(connection::endRequests); // also when its client has failed
+        return connection;
     }
 
     /**
-     * Uses a client that the caller has started. The caller must stop it and close this connection.
+     * Uses a client that the caller has started. The caller must stop it and close this connection. Its stages complete
+     * on the client's thread, so their callbacks must not block.
      *
      * @param requestQueue the queue of that client
      */
     public static Connection over(ActorRef<RaftClient.Command> client, RequestQueue requestQueue) {
-        return new Connection(requestQueue, client, Optional.empty());
+        return new Connection(
+                requestQueue, new PendingFutures(), client, Optional.empty(), Optional.empty(), Optional.empty());
+    }
+
+    /** Returns this connection with a thread for the callbacks of a program. */
+    @InternalApi
+    public Connection forProgram() {
+        return forProgram(system);
+    }
+
+    private Connection forProgram(Optional<ActorSystem<RaftClient.Command>> own) {
+        CallbackThread thread = new CallbackThread(requestQueue.settings().maxPendingBytes());
+        return new Connection(requestQueue, futures, client, own, shareClosed, Optional.of(thread));
+    }
+
+    /**
+     * Returns this connection for Balsa's own code: its stages complete on the client's thread, whatever the callbacks
+     * of the program do. No code of the program may depend on them.
+     */
+    @InternalApi
+    public Connection direct() {
+        return direct;
     }
 
     /**
@@ -120,12 +136,40 @@ public final class Connection implements ConnectionSource, AutoCloseable {
      */
     @InternalApi
     public Connection share() {
-        return new Connection(this);
+        return new Connection(
+                requestQueue, futures, client, Optional.empty(), Optional.of(new CompletableFuture<>()), callbacks);
+    }
+
+    /**
+     * Begins a request over {@link #direct}, and returns a stage for the program. Refuses the request while too many
+     * answers wait for the callbacks of the program.
+     */
+    @InternalApi
+    public <T> CompletionStage<T> request(Supplier<CompletionStage<T>> request) {
+        if (callbacks.isPresent() && callbacks.get().isFull()) {
+            return CompletableFuture.failedFuture(new UnavailableException("busy: answers of more than"
+                    + " raft.client.max-pending wait for their callbacks; submit less, or make the callbacks faster"));
+        }
+        return handOver(request.get());
+    }
+
+    /** Returns a stage for the program. A request that has failed at once does so without another thread. */
+    @InternalApi
+    public <T> CompletionStage<T> handOver(CompletionStage<T> stage) {
+        return callbacks.isEmpty() || stage.toCompletableFuture().isCompletedExceptionally()
+                ? stage
+                : callbacks.get().completing(stage);
+    }
+
+    /** Returns whether the calling thread runs a callback of a stage of this connection. */
+    @InternalApi
+    public boolean isInCallback() {
+        return callbacks.filter(CallbackThread::isCurrentThread).isPresent();
     }
 
     /** Applies a command exactly once, in a session that this connection opens and keeps. */
     public CompletionStage<Applied> submit(byte[] command) {
-        return requestQueue.submit(command);
+        return request(() -> requestQueue.submit(command));
     }
 
     /**
@@ -137,7 +181,7 @@ public final class Connection implements ConnectionSource, AutoCloseable {
      */
     public CompletionStage<Applied> submit(long session, long sequence, byte[] command) {
         Objects.requireNonNull(command, "command");
-        return ask(answer -> new RaftClient.SubmitAs(session, sequence, command, answer));
+        return change(answer -> new RaftClient.SubmitAs(session, sequence, command, answer));
     }
 
     /**
@@ -146,22 +190,22 @@ public final class Connection implements ConnectionSource, AutoCloseable {
      * @return the answer, and the last index that was applied to the queried state
      */
     public CompletionStage<Applied> read(byte[] query, Consistency consistency) {
-        return requestQueue.read(query, consistency);
+        return request(() -> requestQueue.read(query, consistency));
     }
 
     /** The same with options that {@link Consistency} does not have. */
     public CompletionStage<Applied> read(byte[] query, Freshness freshness) {
-        return requestQueue.read(query, freshness);
+        return request(() -> requestQueue.read(query, freshness));
     }
 
     /** Queries the state machine. */
     public CompletionStage<byte[]> query(byte[] query, Consistency consistency) {
-        return requestQueue.query(query, consistency);
+        return request(() -> requestQueue.query(query, consistency));
     }
 
     /** Queries the state machine, with options that {@link Consistency} does not have. */
     public CompletionStage<byte[]> query(byte[] query, Freshness freshness) {
-        return requestQueue.query(query, freshness);
+        return request(() -> requestQueue.query(query, freshness));
     }
 
     /**
@@ -175,7 +219,7 @@ public final class Connection implements ConnectionSource, AutoCloseable {
     public CompletionStage<Applied> await(byte[] query, Duration wait) {
         Objects.requireNonNull(query, "query");
         Objects.requireNonNull(wait, "wait");
-        return ask(answer -> new RaftClient.Await(query, wait, answer));
+        return inquire(answer -> new RaftClient.Await(query, wait, answer));
     }
 
     /** Returns the client of one of several state machines; see {@link io.balsa.machine.NamedMachines}. */
@@ -190,7 +234,7 @@ public final class Connection implements ConnectionSource, AutoCloseable {
 
     /** Opens a session for {@link #submit(long, long, byte[])}. */
     public CompletionStage<Long> openSession() {
-        return ask(RaftClient.OpenSession::new);
+        return inquire(RaftClient.OpenSession::new);
     }
 
     /**
@@ -202,26 +246,26 @@ public final class Connection implements ConnectionSource, AutoCloseable {
      *     too old
      */
     public CompletionStage<ClientReply.SessionOpened> openSession(Duration timeToLive) {
-        return this.<ClientReply.SessionOpened>ask(answer -> new RaftClient.OpenKept(timeToLive, answer))
+        return request(() -> this.<ClientReply.SessionOpened>ask(answer -> new RaftClient.OpenKept(timeToLive, answer))
                 .thenApply(opened -> {
                     if (opened.expireAfterMillis().isEmpty()) {
                         closeSession(opened.session()); // it would live as long as sessions can
                         throw tooOld();
                     }
                     return opened;
-                });
+                }));
     }
 
     /** Closes a session. Succeeds also when there is no such session. */
     public CompletionStage<Void> closeSession(long session) {
-        return this.<Long>ask(answer -> new RaftClient.CloseSession(session, answer))
+        return this.<Long>change(answer -> new RaftClient.CloseSession(session, answer))
                 .thenAccept(closed -> {});
     }
 
     /** Returns the status of one server, and its view of the cluster. */
     public CompletionStage<AdminReply.Status> status(String endpoint) {
         PeerAddress.parse(endpoint);
-        return ask(answer -> new RaftClient.AskStatus(endpoint, answer));
+        return inquire(answer -> new RaftClient.AskStatus(endpoint, answer));
     }
 
     /** Returns the state of the machine that a server runs on, and the peers whose messages it rejects. */
@@ -239,7 +283,7 @@ public final class Connection implements ConnectionSource, AutoCloseable {
      */
     public CompletionStage<AdminReply.LogPage> log(String endpoint, long from, long to) {
         PeerAddress.parse(endpoint);
-        return ask(answer -> new RaftClient.AskLog(endpoint, from, to, answer));
+        return inquire(answer -> new RaftClient.AskLog(endpoint, from, to, answer));
     }
 
     /**
@@ -250,7 +294,7 @@ public final class Connection implements ConnectionSource, AutoCloseable {
      */
     public CompletionStage<AdminReply.Transferred> transfer(String endpoint, Optional<String> to) {
         PeerAddress.parse(endpoint);
-        return ask(answer -> new RaftClient.AskTransfer(endpoint, to, answer));
+        return change(answer -> new RaftClient.AskTransfer(endpoint, to, answer));
     }
 
     /**
@@ -276,10 +320,10 @@ public final class Connection implements ConnectionSource, AutoCloseable {
      */
     public CompletionStage<AdminReply.MembersChanged> changeMembers(String endpoint, AdminRequest.Members members) {
         PeerAddress.parse(endpoint);
-        return ask(
-                endpoint,
-                (target, request, replyTo) -> new AdminRequest.ChangeMembers(target, request, replyTo, members),
-                AdminReply.MembersChanged.class);
+        RaftClient.AskServer.Question question =
+                (target, request, replyTo) -> new AdminRequest.ChangeMembers(target, request, replyTo, members);
+        return this.<AdminReply>change(answer -> new RaftClient.AskServer(endpoint, question, answer))
+                .thenApply(AdminReply.MembersChanged.class::cast);
     }
 
     /**
@@ -292,14 +336,15 @@ public final class Connection implements ConnectionSource, AutoCloseable {
      */
     public CompletionStage<Void> subscribe(long from, Consumer<Delivered> subscriber) {
         Objects.requireNonNull(subscriber, "subscriber");
-        return ask(ended -> ClientSubscriptions.withBlockingConsumer(
+        return inquire(ended -> ClientSubscriptions.withBlockingConsumer(
                 new RaftClient.Subscribe(from, subscriber, ended), shareClosed.orElseGet(CompletableFuture::new)));
     }
 
     /**
      * Closes the client. Waits up to half a second for outstanding answers, after which those requests fail.
-     * Subscriptions complete, and the session is closed. If the caller has started the client, it keeps running, and
-     * requests without an answer fail at once.
+     * Subscriptions complete, and the session is closed. Then waits up to five seconds for the client's threads, and
+     * two for the last callbacks. If the caller has started the client, it keeps running, and requests without an
+     * answer fail at once.
      */
     @Override
     public void close() {
@@ -307,32 +352,28 @@ public final class Connection implements ConnectionSource, AutoCloseable {
             shareClosed.get().complete(null);
             return;
         }
-        system.ifPresent(this::close);
+        system.ifPresent(ClientSystem::stop);
+        endRequests();
+        callbacks.ifPresent(thread -> {
+            thread.awaitCallbacks(CALLBACKS_TIMEOUT);
+            OwnThreads.endIdle();
+        });
+    }
+
+    /** Fails all open and later requests, and ends all sessions. Waits for nothing. */
+    @InternalApi
+    public void endRequests() {
         requestQueue.close();
-        futures.close();
+        futures.close(requestQueue.closedReason());
     }
 
-    private void close(ActorSystem<RaftClient.Command> own) {
-        closeOwnSession(own);
-        own.terminate();
-        try {
-            own.getWhenTerminated().toCompletableFuture().get(STOP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-        } catch (ExecutionException | TimeoutException slow) {
-            own.log().warn("the client's actor system does not stop in time; the client no longer waits for it");
-        }
-    }
-
-    /** Tries to close the client's session. If that fails, the cluster removes the session later. */
-    private void closeOwnSession(ActorSystem<RaftClient.Command> own) {
-        try {
-            ask(RaftClient.Leave::new).toCompletableFuture().get(SESSION_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-        } catch (ExecutionException | TimeoutException unanswered) {
-            own.log().debug("the session could not be closed; the cluster will remove it", unanswered);
-        }
+    /**
+     * Closes the client's own session when all requests are answered, so that the cluster need not keep it. A later
+     * command opens another one.
+     */
+    @InternalApi
+    public CompletionStage<Long> releaseSession() {
+        return ask(RaftClient.ReleaseSession::new);
     }
 
     /** Returns whether this client was closed or has failed, so that it will never answer again. */
@@ -342,7 +383,8 @@ public final class Connection implements ConnectionSource, AutoCloseable {
     }
 
     /** Returns how long, by the clock of this machine, a session with this time to live certainly stays open. */
-    Duration certain(Duration timeToLive) {
+    @InternalApi
+    public Duration certain(Duration timeToLive) {
         return requestQueue.settings().certain(timeToLive);
     }
 
@@ -353,6 +395,10 @@ public final class Connection implements ConnectionSource, AutoCloseable {
 
     ActorRef<RaftClient.Command> client() {
         return client;
+    }
+
+    PendingFutures pending() {
+        return futures;
     }
 
     /**
@@ -371,6 +417,8 @@ public final class Connection implements ConnectionSource, AutoCloseable {
         openSession(Duration.ofSeconds(1)).whenComplete((opened, failure) -> {
             if (failure == null) {
                 asked.complete(null);
+            } else if (failure.getCause() instanceof OutcomeUnknownException unknown) {
+                asked.completeExceptionally(new UnavailableException(unknown.getMessage())); // no command was sent
             } else {
                 asked.completeExceptionally(failure);
             }
@@ -387,32 +435,30 @@ public final class Connection implements ConnectionSource, AutoCloseable {
 
     private <T extends AdminReply> CompletionStage<T> ask(
             String endpoint, RaftClient.AskServer.Question question, Class<T> kind) {
-        return this.<AdminReply>ask(answer -> new RaftClient.AskServer(endpoint, question, answer))
+        return this.<AdminReply>inquire(answer -> new RaftClient.AskServer(endpoint, question, answer))
                 .thenApply(kind::cast);
     }
 
-    <T> CompletionStage<T> ask(Function<OutcomeFuture<T>, RaftClient.Command> command) {
-        if (isClosed() && shareClosed.isPresent()) {
-            return CompletableFuture.failedFuture(new UnavailableException("the client is closed"));
-        }
-        return futures.open(future -> client.tell(command.apply(future)));
+    /** Sends a request of the program that changes nothing that the program could notice. */
+    private <T> CompletionStage<T> inquire(Function<OutcomeFuture<T>, RaftClient.Command> command) {
+        return request(() -> ask(command));
     }
 
-    /**
-     * The guardian of the client's actor system. The system ends when the client fails, because restarting would not
-     * repair the cause.
-     */
-    private static Behavior<RaftClient.Command> guardian(RaftClient.Setup setup, RequestQueue requestQueue) {
-        return Behaviors.setup(context -> {
-            ActorRef<RaftClient.Command> client = context.spawn(
-                    RaftClient.create(setup, requestQueue),
-                    RaftClient.NAME,
-                    DispatcherSelector.fromConfig(RaftClient.DISPATCHER));
-            context.watch(client);
-            return Behaviors.receiveMessage(command -> {
-                client.tell(command);
-                return Behaviors.same();
-            });
-        });
+    /** Sends a request of the program that the client may still carry out when this connection is closed. */
+    private <T> CompletionStage<T> change(Function<OutcomeFuture<T>, RaftClient.Command> command) {
+        return request(() -> ask(command, Outcome.Unknown::new));
+    }
+
+    /** Sends a request whose stage completes on the client's thread. */
+    <T> CompletionStage<T> ask(Function<OutcomeFuture<T>, RaftClient.Command> command) {
+        return ask(command, Outcome.Unavailable::new);
+    }
+
+    private <T> CompletionStage<T> ask(
+            Function<OutcomeFuture<T>, RaftClient.Command> command, Function<String, Outcome<T>> cutOff) {
+        if (isClosed() && shareClosed.isPresent()) {
+            return CompletableFuture.failedFuture(new UnavailableException(requestQueue.closedReason()));
+        }
+        return futures.open(future -> client.tell(command.apply(future)), cutOff);
     }
 }

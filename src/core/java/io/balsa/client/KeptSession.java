@@ -4,6 +4,8 @@ import io.balsa.Applied;
 import io.balsa.client.delivery.Outcome;
 import io.balsa.protocol.MachineAddress;
 import io.balsa.protocol.reply.ClientReply.SessionOpened;
+import io.balsa.threads.OwnThreads;
+import io.balsa.threads.Waits;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -13,14 +15,12 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executor;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.apache.pekko.annotation.InternalApi;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A session that this process keeps alive. A state machine can hold things for it, such as a lock, which end with it:
@@ -35,6 +35,11 @@ import org.apache.pekko.annotation.InternalApi;
  * <p>A lost session never comes back. Open another one.
  */
 public final class KeptSession implements AutoCloseable {
+    /** The reason with which a session ends when its program closes it. */
+    @InternalApi
+    public static final String CLOSED = "it was closed";
+
+    private static final Logger LOG = LoggerFactory.getLogger(KeptSession.class);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
     private static final long RETRY_MILLIS = 50;
     private static final String LATE = "it could not be renewed in time";
@@ -45,6 +50,7 @@ public final class KeptSession implements AutoCloseable {
     private final long lifetime;
     private final long renewAfter;
     private final CompletableFuture<String> ended = new CompletableFuture<>();
+    private final Consumer<String> onClientClosed = this::end;
 
     /** Futures that complete together with {@link #ended}. */
     private final Set<Consumer<String>> listeners = new HashSet<>();
@@ -70,26 +76,9 @@ public final class KeptSession implements AutoCloseable {
 
         /** Runs an action after a time in milliseconds, on any thread. */
         void after(long millis, Runnable action);
-    }
 
-    /** The clock of this machine, and a thread of its own, so that a busy program does not delay renewals. */
-    private static final class SystemTimers implements Timers {
-        private static final Executor THREAD = Executors.newSingleThreadExecutor(action -> {
-            Thread thread = new Thread(action, "kept-sessions");
-            thread.setDaemon(true);
-            return thread;
-        });
-
-        @Override
-        public long nanos() {
-            return System.nanoTime();
-        }
-
-        @Override
-        public void after(long millis, Runnable action) {
-            CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS, THREAD)
-                    .execute(action);
-        }
+        /** Says that the session has ended, so that its actions need not run. */
+        default void cancelAll() {}
     }
 
     private KeptSession(Connection connection, Timers timers, long id, long lifetime, long renewAfter, long openedAt) {
@@ -110,7 +99,7 @@ public final class KeptSession implements AutoCloseable {
      *     cluster is too old
      */
     public static CompletionStage<KeptSession> open(ConnectionSource cluster, Duration timeToLive) {
-        return open(cluster, timeToLive, new SystemTimers());
+        return open(cluster, timeToLive, new SessionTimers());
     }
 
     /** Opens a session that uses another clock and other timers than those of this machine. */
@@ -122,7 +111,7 @@ public final class KeptSession implements AutoCloseable {
     /** Opens a session that is renewed after {@code interval}, if that is earlier than usual. */
     @InternalApi
     public static CompletionStage<KeptSession> open(ConnectionSource cluster, Duration timeToLive, Duration interval) {
-        return open(cluster, timeToLive, interval, new SystemTimers());
+        return open(cluster, timeToLive, interval, new SessionTimers());
     }
 
     private static CompletionStage<KeptSession> open(
@@ -132,20 +121,31 @@ public final class KeptSession implements AutoCloseable {
         }
         Connection connection = cluster.connection();
         long openedAt = timers.nanos();
-        return connection.openSession(timeToLive).thenApply(opened -> {
-            long lifetime =
-                    connection.certain(Duration.ofMillis(expiry(opened))).toNanos();
-            long renewAfter = Math.min(lifetime / 3, TimeUnit.NANOSECONDS.convert(interval));
-            KeptSession session = new KeptSession(connection, timers, opened.session(), lifetime, renewAfter, openedAt);
-            session.scheduleRenewal();
-            session.scheduleLoss();
-            return session;
-        });
+        return connection.request(
+                () -> connection.direct().openSession(timeToLive).thenApply(opened -> {
+                    long lifetime =
+                            connection.certain(granted(timeToLive, opened)).toNanos();
+                    long renewAfter = Math.min(lifetime / 3, TimeUnit.NANOSECONDS.convert(interval));
+                    KeptSession session =
+                            new KeptSession(connection, timers, opened.session(), lifetime, renewAfter, openedAt);
+                    connection.pending().addListener(session.onClientClosed);
+                    session.scheduleRenewal();
+                    session.scheduleLoss();
+                    return session;
+                }));
     }
 
-    /** Returns how long the session lives without a command, in milliseconds. */
-    private static long expiry(SessionOpened opened) {
-        return opened.expireAfterMillis().orElseThrow(Connection::tooOld);
+    /** Returns how long the session lives without a command. */
+    private static Duration granted(Duration wanted, SessionOpened opened) {
+        Duration granted = Duration.ofMillis(opened.expireAfterMillis().orElseThrow(Connection::tooOld));
+        if (granted.plusMillis(1).compareTo(wanted) <= 0) {
+            LOG.warn(
+                    "the cluster has shortened a session's time to live from {} to {}: ask for less, or raise"
+                            + " raft.session.expire-after on the nodes",
+                    wanted,
+                    granted);
+        }
+        return granted;
     }
 
     /** Returns the id by which the state machine knows this session. It is a secret: who has it can use the session. */
@@ -159,16 +159,20 @@ public final class KeptSession implements AutoCloseable {
     }
 
     /**
-     * Completes with the reason when the session is lost or closed. Callbacks run on the thread that all sessions of
-     * this process share, so one that blocks must use an {@code …Async} method.
+     * Completes with the reason when the session is lost or closed. Each stage that this returns completes on a thread
+     * of its own, so its callbacks may block.
      */
     public CompletionStage<String> ended() {
-        return ended.minimalCompletionStage();
+        CompletableFuture<String> own =
+                connection.direct() == connection ? ended : ended.thenApplyAsync(why -> why, OwnThreads.CALLBACKS);
+        return own.minimalCompletionStage();
     }
 
     /**
-     * Calls a listener as {@link #ended} does, unless {@link #removeListener} removes it before. A session may last for
+     * Calls a listener when the session ends, unless {@link #removeListener} removes it before. A session may last for
      * years, and a stage of {@link #ended} takes memory until then.
+     *
+     * @param listener runs on the thread that notices the loss of all sessions, so it must be Balsa's own code
      */
     @InternalApi
     public void addListener(Consumer<String> listener) {
@@ -199,7 +203,8 @@ public final class KeptSession implements AutoCloseable {
      *     this session ({@code raft.session.max-replies}), and cannot say whether it has applied the command
      */
     public CompletionStage<Applied> submit(byte[] command) {
-        return submit(Objects.requireNonNull(command, "command"), this::send);
+        Objects.requireNonNull(command, "command");
+        return connection.request(() -> submit(command, this::send));
     }
 
     /** Gives the command a sequence, and passes that to {@code sender}. */
@@ -230,23 +235,18 @@ public final class KeptSession implements AutoCloseable {
 
     /**
      * Ends the session, and everything that it holds. Waits for up to two seconds until the cluster has confirmed it.
+     * Without that, the cluster ends the session when its time to live is over.
      */
     @Override
     public void close() {
-        try {
-            closeWithoutWaiting().toCompletableFuture().get(CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-        } catch (ExecutionException | TimeoutException unconfirmed) {
-            // The cluster ends the session when its time to live is over.
-        }
+        Waits.uninterruptibly(closeWithoutWaiting(), CLOSE_TIMEOUT);
     }
 
     /** Ends the session, and everything that it holds. The stage completes when the cluster has confirmed it. */
     @InternalApi
     public CompletionStage<Long> closeWithoutWaiting() {
         OutcomeFuture<Long> closed = new OutcomeFuture<>();
-        if (end("it was closed")) {
+        if (end(CLOSED)) {
             connection.client().tell(new RaftClient.CloseSession(id, closed));
         } else {
             closed.complete(id);
@@ -254,10 +254,15 @@ public final class KeptSession implements AutoCloseable {
         return closed;
     }
 
-    /** Stops renewing. The session is lost for this process at once, and ends in the cluster after its time to live. */
+    /**
+     * Stops renewing. The session is lost for this process at once, and ends in the cluster after its time to live.
+     *
+     * @param why the reason that its listeners get
+     * @return false if the session had ended before
+     */
     @InternalApi
-    public void abandon() {
-        end("it is no longer renewed");
+    public boolean abandon(String why) {
+        return end(why);
     }
 
     private void send(long sequence) {
@@ -387,6 +392,8 @@ public final class KeptSession implements AutoCloseable {
             told = new ArrayList<>(listeners);
             listeners.clear();
         }
+        timers.cancelAll();
+        connection.pending().removeListener(onClientClosed);
         ended.complete(why);
         told.forEach(listener -> listener.accept(why));
         SessionLostException lost = new SessionLostException("the session has ended: " + why);

@@ -1,43 +1,60 @@
 package io.balsa.client;
 
+import io.balsa.client.delivery.Outcome;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
- * The open futures of a client, which fail when the client is closed. A message to a stopped actor is lost, so its
- * future would never complete. The actor has answered all requests that it received, so the remaining ones were never
- * sent to a server.
+ * The open futures and sessions of a client, which end when the client is closed. A message to a stopped actor is lost,
+ * so its future would never complete.
  */
 final class PendingFutures {
-    private final Set<OutcomeFuture<?>> open = ConcurrentHashMap.newKeySet();
-    private volatile boolean closed;
+    /** Each gets the reason why the client is closed. */
+    private final Set<Consumer<String>> open = ConcurrentHashMap.newKeySet();
 
-    /** Sends a request and returns its future, which fails at once when the client is closed. */
-    <T> CompletionStage<T> open(Consumer<OutcomeFuture<T>> request) {
+    /** Empty until the client is closed. */
+    private volatile String reason = "";
+
+    /**
+     * Sends a request and returns its future, which fails at once when the client is closed.
+     *
+     * @param cutOff the outcome when the client is closed after it was sent, from the reason
+     */
+    <T> CompletionStage<T> open(Consumer<OutcomeFuture<T>> request, Function<String, Outcome<T>> cutOff) {
         OutcomeFuture<T> future = new OutcomeFuture<>();
-        open.add(future);
+        Consumer<String> end = why -> future.accept(cutOff.apply(why));
+        open.add(end);
         // Checked after adding the future, because close() may have run before.
-        if (closed) {
-            fail(future);
+        if (isClosed()) {
+            future.accept(new Outcome.Unavailable<>(reason));
         } else {
             request.accept(future);
         }
-        return future.whenComplete((value, failure) -> open.remove(future));
+        return future.whenComplete((value, failure) -> open.remove(end));
+    }
+
+    /** Calls a listener with the reason when the client is closed, perhaps twice, unless it is removed before. */
+    void addListener(Consumer<String> listener) {
+        open.add(listener);
+        if (isClosed()) {
+            listener.accept(reason);
+        }
+    }
+
+    void removeListener(Consumer<String> listener) {
+        open.remove(listener);
     }
 
     boolean isClosed() {
-        return closed;
+        return !reason.isEmpty();
     }
 
     /** Fails all open futures, and all later ones. */
-    void close() {
-        closed = true;
-        open.forEach(PendingFutures::fail);
-    }
-
-    private static void fail(OutcomeFuture<?> future) {
-        future.completeExceptionally(new UnavailableException("the client is closed"));
+    void close(String why) {
+        reason = why;
+        open.forEach(listener -> listener.accept(why));
     }
 }

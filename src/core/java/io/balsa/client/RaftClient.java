@@ -53,10 +53,7 @@ public final class RaftClient extends AbstractBehavior<RaftClient.Command> {
     /** The name to spawn the client with. */
     public static final String NAME = "client";
 
-    /**
-     * The dispatcher for the client in an actor system that Balsa starts. Code that waits for its answers runs there
-     * too.
-     */
+    /** The dispatcher for the client in an actor system that Balsa starts. */
     public static final String DISPATCHER = "raft.client-dispatcher";
 
     private static final String BULK = "bulk";
@@ -126,6 +123,9 @@ public final class RaftClient extends AbstractBehavior<RaftClient.Command> {
      * more calls from its request queue, and first waits until all earlier ones are answered.
      */
     public record Leave(Consumer<? super Outcome<Long>> answer) implements Command {}
+
+    /** Does the same, but the client goes on taking calls. */
+    record ReleaseSession(Consumer<? super Outcome<Long>> answer) implements Command {}
 
     /** Requests the status of one server. */
     public record AskStatus(String endpoint, Consumer<? super Outcome<AdminReply.Status>> answer) implements Command {}
@@ -262,6 +262,7 @@ public final class RaftClient extends AbstractBehavior<RaftClient.Command> {
                 .onMessage(Await.class, this::onAwait)
                 .onMessage(CloseSession.class, this::onCloseSession)
                 .onMessage(Leave.class, this::onLeave)
+                .onMessage(ReleaseSession.class, request -> closeSessionWhenIdle(request.answer()))
                 .onMessage(AskStatus.class, this::onAskStatus)
                 .onMessage(AskLog.class, this::onAskLog)
                 .onMessage(AskTransfer.class, this::onAskTransfer)
@@ -303,10 +304,10 @@ public final class RaftClient extends AbstractBehavior<RaftClient.Command> {
     }
 
     private Behavior<Command> onSubmitKept(SubmitKept submit) {
-        return send(
-                SingleRequest.submit(
-                        submit.session(), submit.sequence(), submit.firstUnacknowledged(), submit.command()),
-                submit.answer());
+        SingleRequest.RequestSpec<Applied> spec = SingleRequest.submit(
+                submit.session(), submit.sequence(), submit.firstUnacknowledged(), submit.command());
+        requestQueue.keptRequest(spec, guarded(submit.answer())).ifPresent(dispatcher::accept);
+        return sendSoon();
     }
 
     private Behavior<Command> onAwait(Await request) {
@@ -327,7 +328,11 @@ public final class RaftClient extends AbstractBehavior<RaftClient.Command> {
 
     private Behavior<Command> onLeave(Leave request) {
         requestQueue.closeInto(dispatcher.sendQueue());
-        pendingClose = Optional.of(new Leave(guarded(request.answer())));
+        return closeSessionWhenIdle(request.answer());
+    }
+
+    private Behavior<Command> closeSessionWhenIdle(Consumer<? super Outcome<Long>> answer) {
+        pendingClose = Optional.of(new Leave(guarded(answer)));
         return sendPending();
     }
 
@@ -445,7 +450,7 @@ public final class RaftClient extends AbstractBehavior<RaftClient.Command> {
 
     private Behavior<Command> onStop(PostStop signal) {
         requestQueue.closeInto(dispatcher.sendQueue());
-        dispatcher.close();
+        dispatcher.close(requestQueue.closedReason());
         adminRequests.close();
         subscriptions.close();
         pendingClose.ifPresent(request -> request.answer().accept(new Outcome.Unavailable<>("the client was closed")));
@@ -457,7 +462,7 @@ public final class RaftClient extends AbstractBehavior<RaftClient.Command> {
         return outcome -> {
             try {
                 answer.accept(outcome);
-            } catch (RuntimeException mistake) {
+            } catch (RuntimeException | Error mistake) {
                 getContext().getLog().error("a callback has thrown an exception; the client continues", mistake);
             }
         };

@@ -35,6 +35,7 @@ public final class RequestQueue {
     private final AtomicLong pendingBytes = new AtomicLong();
     private final AtomicReference<Call> newest = new AtomicReference<>();
     private volatile Runnable waker = () -> {};
+    private volatile String closedReason = "the client is closed";
 
     /**
      * @param nanos the client's clock: monotonic time in nanoseconds
@@ -102,12 +103,24 @@ public final class RequestQueue {
      */
     <T> Optional<SingleRequest<T>> singleRequest(
             SingleRequest.RequestSpec<T> spec, Consumer<? super Outcome<T>> answer) {
+        return singleRequest(spec, spec.bytes() + Call.OVERHEAD, answer);
+    }
+
+    /**
+     * Does the same for a {@link KeptSession}, which has the command in memory anyway. It is taken also when the queue
+     * is full, so that a flood of other commands costs no lock.
+     */
+    <T> Optional<SingleRequest<T>> keptRequest(SingleRequest.RequestSpec<T> spec, Consumer<? super Outcome<T>> answer) {
+        return singleRequest(spec, 0, answer);
+    }
+
+    private <T> Optional<SingleRequest<T>> singleRequest(
+            SingleRequest.RequestSpec<T> spec, long cost, Consumer<? super Outcome<T>> answer) {
         if (spec.bytes() > settings.maxCommandBytes() + ClientRequest.ROOM) {
             answer.accept(tooLarge(spec.bytes()));
             return Optional.empty();
         }
-        long cost = spec.bytes() + Call.OVERHEAD;
-        if (!reserve(cost)) {
+        if (cost > 0 && !reserve(cost)) {
             answer.accept(busy());
             return Optional.empty();
         }
@@ -169,13 +182,22 @@ public final class RequestQueue {
         }
     }
 
+    /** Sets what requests are told when the client has ended. */
+    public void setClosedReason(String reason) {
+        closedReason = reason;
+    }
+
+    String closedReason() {
+        return closedReason;
+    }
+
     /** Rejects all calls in the queue, and all later ones. For a client that has ended without doing so. */
     public void close() {
         SendQueue left = new SendQueue();
         closeInto(left);
         for (Call call : left.takeAll()) {
             release(call.cost());
-            call.answer(new Outcome.Unavailable<>("the client is closed"));
+            call.answer(new Outcome.Unavailable<>(closedReason));
         }
     }
 
@@ -212,7 +234,7 @@ public final class RequestQueue {
             waker.run();
         } else if (before == CLOSED) {
             release(call.cost());
-            call.answer(new Outcome.Unavailable<>("the client is closed"));
+            call.answer(new Outcome.Unavailable<>(closedReason));
         }
     }
 

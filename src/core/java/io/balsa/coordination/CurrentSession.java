@@ -59,7 +59,7 @@ final class CurrentSession implements AutoCloseable {
     void abandon() {
         CompletionStage<KeptSession> last = stopOpening();
         if (last != null) {
-            last.thenAccept(KeptSession::abandon);
+            last.thenAccept(session -> session.abandon("it is no longer renewed"));
         }
     }
 

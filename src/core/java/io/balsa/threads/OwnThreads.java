@@ -3,6 +3,9 @@ package io.balsa.threads;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -17,6 +20,10 @@ public final class OwnThreads {
     private static final long POLL_NANOS = 1_000_000;
     private static final List<ThreadPoolExecutor> POOLS = new CopyOnWriteArrayList<>();
 
+    /** Runs code of the program, which may block. Each task has a thread, so none waits for another. */
+    public static final Executor CALLBACKS = endingWhenIdle(new ThreadPoolExecutor(
+            0, Integer.MAX_VALUE, 0, TimeUnit.SECONDS, new SynchronousQueue<>(), named("balsa-callback")));
+
     private OwnThreads() {}
 
     /** Returns a factory of daemon threads, which inherit neither the class loader nor the values of their creator. */
@@ -29,6 +36,24 @@ public final class OwnThreads {
         };
     }
 
+    /** Returns a pool that runs at most so many tasks at a time. */
+    public static Executor limited(String name, int threads) {
+        return endingWhenIdle(new ThreadPoolExecutor(
+                threads, threads, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), named(name)));
+    }
+
+    /** Runs code of the program with the context class loader that it expects. */
+    public static void withLoader(ClassLoader loader, Runnable task) {
+        Thread thread = Thread.currentThread();
+        ClassLoader before = thread.getContextClassLoader();
+        thread.setContextClassLoader(loader);
+        try {
+            task.run();
+        } finally {
+            thread.setContextClassLoader(before);
+        }
+    }
+
     /** Lets the threads of a pool end after ten seconds without a task, and in {@link #endIdle}. */
     static <P extends ThreadPoolExecutor> P endingWhenIdle(P pool) {
         pool.setKeepAliveTime(IDLE.toNanos(), TimeUnit.NANOSECONDS);
@@ -39,20 +64,19 @@ public final class OwnThreads {
 
     /**
      * Ends the threads that have no task, so that none is left after the last {@code close}. Waits for at most a tenth
-     * of a second for each pool. The next task starts a thread again.
+     * of a second. The next task starts a thread again.
      */
     public static synchronized void endIdle() {
-        for (ThreadPoolExecutor pool : POOLS) {
-            pool.setKeepAliveTime(POLL_NANOS, TimeUnit.NANOSECONDS);
-            long end = System.nanoTime() + LONGEST_WAIT.toNanos();
-            while (hasIdleThreads(pool) && end - System.nanoTime() > 0) {
-                LockSupport.parkNanos(POLL_NANOS);
-            }
-            pool.setKeepAliveTime(IDLE.toNanos(), TimeUnit.NANOSECONDS);
+        POOLS.forEach(pool -> pool.setKeepAliveTime(POLL_NANOS, TimeUnit.NANOSECONDS));
+        long end = System.nanoTime() + LONGEST_WAIT.toNanos();
+        while (POOLS.stream().anyMatch(OwnThreads::hasIdleThreads) && end - System.nanoTime() > 0) {
+            LockSupport.parkNanos(POLL_NANOS);
         }
+        POOLS.forEach(pool -> pool.setKeepAliveTime(IDLE.toNanos(), TimeUnit.NANOSECONDS));
     }
 
+    /** A thread that is about to return from its last task counts too. */
     private static boolean hasIdleThreads(ThreadPoolExecutor pool) {
-        return pool.getQueue().isEmpty() && pool.getPoolSize() > pool.getActiveCount();
+        return pool.getQueue().isEmpty() && pool.getPoolSize() > 0;
     }
 }

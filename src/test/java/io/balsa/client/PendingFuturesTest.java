@@ -15,30 +15,46 @@ final class PendingFuturesTest {
 
     @Test
     void whatIsOpenAtTheEndFails() {
-        CompletionStage<Long> kept = futures.open(asked::set);
+        CompletionStage<Long> kept = open();
         assertThat(asked.get()).isNotDone();
 
-        futures.close();
+        futures.close("the client is closed");
 
         assertFailed(kept);
     }
 
     @Test
-    void whatComesLaterFailsAtOnce() {
-        futures.close();
+    void aCommandThatMayHaveBeenSentIsUnknownAtTheEnd() {
+        CompletionStage<Long> command = futures.open(asked::set, Outcome.Unknown::new);
 
-        assertFailed(futures.open(asked::set));
+        futures.close("the client is closed");
+
+        assertThat(command)
+                .failsWithin(Duration.ZERO)
+                .withThrowableThat()
+                .withCauseInstanceOf(OutcomeUnknownException.class);
+    }
+
+    @Test
+    void whatComesLaterFailsAtOnce() {
+        futures.close("the client is closed");
+
+        assertFailed(open());
         assertThat(asked.get()).as("nobody is asked").isNull();
     }
 
     @Test
     void whatWasKeptStays() {
-        CompletionStage<Long> kept = futures.open(asked::set);
+        CompletionStage<Long> kept = open();
         asked.get().accept(new Outcome.Done<>(7L));
 
-        futures.close();
+        futures.close("the client is closed");
 
         assertThat(kept.toCompletableFuture()).isCompletedWithValue(7L);
+    }
+
+    private CompletionStage<Long> open() {
+        return futures.open(asked::set, Outcome.Unavailable::new);
     }
 
     private static void assertFailed(CompletionStage<Long> stage) {

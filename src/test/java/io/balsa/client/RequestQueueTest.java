@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.Applied;
 import io.balsa.client.delivery.Call;
 import io.balsa.client.delivery.SendQueue;
+import io.balsa.client.delivery.SingleRequest;
 import io.balsa.config.ClientSettings;
 import io.balsa.protocol.ClientRequest;
 import java.nio.ByteBuffer;
@@ -122,6 +123,16 @@ final class RequestQueueTest {
                 "raft.max-command-size 1000");
         assertThat(woken).hasValue(0);
         assertThat(requestQueue.pendingBytes()).isZero();
+    }
+
+    @Test
+    void aFullQueueStillTakesTheCommandsOfKeptSessions() {
+        RequestQueue requestQueue = inbox(1);
+        requestQueue.submit(bytes(1));
+        SingleRequest.RequestSpec<Applied> renewal = SingleRequest.submit(1, 1, bytes(2));
+
+        assertThat(requestQueue.singleRequest(renewal, outcome -> {})).isEmpty();
+        assertThat(requestQueue.keptRequest(renewal, outcome -> {})).isPresent();
     }
 
     @Test

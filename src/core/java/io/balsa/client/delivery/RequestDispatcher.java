@@ -197,8 +197,7 @@ public final class RequestDispatcher implements CommandBatch.Origin {
     }
 
     /** Ends all open requests. */
-    public void close() {
-        String reason = "the client was closed";
+    public void close(String reason) {
         for (PendingRequest pending : inFlight.select(pending -> true)) {
             inFlight.remove(pending);
             pending.giveUp(reason);

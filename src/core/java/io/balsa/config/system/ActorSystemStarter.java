@@ -33,6 +33,10 @@ import org.slf4j.LoggerFactory;
  */
 @InternalApi
 public final class ActorSystemStarter {
+    /** Turns off Pekko's shutdown hooks, which cut all connections as soon as the process begins to end. */
+    public static final Config WITHOUT_HOOKS = ConfigFactory.parseMap(
+            Map.of("pekko.jvm-shutdown-hooks", "off", "pekko.coordinated-shutdown.run-by-jvm-shutdown-hook", "off"));
+
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
     private static final String DAEMONIC = "pekko.daemonic";
     private static final Config NO_THREAD_KEEPS_THE_PROCESS = ConfigFactory.parseMap(Map.of(DAEMONIC, "on"));

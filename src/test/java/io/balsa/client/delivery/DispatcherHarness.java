@@ -191,7 +191,7 @@ final class DispatcherHarness implements RequestDispatcher.Context {
     }
 
     void close() {
-        dispatcher.close();
+        dispatcher.close("the client was closed");
     }
 
     long released() {
