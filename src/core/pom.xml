@@ -91,6 +91,7 @@
             <sourceFileInclude>io/balsa/coordination/CoordinationMachines.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/coordination/Election.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/coordination/Held.java</sourceFileInclude>
+            <sourceFileInclude>io/balsa/coordination/Registration.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/coordination/SharedCounter.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/coordination/SharedLock.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/coordination/SharedMap.java</sourceFileInclude>

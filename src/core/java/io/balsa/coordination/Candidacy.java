@@ -1,9 +1,11 @@
 package io.balsa.coordination;
 
 import io.balsa.client.UnavailableException;
+import io.balsa.threads.TimerThread;
+import io.balsa.threads.Waits;
 import java.time.Duration;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -11,183 +13,130 @@ import org.slf4j.LoggerFactory;
 /** The part that a program takes in an {@link Election}, until it closes this object or its {@link Coordination}. */
 public final class Candidacy implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Candidacy.class);
-    private static final Duration FOREVER = Duration.ofDays(36_500);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
-    private static final long PAUSE_MILLIS = 200;
-    private static final long FAILURE_PAUSE_MILLIS = 5000;
+    private static final Duration PAUSE = Duration.ofMillis(200);
+    private static final Duration FAILURE_PAUSE = Duration.ofSeconds(5);
+    private static final String LEFT = "this program has left the election";
 
-    private final PermitClient permits;
-    private final PermitClient.Wanted wanted;
+    private final Context context;
+    private final Wanted wanted;
     private final Program program;
     private final Thread thread;
+    private final Context.Activity activity = this::leave;
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
-    /** Completes with the reason when the present leadership ends. */
-    private CompletableFuture<String> leadershipEnd = new CompletableFuture<>();
+    /** Guards the two fields below. The program could block the monitor of this object. */
+    private final Object lock = new Object();
 
-    private boolean mayInterrupt;
-    private boolean closed;
+    /** The newest leadership; null while the thread waits for one, or pauses. */
+    private Leadership leadership;
+
+    private boolean left;
 
     /** The callbacks of the program. */
     record Program(Consumer<Election.Term> elected, Consumer<String> lost) {}
 
-    private Candidacy(PermitClient permits, PermitClient.Wanted wanted, Program program, Set<Candidacy> open) {
-        this.permits = permits;
+    private Candidacy(Context context, Wanted wanted, Program program) {
+        this.context = context;
         this.wanted = wanted;
         this.program = program;
-        this.thread = new Thread(() -> run(open), "election " + wanted.name());
+        this.thread = new Thread(this::run, "election " + wanted.name());
         thread.setDaemon(true);
     }
 
-    /**
-     * Begins to take part.
-     *
-     * @param open contains the returned object until it has ended
-     */
-    static Candidacy start(PermitClient permits, PermitClient.Wanted wanted, Program program, Set<Candidacy> open) {
-        Candidacy candidacy = new Candidacy(permits, wanted, program, open);
-        open.add(candidacy);
+    /** Begins to take part. */
+    static Candidacy start(Context context, Wanted wanted, Program program) {
+        Candidacy candidacy = new Candidacy(context, wanted, program);
+        context.add(candidacy.activity);
         candidacy.thread.start();
         return candidacy;
     }
 
-    /** Leaves the election. A leader ends its work first; others can follow it at once. Waits up to five seconds. */
+    /**
+     * Leaves the election. A leader ends its work first; others can follow it at once. Waits up to five seconds, also
+     * on an interrupted thread.
+     */
     @Override
     public void close() {
-        leave();
-        awaitEnd(Deadline.after(CLOSE_TIMEOUT));
+        Waits.uninterruptibly(leave(), CLOSE_TIMEOUT);
     }
 
-    /** Leaves all elections together, and waits up to five seconds until their leaders have ended their work. */
-    static void closeAll(Set<Candidacy> open) {
-        Deadline deadline = Deadline.after(CLOSE_TIMEOUT);
-        open.forEach(Candidacy::leave);
-        open.forEach(candidacy -> candidacy.awaitEnd(deadline));
+    /** Does {@link #close} without blocking. */
+    public CompletionStage<Void> closeAsync() {
+        CompletionStage<?> unused = leave();
+        return context.ofProgram().handOver(TimerThread.completeAfter(ended.copy(), null, CLOSE_TIMEOUT));
     }
 
-    private synchronized void leave() {
-        closed = true;
-        end(leadershipEnd, "this program has left the election");
-    }
-
-    private void awaitEnd(Deadline deadline) {
-        if (Thread.currentThread() == thread) {
-            return;
+    /** Returns what the caller can wait for. A callback of this candidacy cannot wait for its own end. */
+    private CompletionStage<?> leave() {
+        Leadership present;
+        synchronized (lock) {
+            left = true;
+            present = leadership;
+            if (present == null) {
+                thread.interrupt();
+            }
         }
-        try {
-            thread.join(Math.max(1, deadline.left().toMillis()));
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
+        if (present != null) {
+            present.end(LEFT);
         }
+        boolean isCallback = Thread.currentThread() == thread || (present != null && present.isTellingOnThisThread());
+        return isCallback ? CompletableFuture.completedFuture(null) : ended;
     }
 
-    private synchronized boolean isClosed() {
-        return closed;
-    }
-
-    private void run(Set<Candidacy> open) {
+    private void run() {
         try {
-            while (!isClosed()) {
+            while (isCandidate()) {
                 takePart();
             }
         } finally {
-            open.remove(this);
+            context.remove(activity);
+            ended.complete(null);
+        }
+    }
+
+    private boolean isCandidate() {
+        synchronized (lock) {
+            Thread.interrupted(); // left by a callback
+            leadership = null;
+            return !left && !context.session().isClosed();
         }
     }
 
     private void takePart() {
         try {
-            allowInterrupts(true);
-            Held held = permits.acquire(wanted, Deadline.after(FOREVER), true);
-            allowInterrupts(false);
-            lead(held);
-        } catch (InterruptedException left) {
+            Thread.sleep(campaign().toMillis());
+        } catch (InterruptedException interrupted) {
             // The loop ends when this program has left the election.
-        } catch (UnavailableException | TakenException later) {
-            pause(PAUSE_MILLIS);
+        }
+    }
+
+    /** Waits for the leadership, and leads. Returns the pause before the next attempt. */
+    private Duration campaign() throws InterruptedException {
+        Duration pause;
+        try (Held held = Acquisition.within(Acquisition.FOREVER, context, wanted, Acquisition.Patience.FOR_CLUSTER)
+                .awaitInterruptibly()
+                .orElseThrow()) {
+            // After a failure of the program, another candidate follows during the pause.
+            pause = lead(held) ? Duration.ZERO : PAUSE;
+        } catch (UnavailableException later) {
+            pause = PAUSE;
         } catch (RuntimeException failure) {
             LOG.error("the election {} has failed, and is tried again", wanted.name(), failure);
-            pause(FAILURE_PAUSE_MILLIS);
+            pause = FAILURE_PAUSE;
         }
+        return isCandidate() ? pause : Duration.ZERO;
     }
 
-    /** Leads until the session is lost, the program has left, or it has failed to begin its work. */
-    private void lead(Held held) {
-        CompletableFuture<String> ofThisTerm = new CompletableFuture<>();
-        boolean failed = false;
-        try (held) {
-            if (!begin(ofThisTerm) || !held.isHeld()) {
-                return;
+    /** Returns false when the program has failed to begin its work. */
+    private boolean lead(Held held) {
+        Leadership next = new Leadership(context, held, program);
+        synchronized (lock) {
+            if (left) {
+                return true;
             }
-            held.onLost(reason -> end(ofThisTerm, reason));
-            failed = !elect(held);
-            if (failed) {
-                end(ofThisTerm, "the program has failed to begin its work");
-            }
-            endWork(ofThisTerm.join());
-        } finally {
-            begin(new CompletableFuture<>());
+            leadership = next;
         }
-        if (failed) {
-            pause(PAUSE_MILLIS); // Another candidate follows in the meantime.
-        }
-    }
-
-    /** Lets the program begin its work. Returns false when it fails, except when its leadership has ended. */
-    private boolean elect(Held held) {
-        try {
-            allowInterrupts(true);
-            program.elected().accept(new Election.Term(held.fence()));
-            return true;
-        } catch (RuntimeException | Error failure) {
-            LOG.error("a program has failed to begin its work as the leader of {}", wanted.name(), failure);
-            return false;
-        } finally {
-            allowInterrupts(false);
-        }
-    }
-
-    private void endWork(String reason) {
-        try {
-            program.lost().accept(reason);
-        } catch (RuntimeException | Error failure) {
-            LOG.error("a program has failed to end its work as the leader of {}", wanted.name(), failure);
-        }
-    }
-
-    /** Begins a leadership, or the time without one. Returns false when this program has left the election. */
-    private synchronized boolean begin(CompletableFuture<String> next) {
-        leadershipEnd = next;
-        return !closed;
-    }
-
-    /** Ends a leadership. Does nothing when that is over. */
-    private synchronized void end(CompletableFuture<String> which, String reason) {
-        if (which == leadershipEnd && which.complete(reason) && mayInterrupt) {
-            thread.interrupt();
-        }
-    }
-
-    /** Says whether the thread is in a call that the end of the leadership must interrupt. Clears an old interrupt. */
-    private synchronized void allowInterrupts(boolean allow) {
-        mayInterrupt = allow;
-        Thread.interrupted();
-        if (allow && (closed || leadershipEnd.isDone())) {
-            thread.interrupt();
-        }
-    }
-
-    private void pause(long millis) {
-        if (permits.isClosed()) {
-            leave();
-            return;
-        }
-        allowInterrupts(true);
-        try {
-            Thread.sleep(millis);
-        } catch (InterruptedException left) {
-            // The loop looks whether this program has left the election.
-        } finally {
-            allowInterrupts(false);
-        }
+        return next.lead();
     }
 }

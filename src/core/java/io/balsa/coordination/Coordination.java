@@ -2,9 +2,16 @@ package io.balsa.coordination;
 
 import io.balsa.client.Connection;
 import io.balsa.client.ConnectionSource;
+import io.balsa.client.KeptSession;
+import io.balsa.threads.OwnThreads;
+import io.balsa.threads.Waits;
 import java.time.Duration;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 
 /**
  * Locks, elections, counters and maps that programs share through a cluster.
@@ -20,25 +27,36 @@ import java.util.concurrent.ConcurrentHashMap;
  * one for each process. When the session can't be renewed, everything that is held is lost: the program learns this
  * before any other can get it. The next request opens a new session.
  *
- * <p>All methods may be called from any thread. They fail as the requests of a {@link Connection} do: with
- * {@link io.balsa.client.UnavailableException} when the cluster does not answer in time and nothing was done, with
- * {@link io.balsa.client.OutcomeUnknownException} when it may have been done, and with
- * {@link io.balsa.client.RefusedException} when repeating will not help. A thread that is interrupted stops waiting, as
- * if the time were over.
+ * <p>All methods may be called from any thread, also in a shutdown hook. They fail as the requests of a {@link
+ * Connection} do: with {@link io.balsa.client.UnavailableException} when nothing was done and nothing will be, with
+ * {@link io.balsa.client.OutcomeUnknownException} when it may have been done, and with {@link
+ * io.balsa.client.RefusedException} when repeating will not help. An interrupt ends a wait with the first of these, or
+ * with the second if a write has been sent; the thread keeps the interrupt.
+ *
+ * <p>Each method that waits has a twin whose name ends in {@code Async} and that returns a stage. Use it in actors, and
+ * in callbacks of the stages of the same client. There a blocking method fails with an {@link IllegalStateException},
+ * except {@code close}. Listeners have threads of their own, and may call all methods.
  */
 public final class Coordination implements AutoCloseable {
     /** The time to live of the session, unless the program gives another. */
     public static final Duration TIME_TO_LIVE = Duration.ofSeconds(10);
 
-    private final Connection connection;
-    private final CurrentSession session;
-    private final PermitClient permits;
-    private final Set<Candidacy> candidacies = ConcurrentHashMap.newKeySet();
+    private static final Duration LISTENERS_TIMEOUT = Duration.ofSeconds(5);
+
+    /** Holders have this time even when the leaders have used up {@link #LISTENERS_TIMEOUT}. */
+    private static final Duration SHORTEST_WAIT = Duration.ofMillis(200);
+
+    private static final Duration CLUSTER_TIMEOUT = Duration.ofSeconds(2);
+
+    private final Context context;
+    private final KeyClient keys;
+    private final LockAdapter.Holds holds = new LockAdapter.Holds();
+    private final AtomicBoolean closing = new AtomicBoolean();
+    private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
     private Coordination(Connection connection, Duration timeToLive) {
-        this.connection = connection;
-        this.session = new CurrentSession(connection, timeToLive);
-        this.permits = new PermitClient(connection, session);
+        this.context = new Context(connection, timeToLive, timeToLive);
+        this.keys = new KeyClient(context);
     }
 
     /** Uses a cluster with a time to live of {@link #TIME_TO_LIVE}. */
@@ -63,7 +81,7 @@ public final class Coordination implements AutoCloseable {
 
     /** Returns the lock with this name, which one holder at a time can have. */
     public SharedLock lock(String name) {
-        return new SharedLock(permits, name);
+        return new SharedLock(context, name, holds);
     }
 
     /**
@@ -72,36 +90,74 @@ public final class Coordination implements AutoCloseable {
      * @param permits how many permits it has. All programs must give the same number
      */
     public SharedSemaphore semaphore(String name, int permits) {
-        return new SharedSemaphore(this.permits, name, permits);
+        return new SharedSemaphore(context, name, permits);
     }
 
     /** Returns the election with this name. */
     public Election election(String name) {
-        return new Election(permits, name, candidacies);
+        return new Election(context, name);
     }
 
     /** Returns the counter with this name, which begins at 0. It is the key of that name of the key-value store. */
     public SharedCounter counter(String name) {
-        return new SharedCounter(new KeyClient(connection, session), name);
+        return new SharedCounter(keys, name);
     }
 
     /** Returns the map with this name. Its keys are those of the key-value store that begin with the name and "/". */
     public SharedMap map(String name) {
-        return new SharedMap(new KeyClient(connection, session), name + "/");
+        return new SharedMap(keys, Objects.requireNonNull(name, "name") + "/");
     }
 
     /** Begins a transaction over the keys of all maps. */
     public Transaction transaction() {
-        return new Transaction(new KeyClient(connection, session));
+        return new Transaction(keys);
     }
 
     /**
-     * Leaves all elections, then ends the session and with it everything that is held. Waits up to five seconds until
-     * the program has ended its work as a leader, and up to two for the cluster. The cluster's client stays open.
+     * Calls a listener each time the session is lost, and with it all locks, permits, leaderships and values of {@link
+     * SharedMap#putWhileAlive}. The call begins before another program can get any of them. {@link #close} is no loss.
+     *
+     * @param listener gets the reason, on a thread of its own, and may block. What it throws is logged
+     * @return this object
+     */
+    public Coordination onLost(Consumer<String> listener) {
+        context.session().onLost(Objects.requireNonNull(listener, "listener"));
+        return this;
+    }
+
+    /**
+     * Leaves all elections, ends all watches and registrations, and tells all holders. Then ends the session, so that
+     * others get what it held. Waits up to five seconds for the listeners and interrupts those that still run, and
+     * waits up to two for the cluster, also on an interrupted thread. The cluster's client stays open.
      */
     @Override
     public void close() {
-        Candidacy.closeAll(candidacies);
-        session.close();
+        if (closing.compareAndSet(false, true)) {
+            try {
+                end();
+            } finally {
+                closed.complete(null);
+            }
+            OwnThreads.endIdle();
+        } else if (!Listeners.isInListener()) { // the first call may be waiting for that listener
+            Waits.uninterruptibly(closed, LISTENERS_TIMEOUT.plus(SHORTEST_WAIT).plus(CLUSTER_TIMEOUT));
+        }
+    }
+
+    private void end() {
+        long begin = System.nanoTime();
+        Waits.uninterruptibly(context.endActivities(), LISTENERS_TIMEOUT);
+        Optional<KeptSession> last = context.session().abandon(KeptSession.CLOSED);
+        Duration left = LISTENERS_TIMEOUT.minusNanos(System.nanoTime() - begin);
+        if (!Waits.uninterruptibly(
+                context.listeners().returned(), left.compareTo(SHORTEST_WAIT) < 0 ? SHORTEST_WAIT : left)) {
+            context.listeners().interruptAll();
+        }
+        last.ifPresent(session -> Waits.uninterruptibly(context.session().closeInCluster(session), CLUSTER_TIMEOUT));
+    }
+
+    /** Does {@link #close} without blocking. */
+    public CompletionStage<Void> closeAsync() {
+        return context.ofProgram().handOver(CompletableFuture.runAsync(this::close, OwnThreads.CALLBACKS));
     }
 }

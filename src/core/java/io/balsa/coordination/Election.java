@@ -2,11 +2,14 @@ package io.balsa.coordination;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.balsa.Consistency;
+import io.balsa.client.MachineClient;
+import io.balsa.lock.LockFormatException;
+import io.balsa.lock.LockQuery;
 import io.balsa.lock.LockState;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /**
@@ -14,9 +17,8 @@ import java.util.function.Consumer;
  * waited longest follows.
  */
 public final class Election {
-    private final PermitClient permits;
+    private final Context context;
     private final String name;
-    private final Set<Candidacy> open;
 
     /**
      * A time as the leader.
@@ -32,35 +34,56 @@ public final class Election {
      */
     public record Leader(String candidate, long fence) {}
 
-    /**
-     * @param open contains the candidacies of this program until they have ended
-     */
-    Election(PermitClient permits, String name, Set<Candidacy> open) {
-        this.permits = permits;
-        this.name = name;
-        this.open = open;
+    Election(Context context, String name) {
+        this.context = context;
+        this.name = Objects.requireNonNull(name, "name");
     }
 
     /**
-     * Takes part until the returned object is closed. The callbacks run on a thread of their own, one after the other.
-     * If the leadership is lost while {@code elected} still runs, its thread is interrupted. If {@code elected} throws
-     * an exception, {@code lost} is called, and another candidate can be elected.
+     * Takes part until the returned object is closed; does not block. The callbacks run on a thread of their own, and
+     * may block. When {@code elected} has returned and the leadership has ended, {@code lost} is called. If {@code
+     * elected} throws an exception, the leadership ends, and another candidate can be elected.
+     *
+     * <p>If the leadership ends while {@code elected} still runs, its thread is interrupted. If it does not return at
+     * once, another thread calls {@code lost} beside it. {@code lost} is then called a second time when {@code elected}
+     * has returned, for work that it has begun in between. The program is a candidate again after that.
      *
      * @param candidate shown to all programs that ask who leads, for example how to reach this one; at most 8 KiB
-     * @param elected begins the work
+     * @param elected begins the work, or does it
      * @param lost ends it, with the reason; called before any other program can be elected
      */
     public Candidacy join(String candidate, Consumer<Term> elected, Consumer<String> lost) {
         return Candidacy.start(
-                permits,
-                PermitClient.Wanted.of(name, 1, 1, candidate),
-                new Candidacy.Program(Objects.requireNonNull(elected, "elected"), Objects.requireNonNull(lost, "lost")),
-                open);
+                context,
+                Wanted.of(name, 1, 1, candidate),
+                new Candidacy.Program(
+                        Objects.requireNonNull(elected, "elected"), Objects.requireNonNull(lost, "lost")));
     }
 
     /** Returns the leader; empty when there is none. */
     public Optional<Leader> leader() {
-        List<LockState.Holder> holders = permits.state(name).holders();
-        return holders.stream().findFirst().map(one -> new Leader(new String(one.value(), UTF_8), one.fence()));
+        return asking().await();
+    }
+
+    /** Does {@link #leader} without blocking. */
+    public CompletionStage<Optional<Leader>> leaderAsync() {
+        return asking().start();
+    }
+
+    private Operation<Optional<Leader>> asking() {
+        byte[] query = new LockQuery.Get(name, 0).encode();
+        MachineClient locks = context.connection().machine(CoordinationMachines.LOCKS);
+        return context.reading(() -> locks.query(query, Consistency.LINEARIZABLE))
+                .map(Election::leaderIn);
+    }
+
+    private static Optional<Leader> leaderIn(byte[] state) {
+        try {
+            return LockState.decode(state).holders().stream()
+                    .findFirst()
+                    .map(one -> new Leader(new String(one.value(), UTF_8), one.fence()));
+        } catch (LockFormatException e) {
+            throw new IllegalStateException(e);
+        }
     }
 }

@@ -1,10 +1,11 @@
 package io.balsa.coordination;
 
-import io.balsa.client.KeptSession;
+import io.balsa.threads.Waits;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeoutException;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.apache.pekko.annotation.InternalApi;
@@ -19,26 +20,20 @@ import org.apache.pekko.annotation.InternalApi;
 public final class Held implements AutoCloseable {
     private static final Duration RELEASE_TIMEOUT = Duration.ofSeconds(2);
 
-    private final KeptSession session;
-    private final String name;
-    private final long owner;
+    private final Context context;
+    private final OwnClaim claim;
     private final long fence;
     private final AtomicBoolean released = new AtomicBoolean();
 
     /** Completes with the reason when the session ends, if a listener waits for that. */
-    private final CompletionStage<String> ended;
+    private final CompletableFuture<String> ended = new CompletableFuture<>();
 
-    /** Completes {@link #ended}. */
-    private final Consumer<String> lost;
+    private final Consumer<String> lost = ended::complete;
 
-    Held(KeptSession session, String name, long owner, long fence) {
-        this.session = session;
-        this.name = name;
-        this.owner = owner;
+    Held(Context context, OwnClaim claim, long fence) {
+        this.context = context;
+        this.claim = claim;
         this.fence = fence;
-        CompletableFuture<String> end = new CompletableFuture<>();
-        this.ended = end;
-        this.lost = end::complete;
     }
 
     /** Returns a number that is larger than those of all earlier holders of this name. */
@@ -48,61 +43,60 @@ public final class Held implements AutoCloseable {
 
     /** Returns whether no other program can have got it yet. */
     public boolean isHeld() {
-        return !released.get() && session.isAlive();
+        return !released.get() && claim.session().isAlive();
     }
 
     /**
-     * Calls a listener when the session is lost, before another program can get what was held. Does not call it after
-     * {@link #close}. When this program closes its {@link Coordination}, the listener is called too, but others can get
-     * what was held at the same time.
+     * Calls a listener when the session is lost, before another program can get what was held, or at once if it is lost
+     * already. Does not call it after {@link #close}. When this program closes its {@link Coordination}, the listener
+     * is called too, and has up to five seconds before others can get what was held.
      *
-     * @param listener gets the reason, on another thread, and may block
+     * @param listener gets the reason, on a thread of its own, and may block. What it throws is logged
      * @return this object
      */
     public Held onLost(Consumer<String> listener) {
-        ended.thenAcceptAsync(
-                reason -> {
-                    if (!released.get()) {
-                        listener.accept(reason);
-                    }
-                },
-                ListenerThreads.UNLIMITED);
-        session.addListener(lost);
+        Objects.requireNonNull(listener, "listener");
+        Future<?> unused = ended.thenAccept(reason -> context.listeners().start("onLost of " + this, () -> {
+            if (!released.get()) {
+                listener.accept(reason);
+            }
+        }));
+        claim.session().addListener(lost);
         if (released.get()) {
-            session.removeListener(lost);
+            claim.session().removeListener(lost);
         }
         return this;
     }
 
     /**
-     * Releases it, and waits for up to two seconds for the confirmation. Without one, the session goes on trying in the
-     * background. Does nothing when it was released or lost before.
+     * Releases it, and waits for up to two seconds for the confirmation, also on an interrupted thread. Without one,
+     * the session goes on trying in the background. Does nothing when it was released or lost before.
      */
     @Override
     public void close() {
-        try {
-            Deadline.after(RELEASE_TIMEOUT).await(release());
-        } catch (TimeoutException unconfirmed) {
-            // The session repeats the command.
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-        } catch (RuntimeException ended) {
-            // With the session, everything that it held has ended.
-        }
+        Waits.uninterruptibly(release(), RELEASE_TIMEOUT);
     }
 
-    /** Releases it without waiting. Completes with false when it was released or lost before. */
+    /** Releases it. The stage completes when the cluster has confirmed that or the session is lost, and never fails. */
+    public CompletionStage<Void> closeAsync() {
+        return context.ofProgram().handOver(release().handle((confirmed, lostMeanwhile) -> null));
+    }
+
+    /**
+     * Releases it without waiting. Completes with false when it was released or lost before, on one of Balsa's own
+     * threads.
+     */
     @InternalApi
     public CompletionStage<Boolean> release() {
-        session.removeListener(lost);
-        if (released.getAndSet(true) || !session.isAlive()) {
+        claim.session().removeListener(lost);
+        if (released.getAndSet(true) || !claim.session().isAlive()) {
             return CompletableFuture.completedFuture(false);
         }
-        return PermitClient.release(session, name, owner).thenApply(confirmed -> true);
+        return claim.release().thenApply(confirmed -> true);
     }
 
     @Override
     public String toString() {
-        return name + " with fence " + fence;
+        return claim.wanted().name() + " with fence " + fence;
     }
 }

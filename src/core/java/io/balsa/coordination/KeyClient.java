@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.balsa.Applied;
 import io.balsa.Consistency;
-import io.balsa.client.Connection;
+import io.balsa.client.KeptSession;
 import io.balsa.client.MachineClient;
 import io.balsa.kv.KvCommand;
 import io.balsa.kv.KvQuery;
@@ -18,44 +18,44 @@ final class KeyClient {
     private static final Duration SHORTEST = Duration.ofMillis(1);
     private static final Duration LONGEST = Duration.ofMillis(Long.MAX_VALUE);
 
-    private final Connection connection;
+    private final Context context;
     private final MachineClient keys;
-    private final CurrentSession session;
 
-    KeyClient(Connection connection, CurrentSession session) {
-        this.connection = connection;
-        this.keys = connection.machine(CoordinationMachines.KEYS);
-        this.session = session;
+    KeyClient(Context context) {
+        this.context = context;
+        this.keys = context.connection().machine(CoordinationMachines.KEYS);
     }
 
-    KvReply submit(KvCommand command) {
-        return checked(Deadline.join(keys.submit(command.encode())).reply());
+    Context context() {
+        return context;
+    }
+
+    Operation<KvReply> submit(KvCommand command) {
+        byte[] encoded = command.encode();
+        return Operation.write(context.ofProgram(), () -> keys.submit(encoded)).map(KeyClient::checked);
     }
 
     /** Submits a command in the session of this process, so that the value can end with it. */
-    KvReply submitInSession(KvCommand command) {
-        return checked(Deadline.join(
-                        session.get().thenCompose(open -> open.submit(CoordinationMachines.KEYS, command.encode())))
-                .reply());
+    Operation<KvReply> submitInSession(KvCommand command) {
+        return Operation.write(
+                context.ofProgram(), () -> context.session().get().thenCompose(session -> submit(session, command)));
     }
 
-    KvReply query(KvQuery query) {
-        return checked(Deadline.join(keys.query(query.encode(), Consistency.LINEARIZABLE)));
+    static CompletionStage<KvReply> submit(KeptSession session, KvCommand command) {
+        return session.submit(CoordinationMachines.KEYS, command.encode()).thenApply(KeyClient::checked);
     }
 
-    /** Returns the encoded reply to a query, and the last index that was applied to the queried state. */
-    Applied read(KvQuery query) {
-        return Deadline.join(keys.await(query.encode(), Duration.ZERO));
+    Operation<KvReply> query(KvQuery query) {
+        return context.reading(() -> ask(query));
     }
 
-    /** Asks for changes, and waits for one. */
-    CompletionStage<KvReply> await(KvQuery.Changes query, Duration wait) {
-        return keys.await(query.encode(), wait).thenApply(answer -> checked(answer.reply()));
+    CompletionStage<KvReply> ask(KvQuery query) {
+        return keys.query(query.encode(), Consistency.LINEARIZABLE).thenApply(KeyClient::checked);
     }
 
-    /** Returns whether the client will never answer again. */
-    boolean isClosed() {
-        return connection.isClosed();
+    /** Asks, and waits for a change. The answer has the last index that was applied to the queried state. */
+    CompletionStage<Applied> await(KvQuery query, Duration wait) {
+        return keys.await(query.encode(), wait);
     }
 
     /**
@@ -78,8 +78,12 @@ final class KeyClient {
         return new String(bytes, UTF_8);
     }
 
+    static KvReply checked(Applied applied) {
+        return checked(applied.reply());
+    }
+
     /** Decodes a reply. Throws an exception when the machine has refused the command or query. */
-    static KvReply checked(byte[] bytes) {
+    private static KvReply checked(byte[] bytes) {
         try {
             KvReply reply = KvReply.decode(bytes);
             return switch (reply.status()) {

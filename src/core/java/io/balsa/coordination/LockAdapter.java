@@ -2,101 +2,98 @@ package io.balsa.coordination;
 
 import io.balsa.client.UnavailableException;
 import java.time.Duration;
-import java.util.IdentityHashMap;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/**
- * A shared lock behind the interface of the JDK. Each thread of each process is an owner, and may lock it again. When
- * the client is closed, all waiting threads get an {@link UnavailableException}.
- */
+/** A shared lock behind the interface of the JDK; see {@link SharedLock#asLock}. */
 final class LockAdapter implements Lock {
-    private static final Duration FOREVER = Duration.ofDays(36_500);
-    private static final long PAUSE_MILLIS = 100;
+    private static final Logger LOG = LoggerFactory.getLogger(SharedLock.class);
 
-    /** What the present thread holds. */
-    private static final ThreadLocal<Map<LockAdapter, Hold>> HOLDS = ThreadLocal.withInitial(IdentityHashMap::new);
+    /** Changed by each unlock and each grant, so that a thread sees what the holder before it in this JVM wrote. */
+    private static final AtomicLong HAND_OVERS = new AtomicLong();
 
-    private final PermitClient permits;
-    private final PermitClient.Wanted wanted;
+    private final Context context;
+    private final Wanted wanted;
+    private final Map<Holder, Hold> holds;
+
+    /** What the threads of one {@link Coordination} hold, whichever adapter they have used. */
+    static final class Holds {
+        private final Map<Holder, Hold> byHolder = new ConcurrentHashMap<>();
+    }
+
+    private record Holder(String name, Thread thread) {}
 
     /** What a thread holds, and how often it has locked it. */
     private static final class Hold {
         private final Held held;
-        private int count = 1;
+        private long count = 1;
 
         Hold(Held held) {
             this.held = held;
         }
     }
 
-    LockAdapter(PermitClient permits, PermitClient.Wanted wanted) {
-        this.permits = permits;
+    LockAdapter(Context context, Wanted wanted, Holds holds) {
+        this.context = context;
         this.wanted = wanted;
+        this.holds = holds.byHolder;
     }
 
     @Override
     public void lock() {
-        boolean interrupted = false;
-        try {
-            while (!lockUnlessInterrupted()) {
-                interrupted = true;
-            }
-        } finally {
-            if (interrupted) {
-                Thread.currentThread().interrupt();
-            }
-        }
-    }
-
-    private boolean lockUnlessInterrupted() {
-        try {
-            lockInterruptibly();
-            return true;
-        } catch (InterruptedException interrupted) {
-            return false;
+        if (!lockAgain()) {
+            keep(within(Acquisition.FOREVER).awaitUninterruptibly());
         }
     }
 
     @Override
     public void lockInterruptibly() throws InterruptedException {
-        boolean locked = false;
-        while (!locked) {
-            locked = lockOrPause();
+        throwIfInterrupted();
+        if (!lockAgain()) {
+            keep(within(Acquisition.FOREVER).awaitInterruptibly());
         }
     }
 
     @Override
     public boolean tryLock() {
         try {
-            return lockWithin(permits.timeout(), false);
-        } catch (InterruptedException interrupted) {
-            throw Deadline.interrupted(wanted.name());
+            return lockAgain() || keep(Acquisition.ifFree(context, wanted).awaitUninterruptibly());
+        } catch (UnavailableException failure) {
+            return notLocked(failure);
         }
     }
 
     @Override
     public boolean tryLock(long time, TimeUnit unit) throws InterruptedException {
-        return time > 0 ? lockWithin(Duration.ofNanos(unit.toNanos(time)), true) : lockWithin(permits.timeout(), false);
+        Duration wait = Duration.ofNanos(unit.toNanos(time));
+        throwIfInterrupted();
+        try {
+            return lockAgain()
+                    || keep((time > 0 ? within(wait) : Acquisition.ifFree(context, wanted)).awaitInterruptibly());
+        } catch (UnavailableException failure) {
+            return notLocked(failure);
+        }
     }
 
-    /**
-     * @throws IllegalMonitorStateException when this thread does not hold the lock, or has lost it meanwhile
-     */
     @Override
     public void unlock() {
-        Hold hold = HOLDS.get().get(this);
+        Hold hold = holds.get(holder());
         if (hold == null) {
             throw new IllegalMonitorStateException("this thread does not hold " + wanted.name());
         }
-        if (--hold.count > 0) {
-            return;
-        }
-        HOLDS.get().remove(this);
         boolean lost = !hold.held.isHeld();
-        hold.held.close();
+        if (--hold.count == 0) {
+            holds.remove(holder());
+            HAND_OVERS.incrementAndGet();
+            hold.held.close();
+        }
         if (lost) {
             throw new IllegalMonitorStateException("the session has ended, and " + wanted.name() + " with it");
         }
@@ -107,30 +104,48 @@ final class LockAdapter implements Lock {
         throw new UnsupportedOperationException("a shared lock has no conditions; watch a key of a shared map instead");
     }
 
-    /** Returns false after a pause when the cluster has no majority at the moment. */
-    private boolean lockOrPause() throws InterruptedException {
-        try {
-            return lockWithin(FOREVER, true);
-        } catch (UnavailableException again) {
-            if (permits.isClosed()) {
-                throw again;
-            }
-            Thread.sleep(PAUSE_MILLIS);
-            return false;
-        }
+    private Operation<Optional<Held>> within(Duration time) {
+        return Acquisition.within(time, context, wanted, Acquisition.Patience.FOR_CLUSTER);
     }
 
-    private boolean lockWithin(Duration timeout, boolean waits) throws InterruptedException {
-        Hold hold = HOLDS.get().get(this);
-        if (hold != null && hold.held.isHeld()) {
-            hold.count++;
-            return true;
-        }
-        try {
-            HOLDS.get().put(this, new Hold(permits.acquire(wanted, Deadline.after(timeout), waits)));
-            return true;
-        } catch (TakenException taken) {
+    /** Returns false when this thread has not locked it yet. */
+    private boolean lockAgain() {
+        Hold hold = holds.get(holder());
+        if (hold == null) {
             return false;
+        }
+        if (!hold.held.isHeld()) {
+            throw new IllegalMonitorStateException("this thread has lost " + wanted.name()
+                    + " with its session, and another program may have it: unlock it before you lock it again");
+        }
+        hold.count++;
+        return true;
+    }
+
+    private boolean keep(Optional<Held> granted) {
+        granted.ifPresent(held -> {
+            HAND_OVERS.incrementAndGet();
+            holds.put(holder(), new Hold(held));
+        });
+        return granted.isPresent();
+    }
+
+    /** A loop around {@code tryLock} must end when no later attempt can succeed. */
+    private boolean notLocked(UnavailableException failure) {
+        if (context.session().isClosed()) {
+            throw failure;
+        }
+        LOG.warn("tryLock answers false: {}", failure.getMessage());
+        return false;
+    }
+
+    private Holder holder() {
+        return new Holder(wanted.name(), Thread.currentThread());
+    }
+
+    private static void throwIfInterrupted() throws InterruptedException {
+        if (Thread.interrupted()) {
+            throw new InterruptedException();
         }
     }
 }

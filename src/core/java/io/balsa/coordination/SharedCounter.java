@@ -4,6 +4,7 @@ import io.balsa.kv.KvCommand;
 import io.balsa.kv.KvQuery;
 import io.balsa.kv.KvReply;
 import io.balsa.kv.MalformedException;
+import java.util.concurrent.CompletionStage;
 
 /** A number for the whole cluster. Each change is applied exactly once. */
 public final class SharedCounter {
@@ -21,8 +22,12 @@ public final class SharedCounter {
      * @throws NumberFormatException when a program has stored something else under this name
      */
     public long get() {
-        KvReply reply = keys.query(new KvQuery.Get(key));
-        return reply.isOk() ? Long.parseLong(KeyClient.text(reply.value())) : 0;
+        return getting().await();
+    }
+
+    /** Does {@link #get} without blocking. */
+    public CompletionStage<Long> getAsync() {
+        return getting().start();
     }
 
     /**
@@ -31,15 +36,38 @@ public final class SharedCounter {
      * @throws ArithmeticException when the sum does not fit into 64 bits; the value stays
      */
     public long add(long amount) {
-        try {
-            return keys.submit(new KvCommand.Increment(key, amount)).number();
-        } catch (MalformedException e) {
-            throw new IllegalStateException(e);
-        }
+        return adding(amount).await();
+    }
+
+    /** Does {@link #add} without blocking. */
+    public CompletionStage<Long> addAsync(long amount) {
+        return adding(amount).start();
     }
 
     /** Adds one, and returns the sum. */
     public long increment() {
         return add(1);
+    }
+
+    /** Does {@link #increment} without blocking. */
+    public CompletionStage<Long> incrementAsync() {
+        return addAsync(1);
+    }
+
+    private Operation<Long> getting() {
+        return keys.query(new KvQuery.Get(key))
+                .map(reply -> reply.isOk() ? Long.parseLong(KeyClient.text(reply.value())) : 0);
+    }
+
+    private Operation<Long> adding(long amount) {
+        return keys.submit(new KvCommand.Increment(key, amount)).map(SharedCounter::number);
+    }
+
+    private static long number(KvReply reply) {
+        try {
+            return reply.number();
+        } catch (MalformedException e) {
+            throw new IllegalStateException(e);
+        }
     }
 }

@@ -6,8 +6,11 @@ import io.balsa.kv.KvReply;
 import io.balsa.kv.MalformedException;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /** A map of texts for the whole cluster. Reads see every write that was confirmed before them. */
@@ -31,27 +34,32 @@ public final class SharedMap {
 
     /** Returns a value, or empty when the key has none. */
     public Optional<String> get(String key) {
-        KvReply reply = keys.query(new KvQuery.Get(bytes(key)));
-        return reply.isOk() ? Optional.of(KeyClient.text(reply.value())) : Optional.empty();
+        return getting(key).await();
+    }
+
+    /** Does {@link #get} without blocking. */
+    public CompletionStage<Optional<String>> getAsync(String key) {
+        return getting(key).start();
     }
 
     /** Returns all keys with their values, sorted. Pairs that change meanwhile may be old or new. */
     public Map<String, String> entries() {
-        Map<String, String> entries = new TreeMap<>();
-        KvQuery.Scan scan = KvQuery.Scan.of(KeyClient.bytes(prefix));
-        while (true) {
-            KvReply.Page page = page(keys.query(scan));
-            page.pairs().forEach(pair -> entries.put(key(pair.key()), KeyClient.text(pair.value())));
-            if (page.next().isEmpty()) {
-                return entries;
-            }
-            scan = scan.after(page.next().get());
-        }
+        return scanning().await();
+    }
+
+    /** Does {@link #entries} without blocking. */
+    public CompletionStage<Map<String, String>> entriesAsync() {
+        return scanning().start();
     }
 
     /** Stores a value that stays until it is replaced or removed. */
     public void put(String key, String value) {
-        keys.submit(new KvCommand.Put(bytes(key), KeyClient.bytes(value)));
+        putting(key, value).await();
+    }
+
+    /** Does {@link #put(String, String)} without blocking. */
+    public CompletionStage<Void> putAsync(String key, String value) {
+        return putting(key, value).start();
     }
 
     /**
@@ -60,56 +68,158 @@ public final class SharedMap {
      * @param timeToLive at least one millisecond. It stands still while the cluster has no leader
      */
     public void put(String key, String value, Duration timeToLive) {
-        keys.submit(new KvCommand.PutExpiring(bytes(key), KeyClient.millis(timeToLive), KeyClient.bytes(value)));
+        putting(key, value, timeToLive).await();
+    }
+
+    /** Does {@link #put(String, String, Duration)} without blocking. */
+    public CompletionStage<Void> putAsync(String key, String value, Duration timeToLive) {
+        return putting(key, value, timeToLive).start();
     }
 
     /**
-     * Stores a value that is removed when this process ends or is cut off for longer than its time to live.
+     * Stores a value that is removed when this process ends, or is paused or cut off for longer than its time to live.
+     * {@link Coordination#onLost} and the log tell the program of that. A value of {@link #register} comes back.
      *
      * @throws io.balsa.client.SessionLostException when the session ends before the cluster answers. If the value was
      *     stored, it is removed
      */
     public void putWhileAlive(String key, String value) {
-        keys.submitInSession(new KvCommand.PutExpiring(bytes(key), 0, KeyClient.bytes(value)));
+        puttingWhileAlive(key, value).await();
+    }
+
+    /** Does {@link #putWhileAlive} without blocking. */
+    public CompletionStage<Void> putWhileAliveAsync(String key, String value) {
+        return puttingWhileAlive(key, value).start();
+    }
+
+    /**
+     * Does {@link #putWhileAlive} now, and again after each loss of the session, until the returned object is closed.
+     * If it fails, nothing stays registered.
+     */
+    public Registration register(String key, String value) {
+        return Registration.of(keys.context(), whileAlive(key, value)).await();
+    }
+
+    /** Does {@link #register} without blocking. */
+    public CompletionStage<Registration> registerAsync(String key, String value) {
+        return Registration.of(keys.context(), whileAlive(key, value)).start();
     }
 
     /** Stores a value if the key has none. Returns whether it was stored. */
     public boolean putIfAbsent(String key, String value) {
-        return keys.submit(new KvCommand.CompareAndSet(bytes(key), Optional.empty(), KeyClient.bytes(value)))
-                .isOk();
+        return replacing(key, Optional.empty(), value).await();
+    }
+
+    /** Does {@link #putIfAbsent} without blocking. */
+    public CompletionStage<Boolean> putIfAbsentAsync(String key, String value) {
+        return replacing(key, Optional.empty(), value).start();
     }
 
     /** Replaces a value if it is as expected. Returns whether it was replaced. */
     public boolean replace(String key, String expected, String value) {
-        return keys.submit(new KvCommand.CompareAndSet(
-                        bytes(key), Optional.of(KeyClient.bytes(expected)), KeyClient.bytes(value)))
-                .isOk();
+        return replacing(key, Optional.of(expected), value).await();
+    }
+
+    /** Does {@link #replace} without blocking. */
+    public CompletionStage<Boolean> replaceAsync(String key, String expected, String value) {
+        return replacing(key, Optional.of(expected), value).start();
     }
 
     /** Removes a value. Returns whether there was one. */
     public boolean remove(String key) {
-        return keys.submit(new KvCommand.Delete(bytes(key))).isOk();
+        return removing(key).await();
+    }
+
+    /** Does {@link #remove} without blocking. */
+    public CompletionStage<Boolean> removeAsync(String key) {
+        return removing(key).start();
     }
 
     /**
      * Calls a listener with the present value of a key, if it has one, and then with each change, once and in order.
+     * The calling thread passes on the present value.
      *
      * <p>The nodes remember the newest changes only. After a long interruption the listener gets the present value
      * instead of the changes that led to it.
      *
-     * @param listener called on one thread at a time. Up to 32 listeners of a process run at the same time
+     * @param listener called on one thread at a time; what it throws is logged. Up to 32 listeners of a process run at
+     *     the same time
      */
     public Watch watch(String key, Consumer<Change> listener) {
-        return Watch.start(keys, new Watch.Range(prefix + key, false, prefix.length()), listener);
+        return Watch.start(keys, range(key), listener);
     }
 
-    /** Does the same for all keys of the map. */
+    /** Does {@link #watch} without blocking. The stage completes when the listener has got the present value. */
+    public CompletionStage<Watch> watchAsync(String key, Consumer<Change> listener) {
+        return Watch.startAsync(keys, range(key), listener);
+    }
+
+    /** Does {@link #watch} for all keys of the map. */
     public Watch watchAll(Consumer<Change> listener) {
         return Watch.start(keys, new Watch.Range(prefix, true, prefix.length()), listener);
     }
 
+    /** Does {@link #watchAll} without blocking. */
+    public CompletionStage<Watch> watchAllAsync(Consumer<Change> listener) {
+        return Watch.startAsync(keys, new Watch.Range(prefix, true, prefix.length()), listener);
+    }
+
+    private Operation<Optional<String>> getting(String key) {
+        return keys.query(new KvQuery.Get(bytes(key)))
+                .map(reply -> reply.isOk() ? Optional.of(KeyClient.text(reply.value())) : Optional.empty());
+    }
+
+    private Operation<Map<String, String>> scanning() {
+        return keys.context().reading(() -> scan(KvQuery.Scan.of(KeyClient.bytes(prefix)), new TreeMap<>()));
+    }
+
+    private CompletionStage<Map<String, String>> scan(KvQuery.Scan scan, Map<String, String> entries) {
+        return keys.ask(scan).thenApply(SharedMap::page).thenCompose(page -> {
+            page.pairs().forEach(pair -> entries.put(key(pair.key()), KeyClient.text(pair.value())));
+            return page.next()
+                    .map(last -> scan(scan.after(last), entries))
+                    .orElseGet(() -> CompletableFuture.completedFuture(entries));
+        });
+    }
+
+    private Operation<Void> putting(String key, String value) {
+        return keys.submit(new KvCommand.Put(bytes(key), KeyClient.bytes(value)))
+                .map(stored -> null);
+    }
+
+    private Operation<Void> putting(String key, String value, Duration timeToLive) {
+        return keys.submit(new KvCommand.PutExpiring(bytes(key), KeyClient.millis(timeToLive), KeyClient.bytes(value)))
+                .map(stored -> null);
+    }
+
+    private Operation<Void> puttingWhileAlive(String key, String value) {
+        return keys.submitInSession(whileAlive(key, value)).map(stored -> null);
+    }
+
+    private KvCommand.PutExpiring whileAlive(String key, String value) {
+        return new KvCommand.PutExpiring(bytes(key), 0, KeyClient.bytes(value));
+    }
+
+    private Operation<Boolean> replacing(String key, Optional<String> expected, String value) {
+        return keys.submit(
+                        new KvCommand.CompareAndSet(bytes(key), expected.map(KeyClient::bytes), KeyClient.bytes(value)))
+                .map(KvReply::isOk);
+    }
+
+    private Operation<Boolean> removing(String key) {
+        return keys.submit(new KvCommand.Delete(bytes(key))).map(KvReply::isOk);
+    }
+
+    private Watch.Range range(String key) {
+        return new Watch.Range(withPrefix(key), false, prefix.length());
+    }
+
+    private String withPrefix(String key) {
+        return prefix + Objects.requireNonNull(key, "key");
+    }
+
     private byte[] bytes(String key) {
-        return KeyClient.bytes(prefix + key);
+        return KeyClient.bytes(withPrefix(key));
     }
 
     private String key(byte[] bytes) {

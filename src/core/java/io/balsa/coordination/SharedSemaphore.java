@@ -2,39 +2,58 @@ package io.balsa.coordination;
 
 import io.balsa.client.UnavailableException;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 
 /** A number of permits for the whole cluster. They are granted in the order in which they were asked for. */
 public final class SharedSemaphore {
-    private final PermitClient client;
+    private final Context context;
     private final String name;
     private final int limit;
 
-    SharedSemaphore(PermitClient client, String name, int limit) {
-        this.client = client;
-        this.name = name;
+    SharedSemaphore(Context context, String name, int limit) {
+        this.context = context;
+        this.name = Objects.requireNonNull(name, "name");
         this.limit = limit;
     }
 
     /**
-     * Waits for some permits.
+     * Waits for some permits, as {@link SharedLock#acquire} does for a lock.
      *
      * @param permits from 1 to the number that the semaphore has
      * @throws IllegalArgumentException when it is another number, or when other programs use the semaphore with another
      *     number of permits
      * @throws TakenException when other owners certainly have them
-     * @throws UnavailableException when the cluster does not answer in time. No permit is held then
+     * @throws UnavailableException when the cluster does not answer in time, or the thread is interrupted. No permit is
+     *     held then
      */
     public Held acquire(int permits, Duration timeout) {
-        return client.acquire(wanted(permits), timeout);
+        return acquiring(permits, timeout).await();
+    }
+
+    /** Does {@link #acquire} without blocking. A program that cancels the stage leaves the queue. */
+    public CompletionStage<Held> acquireAsync(int permits, Duration timeout) {
+        return acquiring(permits, timeout).start();
     }
 
     /** Gets some permits if they are free; see {@link SharedLock#tryAcquire}. */
     public Optional<Held> tryAcquire(int permits) {
-        return client.tryAcquire(wanted(permits));
+        return Acquisition.ifFree(context, wanted(permits)).await();
     }
 
-    private PermitClient.Wanted wanted(int permits) {
-        return PermitClient.Wanted.of(name, limit, permits, ThisProcess.NAME);
+    /** Does {@link #tryAcquire} without blocking. */
+    public CompletionStage<Optional<Held>> tryAcquireAsync(int permits) {
+        return Acquisition.ifFree(context, wanted(permits)).start();
+    }
+
+    private Operation<Held> acquiring(int permits, Duration timeout) {
+        Wanted wanted = wanted(permits);
+        return Acquisition.within(timeout, context, wanted, Acquisition.Patience.FOR_PERMITS)
+                .map(granted -> granted.orElseThrow(wanted::taken));
+    }
+
+    Wanted wanted(int permits) {
+        return Wanted.of(name, limit, permits, ThisProcess.NAME);
     }
 }

@@ -1,10 +1,13 @@
 package io.balsa.coordination;
 
 import io.balsa.kv.KvCommand;
+import io.balsa.kv.KvReply;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * Compares several keys and writes several, as one step: either all conditions hold and all writes are done, or nothing
@@ -58,11 +61,26 @@ public final class Transaction {
      * @throws IllegalArgumentException when there are too many conditions or writes
      */
     public boolean commit() {
+        return committing().await();
+    }
+
+    /** Does {@link #commit} without blocking. */
+    public CompletionStage<Boolean> commitAsync() {
+        return committing().start();
+    }
+
+    /** Does {@link #commit} to its end, also when the thread is interrupted. The thread keeps the interrupt. */
+    @InternalApi
+    public boolean commitUninterruptibly() {
+        return committing().awaitUninterruptibly();
+    }
+
+    private Operation<Boolean> committing() {
         int most = KvCommand.Transaction.MAX_PARTS;
         if (conditions.size() > most || writes.size() > most) {
             throw new IllegalArgumentException("a transaction has " + conditions.size() + " conditions and "
                     + writes.size() + " writes, and at most " + most + " of each are allowed: divide it");
         }
-        return keys.submit(new KvCommand.Transaction(conditions, writes)).isOk();
+        return keys.submit(new KvCommand.Transaction(conditions, writes)).map(KvReply::isOk);
     }
 }

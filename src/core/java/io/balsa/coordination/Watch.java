@@ -6,6 +6,9 @@ import io.balsa.client.UnavailableException;
 import io.balsa.kv.KvQuery;
 import io.balsa.kv.KvReply;
 import io.balsa.kv.MalformedException;
+import io.balsa.threads.OwnThreads;
+import io.balsa.threads.TimerThread;
+import io.balsa.threads.Waits;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -17,19 +20,23 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A listener to changes, until the program closes this object. */
+/** A listener to changes, until the program closes this object or its {@link Coordination}. */
 public final class Watch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Watch.class);
     private static final Duration WAIT = Duration.ofSeconds(30);
-    private static final Executor LATER =
-            CompletableFuture.delayedExecutor(200, TimeUnit.MILLISECONDS, ListenerThreads.FOR_WATCHES);
+    private static final Duration PAUSE = Duration.ofMillis(200);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
+
+    /** Limited, because one change can wake thousands of watches. */
+    private static final Executor THREADS = OwnThreads.limited("balsa-watch", 32);
+
     private static final int MOST = 1000;
 
     /** Gets the present pairs instead of changes. */
@@ -49,6 +56,16 @@ public final class Watch implements AutoCloseable {
     private NavigableMap<byte[], Long> parts = noParts();
 
     private long after = PRESENT;
+
+    private final Context.Activity activity = this::end;
+
+    /** Guards the fields below. The program could block the monitor of this object. */
+    private final Object lock = new Object();
+
+    /** The call of the listener that runs, or has run last; null before the first. */
+    private Listeners.Call call;
+
+    private Future<?> pause = CompletableFuture.completedFuture(null);
     private volatile boolean closed;
 
     /**
@@ -68,15 +85,53 @@ public final class Watch implements AutoCloseable {
     /** Reads the present state before it returns, so that it fails when the cluster does not answer. */
     static Watch start(KeyClient keys, Range range, Consumer<SharedMap.Change> listener) {
         Watch watch = new Watch(keys, range, listener);
-        watch.deliver(Deadline.join(keys.await(watch.query(), Duration.ZERO)));
-        watch.next();
-        return watch;
+        return watch.begin(keys.context().reading(watch::readPresent).await());
     }
 
-    /** Ends the watch. A call of the listener that has begun goes on. */
+    static CompletionStage<Watch> startAsync(KeyClient keys, Range range, Consumer<SharedMap.Change> listener) {
+        Watch watch = new Watch(keys, range, listener);
+        return Operation.revocable(
+                        keys.context().ofProgram(),
+                        () -> new Operation.Begun<>(
+                                watch.readPresent().thenApplyAsync(watch::begin, THREADS), watch::end))
+                .start();
+    }
+
+    /**
+     * Ends the watch. Waits up to two seconds for a call of the listener that has begun, unless the listener calls
+     * this.
+     */
     @Override
     public void close() {
-        closed = true;
+        Waits.uninterruptibly(end(), CLOSE_TIMEOUT);
+    }
+
+    /** Returns what the caller can wait for. */
+    private CompletionStage<?> end() {
+        keys.context().remove(activity);
+        synchronized (lock) {
+            closed = true;
+            pause.cancel(false);
+            return call == null || call.isOnThisThread() ? CompletableFuture.completedFuture(null) : call.returned();
+        }
+    }
+
+    private CompletionStage<Applied> readPresent() {
+        return keys.context().session().isClosed()
+                ? CompletableFuture.failedFuture(new UnavailableException("the coordination client is closed"))
+                : keys.await(query(), Duration.ZERO);
+    }
+
+    private Watch begin(Applied present) {
+        keys.context().add(activity);
+        try {
+            deliver(present);
+        } catch (RuntimeException failure) {
+            CompletionStage<?> unused = end();
+            throw failure;
+        }
+        next();
+        return this;
     }
 
     private KvQuery.Changes query() {
@@ -84,33 +139,46 @@ public final class Watch implements AutoCloseable {
     }
 
     private void next() {
-        if (closed || keys.isClosed()) {
+        if (closed || keys.context().connection().isClosed()) {
+            keys.context().remove(activity);
             return;
         }
-        keys.await(query(), WAIT)
-                .thenApplyAsync(this::deliver, ListenerThreads.FOR_WATCHES)
-                .whenComplete((news, failure) -> {
-                    if (failure != null) {
-                        onFailure(failure instanceof CompletionException ? failure.getCause() : failure);
-                    } else if (news) {
-                        next();
-                    } else {
-                        LATER.execute(this::next); // A leader with too many waiting queries answers at once.
-                    }
-                });
+        keys.await(query(), WAIT).whenComplete((answer, failure) -> {
+            if (!closed) {
+                THREADS.execute(() -> onAnswer(answer, failure));
+            }
+        });
     }
 
-    private void onFailure(Throwable failure) {
-        if (failure instanceof UnavailableException || failure instanceof OutcomeUnknownException) {
-            LATER.execute(this::next);
-        } else if (!closed) {
-            LOG.error("the watch of {} has failed and gets no more changes", range.key(), failure);
+    private void onAnswer(Applied answer, Throwable failure) {
+        try {
+            if (failure != null) {
+                throw Operation.unchecked(failure);
+            }
+            if (deliver(answer)) {
+                next();
+            } else {
+                nextAfterPause(); // A leader with too many waiting queries answers at once.
+            }
+        } catch (UnavailableException | OutcomeUnknownException again) {
+            nextAfterPause();
+        } catch (RuntimeException lasting) {
+            LOG.error("the watch of {} has failed and gets no more changes", range.key(), lasting);
+            keys.context().remove(activity);
+        }
+    }
+
+    private void nextAfterPause() {
+        synchronized (lock) {
+            if (!closed && !keys.context().connection().isClosed()) {
+                pause = TimerThread.after(PAUSE, this::next);
+            }
         }
     }
 
     /** Passes on the changes. Returns false when there are none. */
-    private boolean deliver(KvReply reply) {
-        KvReply.Changes page = changes(reply);
+    private boolean deliver(Applied answer) {
+        KvReply.Changes page = changes(KeyClient.checked(answer));
         if (page.gap()) {
             deliverState(page);
         } else {
@@ -149,9 +217,12 @@ public final class Watch implements AutoCloseable {
         Optional<byte[]> last =
                 Optional.of(page.changes().get(page.changes().size() - 1).key());
         while (last.isPresent()) {
-            Applied answer = keys.read(scan.after(last.get()));
+            KvQuery part = scan.after(last.get());
+            Applied answer = keys.context()
+                    .reading(() -> keys.await(part, Duration.ZERO))
+                    .awaitUninterruptibly();
             read.put(last.get(), answer.index());
-            KvReply.Page rest = SharedMap.page(KeyClient.checked(answer.reply()));
+            KvReply.Page rest = SharedMap.page(KeyClient.checked(answer));
             for (KvReply.Pair pair : rest.pairs()) {
                 String key = KeyClient.text(pair.key());
                 gone.remove(key);
@@ -175,14 +246,16 @@ public final class Watch implements AutoCloseable {
 
     private void report(String key, Optional<String> value, long index) {
         value.ifPresentOrElse(text -> known.put(key, text), () -> known.remove(key));
-        if (closed) {
-            return;
+        Listeners.Call next;
+        synchronized (lock) {
+            if (closed) {
+                return;
+            }
+            next = keys.context().listeners().prepare();
+            call = next;
         }
-        try {
-            listener.accept(new SharedMap.Change(key.substring(range.hidden()), value, index));
-        } catch (RuntimeException mistake) {
-            LOG.error("a listener to {} has failed; it gets the next changes", range.key(), mistake);
-        }
+        SharedMap.Change change = new SharedMap.Change(key.substring(range.hidden()), value, index);
+        next.run("the listener to " + range.key(), () -> listener.accept(change));
     }
 
     private static KvReply.Changes changes(KvReply reply) {

@@ -125,7 +125,7 @@ final class ArchitectureTest {
     @ArchTest
     static final ArchRule locksAndLeasesNeverReadTheWallClock = noClasses()
             .that()
-            .resideInAnyPackage("io.balsa.pekko..", "io.balsa.coordination", "io.balsa.lock..", "io.balsa.client..")
+            .resideInAnyPackage("io.balsa.pekko..", "io.balsa.coordination..", "io.balsa.lock..", "io.balsa.client..")
             .should()
             .accessTargetWhere(JavaAccess.Predicates.target(
                     HasName.Predicates.nameMatching("currentTimeMillis|systemUTC|systemDefaultZone|now")));

@@ -1,6 +1,7 @@
 package io.balsa.client;
 
 import io.balsa.Applied;
+import io.balsa.client.delivery.Call;
 import io.balsa.client.delivery.Outcome;
 import io.balsa.client.delivery.SendQueue;
 import io.balsa.config.ClientSettings;
@@ -38,6 +39,7 @@ public final class InMemoryMachines {
     private final TreeSet<Long> sessions = new TreeSet<>();
     private final List<Waiting> waiting = new ArrayList<>();
     private final Semaphore asked = new Semaphore(0);
+    private final Semaphore applied = new Semaphore(0);
     private boolean letsNoneWait;
     private int unansweredOpenings;
     private long index = 1;
@@ -63,6 +65,21 @@ public final class InMemoryMachines {
         return connection;
     }
 
+    /** Returns a client whose stages complete on a thread for callbacks, as those of a node do. */
+    public Connection forProgram() {
+        return connection.forProgram();
+    }
+
+    /** Waits until so many commands have been applied since the last call, renewals aside. */
+    public boolean hasApplied(int commands) throws InterruptedException {
+        return applied.tryAcquire(commands, 30, TimeUnit.SECONDS);
+    }
+
+    /** Lets {@link #hasApplied} count from now on. */
+    public void forgetApplied() {
+        applied.drainPermits();
+    }
+
     /** Ends all sessions. Their clients learn it with their next command. */
     public synchronized void endSessions() {
         List.copyOf(sessions).forEach(this::endSession);
@@ -78,7 +95,7 @@ public final class InMemoryMachines {
         unansweredOpenings = count;
     }
 
-    /** Applies the commands of sessions, but keeps their answers until {@link #deliverAnswers}. */
+    /** Applies commands, but keeps their answers until {@link #deliverAnswers}. */
     public synchronized void holdAnswersBack() {
         heldBack = Optional.of(new ArrayList<>());
     }
@@ -140,6 +157,7 @@ public final class InMemoryMachines {
         boolean fails = isRenewal && failingRenewals-- > 0;
         Runnable answer = () -> submit.answer().accept(fails ? renewalFailure : outcome);
         heldBack.ifPresentOrElse(answers -> answers.add(answer), answer);
+        applied.release(isRenewal ? 0 : 1);
     }
 
     private Outcome<Applied> apply(RaftClient.SubmitKept submit) {
@@ -168,7 +186,19 @@ public final class InMemoryMachines {
     private synchronized void answerQueries() {
         SendQueue queries = new SendQueue();
         requestQueue.drainTo(queries);
+        while (queries.has(Call.Kind.COMMAND)) {
+            queries.take(Call.Kind.COMMAND, 1).forEach(this::onCommand);
+        }
         queries.takeAll().forEach(query -> query.answer(answer(query.bytes())));
+    }
+
+    private void onCommand(Call command) {
+        byte[] reply = machines.apply(new Origin(++index, 0, 0), command.bytes());
+        Outcome<Applied> outcome = new Outcome.Done<>(new Applied(index, reply));
+        Runnable answer = () -> command.answer(outcome);
+        heldBack.ifPresentOrElse(answers -> answers.add(answer), answer);
+        applied.release();
+        answerWaiting();
     }
 
     private Outcome<Applied> answer(byte[] query) {

@@ -7,6 +7,7 @@ import io.balsa.client.InMemoryMachines;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -21,8 +22,8 @@ final class CandidacyTest {
     private static final ActorTestKit KIT = ActorTestKit.create();
 
     private final InMemoryMachines cluster = new InMemoryMachines(KIT);
-    private final Coordination one = Coordination.of(cluster.connection(), Duration.ofSeconds(1));
-    private final Coordination other = Coordination.of(cluster.connection(), Duration.ofSeconds(1));
+    private final Coordination one = Coordination.of(cluster.connection(), Duration.ofMinutes(1));
+    private final Coordination other = Coordination.of(cluster.connection(), Duration.ofMinutes(1));
     private final BlockingQueue<String> events = new LinkedBlockingQueue<>();
 
     @AfterAll
@@ -43,13 +44,13 @@ final class CandidacyTest {
                 .join(
                         "one",
                         term -> {
-                            events.add("elected");
                             fences.add(term.fence());
+                            events.add("elected");
                         },
                         events::add);
         assertThat(next()).isEqualTo("elected");
 
-        cluster.endSessions();
+        SessionLoss.cause(cluster, one);
 
         assertThat(next()).contains("the cluster has ended it");
         assertThat(next()).isEqualTo("elected");
@@ -118,10 +119,57 @@ final class CandidacyTest {
                         lost -> events.add("lost"));
         assertThat(next()).isEqualTo("begins");
 
-        cluster.endSessions();
+        SessionLoss.cause(cluster, one);
 
         assertThat(next()).isEqualTo("interrupted");
         assertThat(next()).isEqualTo("lost");
+    }
+
+    /** A socket's accept ignores interrupts, and only lost closes the socket. */
+    @Test
+    void aLeaderWhoseWorkIgnoresTheInterruptIsToldBesideIt() throws InterruptedException {
+        CompletableFuture<Void> socketClosed = new CompletableFuture<>();
+        Candidacy candidacy = one.election("jobs")
+                .join(
+                        "one",
+                        term -> {
+                            events.add("serves");
+                            socketClosed.join();
+                        },
+                        lost -> {
+                            events.add("lost");
+                            socketClosed.complete(null);
+                        });
+        assertThat(next()).isEqualTo("serves");
+
+        SessionLoss.cause(cluster, one);
+
+        assertThat(next()).isEqualTo("lost");
+        assertThat(next()).as("for work that was begun after the first call").isEqualTo("lost");
+        assertThat(next()).as("it is a candidate again").isEqualTo("serves");
+        candidacy.close();
+    }
+
+    @Test
+    void leavingEndsWorkThatIgnoresTheInterruptBeforeOthersFollow() throws InterruptedException {
+        CompletableFuture<Void> socketClosed = new CompletableFuture<>();
+        Candidacy candidacy = one.election("jobs")
+                .join(
+                        "one",
+                        term -> {
+                            events.add("serves");
+                            socketClosed.join();
+                        },
+                        lost -> {
+                            recordLeader(lost);
+                            socketClosed.complete(null);
+                        });
+        assertThat(next()).isEqualTo("serves");
+
+        assertThat(candidacy.closeAsync()).succeedsWithin(Duration.ofSeconds(30));
+
+        assertThat(next()).isEqualTo("one still leads");
+        assertThat(other.lock("jobs").acquire(Duration.ofSeconds(30)).isHeld()).isTrue();
     }
 
     @Test

@@ -5,9 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.client.InMemoryMachines;
 import io.balsa.client.UnavailableException;
+import io.balsa.threads.TimerThread;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.locks.Lock;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.junit.jupiter.api.AfterAll;
@@ -117,15 +118,59 @@ final class WaitingForPermitsTest {
     }
 
     @Test
-    void aLockOfTheJdkTakesAnyTime() throws InterruptedException {
-        Lock lock = one.lock("a").asLock();
-        assertThat(lock.tryLock(Long.MAX_VALUE, TimeUnit.DAYS)).isTrue();
-        assertThat(lock.tryLock(-1, TimeUnit.SECONDS)).as("it has it already").isTrue();
-        assertThat(one.lock("a").asLock().tryLock()).as("another owner").isFalse();
-        lock.unlock();
-        lock.unlock();
+    void anyTimeIsAllowed() {
+        one.lock("a").acquire(Duration.ofSeconds(Long.MAX_VALUE));
+        one.lock("b").acquire(Duration.ofSeconds(Long.MIN_VALUE));
 
-        assertThat(other.lock("a").tryAcquire()).isPresent();
+        assertThatThrownBy(() -> other.lock("a").acquire(Duration.ZERO)).isInstanceOf(TakenException.class);
+    }
+
+    @Test
+    void aWaitShorterThanARoundTripGetsAFreeLock() throws InterruptedException {
+        cluster.holdAnswersBack();
+        CompletionStage<Held> asked = one.lock("a").acquireAsync(Duration.ofNanos(1));
+        assertThat(cluster.hasApplied(1)).isTrue();
+        assertThat(TimerThread.pause(Duration.ofMillis(1)))
+                .as("the wait is over")
+                .succeedsWithin(LONG);
+
+        cluster.deliverAnswers();
+
+        assertThat(asked).succeedsWithin(LONG).matches(Held::isHeld);
+    }
+
+    @Test
+    void takenIsNotSaidBeforeTheTimeIsOver() {
+        cluster.letNoneWait();
+        one.lock("a").acquire(LONG);
+        long begin = System.nanoTime();
+
+        assertThatThrownBy(() -> other.lock("a").acquire(SHORT)).isInstanceOf(TakenException.class);
+
+        assertThat(Duration.ofNanos(System.nanoTime() - begin)).isGreaterThanOrEqualTo(SHORT);
+    }
+
+    @Test
+    void aProgramThatCancelsItsStageLeavesTheQueue() throws InterruptedException {
+        Held held = one.lock("a").acquire(LONG);
+        CompletableFuture<Held> waiting = other.lock("a").acquireAsync(LONG).toCompletableFuture();
+        assertThat(cluster.isAsked(1)).isTrue();
+
+        waiting.cancel(false);
+        held.close();
+
+        assertThat(one.lock("a").acquire(LONG).isHeld()).isTrue();
+    }
+
+    @Test
+    void aWaiterWhoseSessionIsLostWaitsOnWithAnother() throws InterruptedException {
+        one.lock("a").acquire(LONG);
+        CompletionStage<Held> waiting = other.lock("a").acquireAsync(LONG);
+        assertThat(cluster.isAsked(1)).isTrue();
+
+        cluster.endSessions();
+
+        assertThat(waiting).succeedsWithin(LONG);
     }
 
     @Test
@@ -134,8 +179,7 @@ final class WaitingForPermitsTest {
         Held held = one.lock("a").acquire(LONG).onLost(lost::complete);
         Lock lock = one.lock("b").asLock();
         lock.lock();
-        cluster.endSessions();
-        assertThatThrownBy(() -> one.map("m").putWhileAlive("k", "v")).isInstanceOf(RuntimeException.class);
+        SessionLoss.cause(cluster, one);
 
         assertThat(lost).succeedsWithin(LONG);
         assertThat(held.isHeld()).isFalse();

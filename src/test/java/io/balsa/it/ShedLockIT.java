@@ -8,6 +8,7 @@ import io.balsa.coordination.Coordination;
 import io.balsa.coordination.shedlock.BalsaLockProvider;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,6 +22,7 @@ import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.LockingTaskExecutor;
 import net.javacrumbs.shedlock.core.SimpleLock;
+import net.javacrumbs.shedlock.support.LockException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -118,6 +120,29 @@ final class ShedLockIT {
         assertThat(most).hasValue(1);
     }
 
+    /** A scheduler interrupts its tasks when it shuts down. */
+    @Test
+    void anInterruptedTaskGetsAndReleasesItsLock() {
+        Thread.currentThread().interrupt();
+        locked(one, "interrupted", LONG, Duration.ZERO).unlock();
+
+        assertThat(Thread.interrupted()).isTrue();
+        assertThat(lock(other, "interrupted", LONG, Duration.ZERO)).isPresent();
+    }
+
+    @Test
+    void aWallClockThatJumpsDoesNotShortenTheShortestTime() {
+        SimpleLock lock = locked(one, "jump", LONG, LONG);
+        ClockProvider.setClock(Clock.offset(Clock.systemUTC(), Duration.ofDays(1)));
+        try {
+            lock.unlock();
+        } finally {
+            ClockProvider.setClock(Clock.systemUTC());
+        }
+
+        assertThat(lock(other, "jump", LONG, Duration.ZERO)).isEmpty();
+    }
+
     @Test
     void aClusterThatDoesNotAnswerIsNoTakenLock(@TempDir Path folder) throws IOException {
         ExtensibleLockProvider closed;
@@ -125,7 +150,9 @@ final class ShedLockIT {
             closed = provider(ending);
             locked(closed, "report", LONG, Duration.ZERO).unlock();
         }
-        assertThatThrownBy(() -> lock(closed, "report", LONG, Duration.ZERO)).isInstanceOf(UnavailableException.class);
+        assertThatThrownBy(() -> lock(closed, "report", LONG, Duration.ZERO))
+                .isInstanceOf(LockException.class)
+                .hasCauseInstanceOf(UnavailableException.class);
     }
 
     private static ExtensibleLockProvider provider(EmbeddedCluster cluster) {

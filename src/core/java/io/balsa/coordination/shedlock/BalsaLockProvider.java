@@ -1,15 +1,18 @@
 package io.balsa.coordination.shedlock;
 
+import io.balsa.client.OutcomeUnknownException;
+import io.balsa.client.RefusedException;
+import io.balsa.client.UnavailableException;
 import io.balsa.coordination.Coordination;
 import io.balsa.coordination.Transaction;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.UUID;
 import net.javacrumbs.shedlock.core.AbstractSimpleLock;
-import net.javacrumbs.shedlock.core.ClockProvider;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.SimpleLock;
+import net.javacrumbs.shedlock.support.LockException;
 import net.javacrumbs.shedlock.support.Utils;
 
 /**
@@ -39,26 +42,34 @@ public final class BalsaLockProvider implements ExtensibleLockProvider {
     }
 
     /**
-     * Gets the lock if it is free.
+     * Gets the lock if it is free. Like {@code unlock} and {@code extend}, it waits for the cluster's answer even when
+     * the thread is interrupted, for at most {@code raft.client.timeout}.
      *
      * @return empty when another task certainly has it
-     * @throws io.balsa.client.UnavailableException when the cluster does not answer in time. The lock is not held then
-     * @throws io.balsa.client.OutcomeUnknownException when the cluster may have granted the lock, but has not answered
-     *     in time. If it was granted, it is free again after {@code lockAtMostFor}
-     * @throws io.balsa.client.RefusedException when a node of the cluster is too old for this
+     * @throws LockException when the cluster does not answer or refuses, with the exception of the client as its cause.
+     *     After an {@link OutcomeUnknownException} the provider tries to remove a lock that was granted; if that fails
+     *     too, it is free again after {@code lockAtMostFor}
      */
     @Override
     public Optional<SimpleLock> lock(LockConfiguration wanted) {
         Grant grant = new Grant(wanted, Utils.getHostname() + " " + UUID.randomUUID());
-        return grant.store(shared.transaction().ifAbsent(grant.key), wanted.getLockAtMostFor())
-                ? Optional.of(grant)
-                : Optional.empty();
+        try {
+            return grant.store(shared.transaction().ifAbsent(grant.key), wanted.getLockAtMostFor())
+                    ? Optional.of(grant)
+                    : Optional.empty();
+        } catch (LockException failure) {
+            if (failure.getCause() instanceof OutcomeUnknownException) {
+                grant.ifHeld().remove(grant.key).commitAsync();
+            }
+            throw failure;
+        }
     }
 
     /** A lock that was granted. Its owner is unique, so it changes nothing when another task has the lock by now. */
     private final class Grant extends AbstractSimpleLock {
         private final String key;
         private final String owner;
+        private final long askedAt = System.nanoTime();
 
         private Grant(LockConfiguration configuration, String owner) {
             super(configuration);
@@ -68,19 +79,18 @@ public final class BalsaLockProvider implements ExtensibleLockProvider {
 
         @Override
         protected void doUnlock() {
-            Duration rest = Duration.between(ClockProvider.now(), lockConfiguration.getLockAtLeastUntil());
+            Duration rest = lockConfiguration.getLockAtLeastFor().minusNanos(System.nanoTime() - askedAt);
             if (rest.compareTo(Duration.ZERO) > 0) {
                 store(ifHeld(), rest);
             } else {
-                ifHeld().remove(key).commit();
+                commit(ifHeld().remove(key));
             }
         }
 
         @Override
         protected Optional<SimpleLock> doExtend(LockConfiguration longer) {
-            return store(ifHeld(), longer.getLockAtMostFor())
-                    ? Optional.of(new Grant(longer, owner))
-                    : Optional.empty();
+            Grant extended = new Grant(longer, owner);
+            return store(ifHeld(), longer.getLockAtMostFor()) ? Optional.of(extended) : Optional.empty();
         }
 
         private Transaction ifHeld() {
@@ -89,7 +99,16 @@ public final class BalsaLockProvider implements ExtensibleLockProvider {
 
         /** Lets the key expire after this time, rounded up to milliseconds. Returns whether the condition held. */
         private boolean store(Transaction condition, Duration time) {
-            return condition.put(key, owner, time.plusMillis(1)).commit();
+            return commit(condition.put(key, owner, time.plusMillis(1)));
+        }
+
+        /** A scheduler interrupts its tasks when it shuts down, and their locks must be released all the same. */
+        private boolean commit(Transaction transaction) {
+            try {
+                return transaction.commitUninterruptibly();
+            } catch (UnavailableException | OutcomeUnknownException | RefusedException failure) {
+                throw new LockException("the request for " + key + " has failed: " + failure.getMessage(), failure);
+            }
         }
     }
 }

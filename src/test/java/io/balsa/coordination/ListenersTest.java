@@ -1,0 +1,140 @@
+package io.balsa.coordination;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.balsa.client.Connection;
+import io.balsa.client.InMemoryMachines;
+import io.balsa.client.UnavailableException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Listeners that block, throw and call back in, and what is left of them after {@code close}. */
+final class ListenersTest {
+    private static final ActorTestKit KIT = ActorTestKit.create();
+    private static final Duration LONG = Duration.ofSeconds(30);
+
+    private final InMemoryMachines cluster = new InMemoryMachines(KIT);
+    private final Connection client = cluster.forProgram();
+    private final Coordination one = Coordination.of(client, Duration.ofMinutes(1));
+    private final Coordination other = Coordination.of(client, Duration.ofMinutes(1));
+
+    @AfterAll
+    static void stop() {
+        KIT.shutdownTestKit();
+    }
+
+    @AfterEach
+    void close() {
+        Thread.interrupted();
+        one.close();
+        other.close();
+    }
+
+    @Test
+    void aListenerThatBlocksOrThrowsDelaysNoOther() {
+        CompletableFuture<String> told = new CompletableFuture<>();
+        for (int i = 0; i < 40; i++) {
+            one.lock("blocks " + i).acquire(LONG).onLost(reason -> told.join());
+        }
+        one.lock("last").acquire(LONG).onLost(told::complete).onLost(reason -> {
+            throw new AssertionError("a mistake of the program");
+        });
+
+        SessionLoss.cause(cluster, one);
+
+        assertThat(told).succeedsWithin(LONG);
+    }
+
+    @Test
+    void aWatchGoesOnAfterAnyMistakeOfItsListener() throws InterruptedException {
+        BlockingQueue<String> seen = new LinkedBlockingQueue<>();
+        CompletionStage<Watch> watch = one.map("m").watchAllAsync(change -> {
+            seen.add(change.key());
+            Thread.currentThread().interrupt();
+            throw new NoClassDefFoundError("a mistake of the program");
+        });
+        assertThat(watch).succeedsWithin(LONG);
+
+        for (String key : List.of("a", "b", "c")) {
+            other.map("m").put(key, "v");
+            assertThat(seen.poll(30, TimeUnit.SECONDS)).isEqualTo(key);
+        }
+    }
+
+    @Test
+    void closeTellsAHolderBeforeOthersGetItsLock() {
+        CompletableFuture<Optional<Held>> duringListener = new CompletableFuture<>();
+        one.lock("a")
+                .acquire(LONG)
+                .onLost(reason -> duringListener.complete(other.lock("a").tryAcquire()));
+
+        one.close();
+
+        assertThat(duringListener).isCompletedWithValue(Optional.empty());
+        assertThat(other.lock("a").acquire(LONG).isHeld()).isTrue();
+    }
+
+    @Test
+    void closeReleasesOnAnInterruptedThread() {
+        one.lock("a").acquire(LONG);
+        Thread.currentThread().interrupt();
+
+        one.close();
+
+        assertThat(Thread.interrupted()).isTrue();
+        assertThat(other.lock("a").tryAcquire()).isPresent();
+    }
+
+    @Test
+    void aListenerMayCloseItsCoordination() {
+        CompletableFuture<Void> closed = new CompletableFuture<>();
+        one.lock("a").acquire(LONG);
+        one.map("m").watch("k", change -> {
+            one.close();
+            closed.complete(null);
+        });
+
+        other.map("m").put("k", "v");
+
+        assertThat(closed).succeedsWithin(LONG);
+        assertThat(other.lock("a").tryAcquire()).isPresent();
+    }
+
+    @Test
+    void closeEndsTheWatches() throws InterruptedException {
+        BlockingQueue<String> seen = new LinkedBlockingQueue<>();
+        one.map("m").watchAll(change -> seen.add("closed " + change.key()));
+        other.map("m").watchAll(change -> seen.add(change.key()));
+
+        one.close();
+
+        for (String key : List.of("a", "b")) {
+            other.map("m").put(key, "v");
+            assertThat(seen.poll(30, TimeUnit.SECONDS)).isEqualTo(key);
+        }
+        assertThat(seen).isEmpty();
+        assertThatThrownBy(() -> one.map("m").watchAll(change -> {})).isInstanceOf(UnavailableException.class);
+    }
+
+    @Test
+    void closingTheClientTellsTheHoldersAtOnce() {
+        CompletableFuture<String> told = new CompletableFuture<>();
+        Held held = one.lock("a").acquire(LONG).onLost(told::complete);
+
+        client.close();
+
+        assertThat(held.isHeld()).isFalse();
+        assertThat(told).succeedsWithin(LONG).isEqualTo("the client is closed");
+    }
+}

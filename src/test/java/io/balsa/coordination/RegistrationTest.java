@@ -1,0 +1,100 @@
+package io.balsa.coordination;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.client.Connection;
+import io.balsa.client.InMemoryMachines;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Values that end with their program: it is told of their loss, and a registration comes back. */
+final class RegistrationTest {
+    private static final ActorTestKit KIT = ActorTestKit.create();
+    private static final Duration LONG = Duration.ofSeconds(30);
+
+    private final InMemoryMachines cluster = new InMemoryMachines(KIT);
+    private final Connection client = cluster.forProgram();
+    private final Coordination one = Coordination.of(client, Duration.ofMinutes(1));
+    private final Coordination other = Coordination.of(client, Duration.ofMinutes(1));
+
+    @AfterAll
+    static void stop() {
+        KIT.shutdownTestKit();
+    }
+
+    @AfterEach
+    void close() {
+        Thread.interrupted();
+        one.close();
+        other.close();
+    }
+
+    @Test
+    void aProgramIsToldOfEachLossButNotOfItsOwnClose() throws InterruptedException {
+        BlockingQueue<String> losses = new LinkedBlockingQueue<>();
+        one.onLost(losses::add);
+        for (int i = 0; i < 2; i++) {
+            one.map("nodes").putWhileAlive("one", "up");
+            SessionLoss.cause(cluster, one);
+            assertThat(losses.poll(30, TimeUnit.SECONDS)).isEqualTo("the cluster has ended it");
+        }
+        one.map("nodes").putWhileAlive("one", "up");
+
+        one.close();
+
+        assertThat(losses).isEmpty();
+    }
+
+    @Test
+    void aRegistrationComesBackAfterAnOutage() throws InterruptedException {
+        one.map("nodes").register("one", "up");
+        BlockingQueue<Optional<String>> seen = new LinkedBlockingQueue<>();
+        other.map("nodes").watch("one", change -> seen.add(change.value()));
+        assertThat(seen.poll()).contains("up");
+
+        cluster.leaveOpeningsUnanswered(2);
+        SessionLoss.cause(cluster, one);
+
+        assertThat(seen.poll(30, TimeUnit.SECONDS)).isEmpty();
+        assertThat(seen.poll(30, TimeUnit.SECONDS)).contains("up");
+    }
+
+    @Test
+    void closingRemovesItsOwnValueOnly() {
+        SharedMap nodes = one.map("nodes");
+        Registration own = nodes.register("own", "up");
+        Registration replaced =
+                nodes.registerAsync("replaced", "up").toCompletableFuture().join();
+        nodes.put("replaced", "by another");
+        assertThat(own.isRegistered()).isTrue();
+
+        assertThat(own.closeAsync()).succeedsWithin(LONG);
+        assertThat(replaced.closeAsync()).succeedsWithin(LONG);
+
+        assertThat(own.isRegistered()).isFalse();
+        assertThat(nodes.entries()).isEqualTo(Map.of("replaced", "by another"));
+    }
+
+    @Test
+    void aRegistrationThatWasGivenUpDoesNotStay() throws InterruptedException {
+        cluster.holdAnswersBack();
+        CompletableFuture<Registration> asked =
+                one.map("nodes").registerAsync("one", "up").toCompletableFuture();
+        assertThat(cluster.hasApplied(1)).isTrue();
+
+        asked.cancel(false);
+        cluster.deliverAnswers();
+
+        assertThat(cluster.hasApplied(1)).isTrue();
+        assertThat(other.map("nodes").entries()).isEmpty();
+    }
+}
