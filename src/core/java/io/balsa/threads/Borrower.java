@@ -13,7 +13,8 @@ import java.util.concurrent.TimeUnit;
  * waiting tasks back to their pools, and replaces the thread in its pool while a borrowed task keeps it.
  */
 final class Borrower {
-    private static final ScheduledExecutorService TIMER = createTimer();
+    private static final ScheduledExecutorService TIMER =
+            OwnThreads.endingWhenIdle(new ScheduledThreadPoolExecutor(1, OwnThreads.named("balsa-thread-watch")));
 
     /** The timer goes on watching a thread that borrows so many tasks between checks, to save waking the timer. */
     private static final int BUSY = 32;
@@ -52,17 +53,6 @@ final class Borrower {
         this.limits = limits;
     }
 
-    private static ScheduledExecutorService createTimer() {
-        ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1, task -> {
-            Thread thread = new Thread(task, "balsa-thread-watch");
-            thread.setDaemon(true);
-            return thread;
-        });
-        timer.setKeepAliveTime(10, TimeUnit.SECONDS);
-        timer.allowCoreThreadTimeOut(true);
-        return timer;
-    }
-
     boolean belongsTo(SharingPool pool) {
         return own.equals(pool);
     }
@@ -79,7 +69,7 @@ final class Borrower {
     void runBorrowed() {
         try {
             for (Loan loan = next(); loan != null; loan = next()) {
-                Thread.interrupted(); // an interrupt that user code has left would close a channel of this task
+                Thread.interrupted(); // an interrupt that an earlier task has left would close a channel of this task
                 loan.task().run();
             }
         } finally {
@@ -121,7 +111,7 @@ final class Borrower {
         if (now - waitingSince >= limits.turnNanos()) {
             giveAllBack();
         }
-        if (running && !replaced && own.mayGrow() && now - runningSince >= limits.checkNanos()) {
+        if (running && !replaced && now - runningSince >= limits.checkNanos()) {
             replaced = true;
             own.grow();
         }

@@ -60,10 +60,6 @@ final class SharingPool extends ThreadPoolExecutor {
         }
     }
 
-    boolean mayGrow() {
-        return sharing != Sharing.KEEPS_THREAD;
-    }
-
     /** Adds a thread in the place of one that a borrowed task keeps. */
     synchronized void grow() {
         setMaximumPoolSize(getMaximumPoolSize() + 1);

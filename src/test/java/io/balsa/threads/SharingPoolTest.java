@@ -81,24 +81,6 @@ final class SharingPoolTest {
     }
 
     @Test
-    void theThreadOfAStateMachineIsNeverReplaced() {
-        SharingPool applier = pool("applier", Sharing.KEEPS_THREAD, Borrower.Limits.USUAL);
-        applier.execute(() -> raft.execute(() -> hangThroughChecks(3)));
-
-        assertThat(unstuck).succeedsWithin(LONG);
-        assertThat(applier.getLargestPoolSize()).isEqualTo(1);
-    }
-
-    /** Each task that this thread borrows meanwhile runs only when the timer has checked the thread again. */
-    private void hangThroughChecks(int checks) {
-        for (int i = 0; i < checks; i++) {
-            CompletableFuture.runAsync(this::note, pool("transport", Sharing.LENDS, UNLIMITED))
-                    .join();
-        }
-        unstuck.complete(null);
-    }
-
-    @Test
     void anEndlessChainIsGivenBack() {
         SharingPool selector = pool("selector", Sharing.KEEPS_TASKS, new Borrower.Limits(1_000_000, NEVER));
         selector.execute(this::goOn);
@@ -120,7 +102,7 @@ final class SharingPoolTest {
     @Test
     void anInterruptDoesNotReachABorrowedTask() {
         CompletableFuture<Boolean> interrupted = new CompletableFuture<>();
-        pool("applier", Sharing.KEEPS_TASKS, UNLIMITED).execute(() -> {
+        pool("journal", Sharing.KEEPS_TASKS, UNLIMITED).execute(() -> {
             raft.execute(() -> interrupted.complete(Thread.currentThread().isInterrupted()));
             Thread.currentThread().interrupt();
         });

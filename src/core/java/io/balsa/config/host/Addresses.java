@@ -1,6 +1,8 @@
 package io.balsa.config.host;
 
 import io.balsa.model.HostName;
+import io.balsa.threads.OwnThreads;
+import io.balsa.threads.TimerThread;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -17,7 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.apache.pekko.annotation.InternalApi;
@@ -51,10 +53,19 @@ public final class Addresses {
 
     /** Returns the addresses of those hosts that can be resolved within {@link #LOOK_UP}. */
     static Map<String, InetAddress> find(Collection<String> hosts) {
+        return find(hosts, Addresses::find, LOOK_UP);
+    }
+
+    static Map<String, InetAddress> find(
+            Collection<String> hosts, Function<String, Optional<InetAddress>> resolver, Duration limit) {
         Map<String, CompletableFuture<Optional<InetAddress>>> lookUps = new LinkedHashMap<>();
         for (String host : hosts) {
-            lookUps.computeIfAbsent(host, name -> CompletableFuture.supplyAsync(() -> find(name), Addresses::run)
-                    .completeOnTimeout(Optional.empty(), LOOK_UP.toMillis(), TimeUnit.MILLISECONDS));
+            lookUps.computeIfAbsent(
+                    host,
+                    name -> TimerThread.completeAfter(
+                            CompletableFuture.supplyAsync(() -> resolver.apply(name), Addresses::run),
+                            Optional.empty(),
+                            limit));
         }
         Map<String, InetAddress> found = new LinkedHashMap<>();
         lookUps.forEach((host, lookUp) -> lookUp.join().ifPresent(address -> found.put(host, address)));
@@ -68,9 +79,7 @@ public final class Addresses {
 
     /** Runs a look-up on a daemon thread, because it cannot be interrupted and must not keep the process alive. */
     private static void run(Runnable lookUp) {
-        Thread thread = new Thread(lookUp, "look-up");
-        thread.setDaemon(true);
-        thread.start();
+        OwnThreads.named("look-up").newThread(lookUp).start();
     }
 
     /**

@@ -17,7 +17,6 @@ final class SharedThreads {
     private static final String POOLED = "Dispatcher";
     private static final String LENDS = "LENDS";
     private static final String KEEPS_TASKS = "KEEPS_TASKS";
-    private static final String KEEPS_THREAD = "KEEPS_THREAD";
 
     /** Messages of the raft actor in one task. What it sends may wait for the end of the task. */
     private static final int RAFT_THROUGHPUT = 20;
@@ -45,7 +44,10 @@ final class SharedThreads {
         }
     }
 
-    /** A TLS handshake takes long, so a pool that does them lends nothing. A state machine is promised one thread. */
+    /**
+     * A TLS handshake takes long, so a pool that does them lends nothing. The applier's dispatcher is left out, because
+     * a task that its thread had borrowed would wait for the user's state machine.
+     */
     private static List<Pool> pools(Config config) {
         return List.of(
                 new Pool("raft.node-dispatcher", PINNED, LENDS),
@@ -58,7 +60,6 @@ final class SharedThreads {
                         POOLED,
                         PekkoSettings.isSwitchedOn(config, "raft.http.tls") ? KEEPS_TASKS : LENDS),
                 new Pool("raft.journal-dispatcher", PINNED, KEEPS_TASKS),
-                new Pool("raft.applier-dispatcher", PINNED, KEEPS_THREAD),
                 new Pool("raft.client-dispatcher", PINNED, KEEPS_TASKS),
                 new Pool("raft.selector-dispatcher", PINNED, KEEPS_TASKS));
     }

@@ -2,10 +2,18 @@ package io.balsa.config.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Loopback addresses in all their forms. */
+/** Loopback addresses in all their forms, and the limit of a look-up. */
 final class AddressesTest {
     @ParameterizedTest
     @ValueSource(strings = {"localhost", "LocalHost.", "127.0.1.1", "::1", "[::1]", "[0:0::1]", "0:0:0:0:0:0:0:1"})
@@ -17,5 +25,20 @@ final class AddressesTest {
     @ValueSource(strings = {"node-1", "localhost.test", "128.0.0.1", "0.0.0.0", "::", "[::2]", ""})
     void anyOther(String host) {
         assertThat(Addresses.isLoopback(host)).isFalse();
+    }
+
+    @Test
+    void aLookUpEndsWhileTheProgramBlocksTheDelayThreadOfTheJdk() {
+        CompletableFuture<Optional<InetAddress>> silence = new CompletableFuture<>();
+        CompletableFuture.delayedExecutor(0, TimeUnit.SECONDS, Runnable::run).execute(silence::join);
+        try {
+            CompletableFuture<Map<String, InetAddress>> found = CompletableFuture.supplyAsync(
+                    () -> Addresses.find(List.of("node-1"), host -> silence.join(), Duration.ofMillis(50)),
+                    task -> new Thread(task).start());
+
+            assertThat(found).succeedsWithin(Duration.ofSeconds(30)).isEqualTo(Map.of());
+        } finally {
+            silence.complete(Optional.empty());
+        }
     }
 }

@@ -9,12 +9,12 @@ import org.junit.jupiter.api.Test;
 /** Which dispatchers share their threads. */
 final class SharedThreadsTest {
     @Test
-    void theJournalLendsNoTaskAndTheStateMachineKeepsItsThread() {
+    void theJournalLendsNoTaskAndTheStateMachineBorrowsNone() {
         Config shared = above("");
 
         assertThat(shared.getString("raft.node-dispatcher.sharing")).isEqualTo("LENDS");
         assertThat(shared.getString("raft.journal-dispatcher.sharing")).isEqualTo("KEEPS_TASKS");
-        assertThat(shared.getString("raft.applier-dispatcher.sharing")).isEqualTo("KEEPS_THREAD");
+        assertThat(shared.hasPath("raft.applier-dispatcher")).isFalse();
     }
 
     @Test
