@@ -19,20 +19,28 @@ import org.slf4j.LoggerFactory;
 @InternalApi
 public final class AppendEntriesLog {
     private static final Logger LOG = LoggerFactory.getLogger("io.balsa.AppendEntries");
+    private static final Logger PARENT = LoggerFactory.getLogger("io.balsa");
     private static final int LONGEST = 80;
 
     private AppendEntriesLog() {}
 
     /**
-     * Logs a request that a follower has received, unless it is a heartbeat, if {@code io.balsa.AppendEntries} is at
-     * level DEBUG.
+     * Logs a request that a follower has received, unless it is a heartbeat, if the user has asked for it.
      *
      * @param server the follower's logger, which is off for the servers of the warm-up after a node's start
      */
     public static void received(AppendEntries.Request request, Supplier<Logger> server) {
-        if (request.block().length > 0 && LOG.isDebugEnabled() && server.get().isErrorEnabled()) {
+        if (request.block().length > 0 && isAskedFor() && server.get().isErrorEnabled()) {
             LOG.debug(text(request));
         }
+    }
+
+    /**
+     * Returns whether this logger has a finer level than its parent. An inherited DEBUG is not enough: it is Logback's
+     * default, and the lines contain what clients store. SLF4J has no other way to tell that a level is inherited.
+     */
+    private static boolean isAskedFor() {
+        return PARENT.isDebugEnabled() ? LOG.isTraceEnabled() && !PARENT.isTraceEnabled() : LOG.isDebugEnabled();
     }
 
     /** Returns one line with the arguments, named and ordered as in the paper. */
