@@ -90,7 +90,7 @@ public final class Raft implements ConnectionSource, AutoCloseable {
      * @throws io.balsa.config.BadConfigException naming every problem at once
      * @throws io.balsa.config.host.MissingAddressException when this machine does not have the address that {@code
      *     raft.peers} gives to the node, or cannot resolve its name, within half a minute
-     * @throws io.balsa.config.system.IncompatibleLibrariesException when a library on the class path is too old
+     * @throws io.balsa.config.system.IncompatibleLibrariesException when a library on the class path does not fit
      * @throws RuntimeException when recovery fails, because the data folder belongs to another node, is in use by
      *     another process, or is damaged
      */

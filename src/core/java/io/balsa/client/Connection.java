@@ -5,6 +5,7 @@ import io.balsa.Applied;
 import io.balsa.Consistency;
 import io.balsa.client.delivery.Freshness;
 import io.balsa.client.delivery.Outcome;
+import io.balsa.config.ClassPath;
 import io.balsa.config.ClientSettings;
 import io.balsa.config.NetworkSettings;
 import io.balsa.config.PeerAddress;
@@ -89,10 +90,10 @@ public final class Connection implements ConnectionSource, AutoCloseable {
      * @throws io.balsa.config.BadConfigException naming every problem at once
      * @param endpoints addresses of servers, {@code pekko://raft@host:port/user/raft}; one that answers is enough
      * @param target the cluster and group that must answer; an empty name is taken from the first server that answers
-     * @param config the configuration with the {@code reference.conf} of Balsa and Pekko; {@code raft.client} has the
-     *     settings of the client
+     * @param configuration {@code raft.client} has the settings of the client; defaults are added
      */
-    public static Connection open(List<String> endpoints, Target target, Config config) {
+    public static Connection open(List<String> endpoints, Target target, Config configuration) {
+        Config config = ClassPath.withDefaults(configuration);
         endpoints.forEach(PeerAddress::parse);
         ClientSettings settings = ClientSettings.of(config);
         if (PekkoSettings.isTls(config)) {

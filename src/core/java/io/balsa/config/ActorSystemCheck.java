@@ -1,6 +1,7 @@
 package io.balsa.config;
 
 import com.typesafe.config.Config;
+import io.balsa.config.system.PekkoVersions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -50,6 +51,7 @@ public final class ActorSystemCheck {
      *     lose messages
      */
     public static void requireNode(Settings settings, Config system, String self) {
+        PekkoVersions.requireSupported();
         ActorSystemCheck check = new ActorSystemCheck(system);
         check.address(settings, self);
         check.tls(settings.tls());
@@ -66,6 +68,7 @@ public final class ActorSystemCheck {
      * @throws BadConfigException when it does not
      */
     public static void requireClient(Config system) {
+        PekkoVersions.requireSupported();
         ActorSystemCheck check = new ActorSystemCheck(system);
         check.tls(system.getBoolean(TLS));
         check.throwIfInvalid(NEXT_FOR_CLIENTS);

@@ -51,7 +51,7 @@ final class ConfigFiles {
     static Config withDefaults(Config config) {
         try {
             return checkSections(RenamedSettings.KNOWN.replace(
-                    config.withFallback(unresolvedDefaults()).resolve()));
+                    config.withFallback(ClassPath.unresolvedDefaults()).resolve()));
         } catch (ConfigException unresolved) {
             throw bad(unresolved, "configuration");
         }
@@ -65,7 +65,8 @@ final class ConfigFiles {
                     List.of(Problem.at(raft.get().origin(), "raft  must be a section; reference.conf lists its keys")));
         }
         List<Problem> hidden = new ArrayList<>();
-        requireDefaults("raft", config.getObject("raft"), unresolvedDefaults().getObject("raft"), hidden);
+        requireDefaults(
+                "raft", config.getObject("raft"), ClassPath.unresolvedDefaults().getObject("raft"), hidden);
         if (!hidden.isEmpty()) {
             throw new BadConfigException(hidden);
         }
@@ -95,16 +96,6 @@ final class ConfigFiles {
         }
     }
 
-    /** Returns the defaults of Balsa, Pekko and all other libraries on the class path. */
-    static Config defaults() {
-        return ConfigFactory.defaultReference(ConfigFiles.class.getClassLoader());
-    }
-
-    /** Returns the same defaults without resolving references. The library caches them. */
-    private static Config unresolvedDefaults() {
-        return ConfigFactory.defaultReferenceUnresolved(ConfigFiles.class.getClassLoader());
-    }
-
     /** Returns the value at a path. Unlike the library it also finds null values. */
     static Optional<ConfigValue> find(Config config, String path) {
         ConfigValue value = config.root();
@@ -130,7 +121,7 @@ final class ConfigFiles {
     private static Config environmentLayer(Map<String, String> environment) {
         Config layer = ConfigFactory.empty();
         for (String key : RenamedSettings.KNOWN.with(
-                UnknownKeys.names(unresolvedDefaults().getObject("raft")))) {
+                UnknownKeys.names(ClassPath.unresolvedDefaults().getObject("raft")))) {
             String name = variable(key);
             String value = environment.get(name);
             if (value != null && ServiceLinks.isOne(name, value)) {
@@ -155,7 +146,10 @@ final class ConfigFiles {
             // The library finds included files in the same folder only when the path of the file has a folder.
             Config parsed = ConfigFactory.parseFile(
                     file.toAbsolutePath().toFile(),
-                    ConfigParseOptions.defaults().setAllowMissing(false).appendIncluder(includes));
+                    ConfigParseOptions.defaults()
+                            .setClassLoader(ClassPath.loader())
+                            .setAllowMissing(false)
+                            .appendIncluder(includes));
             includes.requireAll();
             return parsed;
         } catch (ConfigException notHocon) {

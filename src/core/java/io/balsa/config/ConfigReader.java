@@ -34,7 +34,7 @@ final class ConfigReader {
      */
     ConfigReader(Config config, String source) {
         this.config = config;
-        this.defaults = ConfigFiles.defaults();
+        this.defaults = ClassPath.defaults();
         this.source = source;
     }
 

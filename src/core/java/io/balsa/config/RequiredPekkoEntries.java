@@ -90,10 +90,15 @@ final class RequiredPekkoEntries {
                 .orElse(config);
     }
 
-    /** Returns {@code balsa-pekko.conf}, resolved with the settings under {@code raft} in this configuration. */
+    /**
+     * Returns {@code balsa-pekko.conf}, resolved with the settings under {@code raft} in this configuration. The
+     * library's {@code resolveWith} would fail on a class path that has the file twice.
+     */
     static Config file(Config config) {
-        return ConfigFactory.parseResources(RequiredPekkoEntries.class.getClassLoader(), FILE)
-                .resolveWith(config);
+        return ConfigFactory.parseResources(ClassPath.loader(), FILE)
+                .withFallback(config.withOnlyPath("raft"))
+                .resolve()
+                .withoutPath("raft");
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.balsa.role;
 
+import io.balsa.config.ClassPath;
 import io.balsa.config.NodeConfig;
 import io.balsa.protocol.RaftMessage;
 import java.util.Optional;
@@ -30,7 +31,6 @@ public interface HttpProvider {
 
     /** The implementation on the class path, if there is one. */
     static Optional<HttpProvider> find() {
-        return ServiceLoader.load(HttpProvider.class, HttpProvider.class.getClassLoader())
-                .findFirst();
+        return ServiceLoader.load(HttpProvider.class, ClassPath.loader()).findFirst();
     }
 }

@@ -28,7 +28,7 @@ public final class PeerPortCheck extends AbstractExtensionId<PeerPort> {
         if (!port.isOpen() && hasPort(system, config)) {
             LOG.warn(
                     "incoming data on port {} is not checked, so a few bytes can end this process: {} must be {}"
-                            + " and is {}, and Pekko must be 1.7 and is {}",
+                            + " and is {}. Pekko's version is {}",
                     system.provider().getDefaultAddress().getPort().orElse(0),
                     MAILBOX,
                     StreamMailbox.class.getName(),

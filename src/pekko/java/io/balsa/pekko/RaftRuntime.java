@@ -5,6 +5,7 @@ import com.typesafe.config.ConfigFactory;
 import io.balsa.Raft;
 import io.balsa.client.Connection;
 import io.balsa.config.BadConfigException;
+import io.balsa.config.ClassPath;
 import io.balsa.config.ClientConfig;
 import io.balsa.machine.StateMachine;
 import io.balsa.protocol.Target;
@@ -57,6 +58,10 @@ final class RaftRuntime {
     }
 
     static RaftRuntime start(ExtendedActorSystem system) {
+        return ClassPath.of(system.dynamicAccess().classLoader(), () -> startOrResume(system));
+    }
+
+    private static RaftRuntime startOrResume(ExtendedActorSystem system) {
         Config settings = system.settings().config().withOnlyPath("raft");
         RaftRuntime survivor = SURVIVORS.remove(settings);
         if (survivor != null) {

@@ -1,10 +1,10 @@
 package io.balsa.show;
 
 import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigOrigin;
 import com.typesafe.config.ConfigRenderOptions;
 import com.typesafe.config.ConfigValue;
+import io.balsa.config.ClassPath;
 import io.balsa.config.Problem;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -47,7 +47,7 @@ public final class EffectiveConfig {
     }
 
     private static Stream<Map.Entry<String, ConfigValue>> entries(Config config) {
-        Config defaults = ConfigFactory.defaultReference();
+        Config defaults = ClassPath.defaults();
         return config.entrySet().stream()
                 .filter(entry -> isOfInterest(entry, defaults))
                 .sorted(Map.Entry.comparingByKey());

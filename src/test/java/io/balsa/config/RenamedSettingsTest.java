@@ -44,7 +44,7 @@ final class RenamedSettingsTest {
     /** An old name must not be a current setting, because it would never be read. The new name must be one. */
     @Test
     void whatIsReplacedIsNoSettingAndWhatTakesItsPlaceIsOne() {
-        Config defaults = ConfigFiles.defaults();
+        Config defaults = ClassPath.defaults();
 
         assertThat(RenamedSettings.KNOWN.successors()).allSatisfy((old, successor) -> {
             assertThat(defaults.hasPathOrNull(old)).as(old).isFalse();
@@ -53,6 +53,6 @@ final class RenamedSettingsTest {
     }
 
     private static Config written(Path file) {
-        return ConfigFactory.parseFile(file.toFile()).withFallback(ConfigFiles.defaults());
+        return ConfigFactory.parseFile(file.toFile()).withFallback(ClassPath.defaults());
     }
 }

@@ -155,7 +155,7 @@ final class PeerPortTest {
         assertThat(lines.list)
                 .singleElement()
                 .asString()
-                .contains("must be io.balsa.transport.StreamMailbox", "Pekko must be 1.7");
+                .contains("must be io.balsa.transport.StreamMailbox", "and is org.apache.pekko.dispatch.Single");
     }
 
     private static String path(ActorSystem system, TestKit actor) {

@@ -2,6 +2,7 @@ package io.balsa.config.system;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.balsa.config.ClassPath;
 import io.balsa.config.PekkoSettings;
 import java.time.Duration;
 import java.util.List;
@@ -87,9 +88,10 @@ public final class ActorSystemStarter {
     private static ActorSystemSetup setup(Config config, AtomicReference<ExtendedActorSystem> begun) {
         return ActorSystemSetup.create(
                 BootstrapSetup.create(NO_THREAD_KEEPS_THE_PROCESS
-                        .withFallback(quiet(config))
-                        .withFallback(SharedThreads.above(config))
-                        .withFallback(PekkoSettings.alone(config))),
+                                .withFallback(quiet(config))
+                                .withFallback(SharedThreads.above(config))
+                                .withFallback(PekkoSettings.alone(config)))
+                        .withClassloader(ClassPath.loader()),
                 SerializationSetup.create(system -> {
                     begun.set(system);
                     return List.of();

@@ -5,13 +5,19 @@ import java.util.function.Supplier;
 import org.apache.pekko.Version;
 import scala.util.Properties;
 
-/** A library on the class path lacks a class or method that another one needs. The message has the versions. */
+/**
+ * Balsa does not support this version of Pekko, or a library on the class path lacks a class or method that another one
+ * needs. The message has the versions.
+ */
 public final class IncompatibleLibrariesException extends IllegalStateException {
     private static final long serialVersionUID = 1;
 
-    private static final String NEEDED =
-            "Balsa needs Java 17 or newer, Pekko 1.7 for Scala 2.13 (no artifact whose name"
-                    + " ends in _3), and Jackson 2.18 or newer";
+    private static final String NEEDED = "Balsa needs Java 17 or newer, " + PekkoVersions.RANGE
+            + " for Scala 2.13 (no artifact whose name ends in _3), and the Jackson of that Pekko or a newer one";
+
+    IncompatibleLibrariesException(String message) {
+        super(message);
+    }
 
     IncompatibleLibrariesException(LinkageError misfit) {
         super(
