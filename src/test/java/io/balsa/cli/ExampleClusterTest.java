@@ -3,6 +3,7 @@ package io.balsa.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.config.ClientConfig;
+import io.balsa.it.Ports;
 import io.balsa.protocol.Target;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -29,8 +30,8 @@ final class ExampleClusterTest {
 
     @BeforeEach
     void open() throws IOException {
-        first = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-        second = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+        first = new ServerSocket(Ports.free(), 1, InetAddress.getLoopbackAddress());
+        second = new ServerSocket(Ports.free(), 1, InetAddress.getLoopbackAddress());
         configure("demo", "127.0.0.1");
     }
 

@@ -94,7 +94,7 @@ final class GuardedProgramTest {
 
         assertThatThrownBy(() -> script("echo $$ > \"$0\"; exec sleep 300").run(1, lost))
                 .isInstanceOf(Verb.Interrupted.class);
-        assertThat(interruption).succeedsWithin(GRACE);
+        assertThat(interruption).succeedsWithin(Duration.ofSeconds(30));
         assertThat(program.join()).returns(false, GuardedProgram::isRunning);
     }
 

@@ -76,14 +76,17 @@ final class KeptSessionTest {
 
     @Test
     void itIsRenewedAsLongAsTheClusterAnswers() {
-        KeptSession session = open(2000); // It is renewed after half a second, and this machine may be busy.
-        for (int i = 0; i < 2; i++) {
+        ManualTimers timers = new ManualTimers();
+        KeptSession session = opened(KeptSession.open(connection, Duration.ofSeconds(1), timers), 1000);
+        for (int i = 0; i < 5; i++) {
+            timers.passMillis(334);
             RaftClient.SubmitKept renewal = submitted();
             assertThat(renewal.command()).isEqualTo(MachineAddress.renewal());
             renewal.answer().accept(new Outcome.Done<>(new Applied(i, MachineAddress.unknown())));
         }
 
         assertThat(session.id()).isEqualTo(SESSION);
+        assertThat(session.isAlive()).isTrue();
     }
 
     /** The client repeats a lost message after a second, which is too late for a short session. */
@@ -119,7 +122,9 @@ final class KeptSessionTest {
 
     @Test
     void aLateAnswerDoesNotReviveIt() {
-        KeptSession session = open(SHORT);
+        ManualTimers timers = new ManualTimers();
+        KeptSession session = opened(KeptSession.open(connection, Duration.ofSeconds(1), timers), SHORT);
+        timers.passMillis(SHORT);
         RaftClient.SubmitKept renewal = submitted();
         assertThat(session.ended().toCompletableFuture()).succeedsWithin(LIMIT);
 

@@ -17,6 +17,7 @@ import io.balsa.protocol.link.Link;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.protocol.reply.ClientReply;
 import io.balsa.protocol.reply.ClientReply.Status;
+import io.balsa.role.IdleDrivenTime;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -31,7 +32,7 @@ import org.junit.jupiter.api.Test;
 
 /** The client actor with a probe as the only server: which requests it sends, and when it gives up. */
 final class RaftClientTest {
-    private static final ActorTestKit KIT = ActorTestKit.create(ManualTime.config());
+    private static final ActorTestKit KIT = ActorTestKit.create(IdleDrivenTime.config());
     private static final ManualTime TIME = ManualTime.get(KIT.system());
     private static final String SERVER = "pekko://raft@s1:1/user/raft";
     private static final ClientSettings SETTINGS =

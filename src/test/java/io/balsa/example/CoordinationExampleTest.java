@@ -16,12 +16,10 @@ import io.balsa.coordination.Coordination;
 import io.balsa.coordination.Held;
 import io.balsa.coordination.SharedMap;
 import io.balsa.coordination.shedlock.BalsaLockProvider;
+import io.balsa.it.Ports;
 import io.balsa.kv.KeyValueMachine;
 import io.balsa.machine.NamedMachines;
 import io.balsa.protocol.Target;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -81,16 +79,21 @@ final class CoordinationExampleTest {
     }
 
     @BeforeAll
-    static void start(@TempDir Path folder) throws IOException {
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            address = "pekko://raft@127.0.0.1:" + free.getLocalPort() + "/user/raft";
-        }
+    static void start(@TempDir Path folder) {
+        address = "pekko://raft@127.0.0.1:" + Ports.free() + "/user/raft";
         raft = start(ConfigFactory.parseMap(Map.of(
-                "raft.cluster-id", "shop",
-                "raft.node-id", "node-1",
-                "raft.rehearsal", "off",
-                "raft.data-dir", folder.toString(),
-                "raft.peers.node-1", address)));
+                "raft.cluster-id",
+                "shop",
+                "raft.node-id",
+                "node-1",
+                "raft.rehearsal",
+                "off",
+                "raft.client.timeout",
+                "1 m",
+                "raft.data-dir",
+                folder.toString(),
+                "raft.peers.node-1",
+                address)));
         shared = Coordination.of(raft);
     }
 

@@ -10,13 +10,11 @@ import io.balsa.Applied;
 import io.balsa.client.Connection;
 import io.balsa.client.KeptSession;
 import io.balsa.config.NodeConfig;
+import io.balsa.it.Ports;
 import io.balsa.protocol.Target;
 import io.balsa.role.Environment;
 import io.balsa.role.NodeView;
 import io.balsa.role.RaftNode;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -81,8 +79,8 @@ final class LockCrashTest {
     // end nodes
 
     @BeforeEach
-    void startAll() throws IOException {
-        for (int port : freePorts(3)) {
+    void startAll() {
+        for (int port : Ports.free(3)) {
             addresses.add("pekko://raft@127.0.0.1:" + port + "/user/raft");
         }
         List.of(1, 2, 3).forEach(this::start);
@@ -135,19 +133,5 @@ final class LockCrashTest {
             settings.put("raft.peers.node-" + peer, addresses.get(peer - 1));
         }
         return ConfigFactory.parseMap(settings);
-    }
-
-    private static List<Integer> freePorts(int count) throws IOException {
-        List<ServerSocket> sockets = new ArrayList<>();
-        List<Integer> ports = new ArrayList<>();
-        for (int i = 0; i < count; i++) {
-            ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-            sockets.add(socket);
-            ports.add(socket.getLocalPort());
-        }
-        for (ServerSocket socket : sockets) {
-            socket.close();
-        }
-        return ports;
     }
 }

@@ -176,6 +176,7 @@ final class ApplicationIT {
 
     @BeforeEach
     void start() throws Exception {
+        SUBSCRIBERS.forEach(path -> seen.put(path, new LinkedBlockingQueue<>()));
         shop = shop(conf(0));
         shop.systemActorOf(observer(paged::add, told::add), "observer", MailboxSelector.bounded(1_000));
         other = ActorSystem.create(Behaviors.setup(this::subscribers), "office", PekkoSettings.complete(conf(1)));
@@ -245,9 +246,7 @@ final class ApplicationIT {
         String address = "pekko://shop@127.0.0.1:" + ports.get(0) + "/user/raft";
         ActorRef<RaftMessage> server = ActorRefResolver.get(context.getSystem()).resolveActorRef(address);
         for (String path : SUBSCRIBERS) {
-            BlockingQueue<LogEntry> queue = new LinkedBlockingQueue<>();
-            seen.put(path, queue);
-            spawn(context, List.of(path.split("/")), Subscriber.create(server, queue::add));
+            spawn(context, List.of(path.split("/")), Subscriber.create(server, seen.get(path)::add));
         }
         return Behaviors.empty();
     }
@@ -272,8 +271,9 @@ final class ApplicationIT {
         Files.writeString(
                 place.resolve("application.conf"),
                 text.replaceAll("\\b7051\\b", ports.get(0).toString())
-                        .replaceAll("\\b7052\\b", ports.get(1).toString())
-                        .replace("/var/lib/shop", folder.toString()));
+                                .replaceAll("\\b7052\\b", ports.get(1).toString())
+                                .replace("/var/lib/shop", folder.toString())
+                        + "raft.client.timeout = 1 m");
         try (URLClassLoader loader = new URLClassLoader(new URL[] {place.toUri().toURL()})) {
             return ConfigFactory.load(loader);
         }

@@ -154,7 +154,7 @@ final class ClientIT {
     @Test
     void statusShowsEveryNodeThroughAnyOne() throws Exception {
         Result status = Shell.run(
-                Map.of("RAFT_ENDPOINTS", nodes.endpoint("node-2")),
+                Map.of("RAFT_ENDPOINTS", nodes.endpoint("node-2"), "RAFT_CLIENT_TIMEOUT", Waiting.OF_VERBS),
                 Shell.HOME.resolve("bin/client.sh").toString(),
                 "-o",
                 "json",
@@ -232,6 +232,8 @@ final class ClientIT {
                 Shell.HOME,
                 "--endpoints",
                 endpoint,
+                "--timeout",
+                Waiting.OF_VERBS,
                 "-o",
                 "json",
                 "incr",

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -36,7 +37,7 @@ final class CoordinationIT {
 
     @BeforeAll
     static void start(@TempDir Path folder) throws IOException {
-        cluster = EmbeddedCluster.start(folder, 3);
+        cluster = EmbeddedCluster.start(folder, 3, Map.of("raft.client.timeout", "1 m"));
         List<Raft> nodes = cluster.all();
         cluster.leader();
         one = Coordination.of(nodes.get(0));

@@ -34,7 +34,7 @@ final class DamageIT {
         nodes = new NodeProcesses(folder, 1);
         nodes.startAll();
         nodes.awaitLeader();
-        try (Connection connection = nodes.connect()) {
+        try (Connection connection = nodes.connect(NodeProcesses.PATIENT)) {
             KeyValueClient client = new KeyValueClient(connection);
             for (int i = 0; i < WRITES; i++) {
                 client.put("k" + i, "v");

@@ -168,7 +168,7 @@ final class FailedStartIT {
     private void writeSnapshot() throws Exception {
         String address = "pekko://lonely" + port + "@127.0.0.1:" + port + "/user/raft";
         try (Raft raft = start(Map.of());
-                Connection connection = Connection.open(List.of(address), TARGET, ConfigFactory.load())) {
+                Connection connection = Connection.open(List.of(address), TARGET, config(Map.of()))) {
             raft.submit(new byte[] {1}).toCompletableFuture().get(Waiting.LIMIT.toSeconds(), TimeUnit.SECONDS);
             connection.snapshot(address).toCompletableFuture().get(Waiting.LIMIT.toSeconds(), TimeUnit.SECONDS);
         }
@@ -185,11 +185,18 @@ final class FailedStartIT {
     private Config config(Map<String, Object> more) {
         return ConfigFactory.parseMap(more)
                 .withFallback(ConfigFactory.parseMap(Map.of(
-                        "raft.cluster-id", "lonely",
-                        "raft.node-id", "node-1",
-                        "raft.rehearsal", "off",
-                        "raft.data-dir", folder.toString(),
-                        "raft.peers.node-1", "pekko://lonely" + port + "@127.0.0.1:" + port + "/user/raft")));
+                        "raft.cluster-id",
+                        "lonely",
+                        "raft.node-id",
+                        "node-1",
+                        "raft.rehearsal",
+                        "off",
+                        "raft.client.timeout",
+                        "1 m",
+                        "raft.data-dir",
+                        folder.toString(),
+                        "raft.peers.node-1",
+                        "pekko://lonely" + port + "@127.0.0.1:" + port + "/user/raft")));
     }
 
     private void assertNothingIsLeft() throws Exception {

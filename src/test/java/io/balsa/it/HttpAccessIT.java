@@ -2,6 +2,7 @@ package io.balsa.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.config.access.ReloadedFiles;
 import io.balsa.it.HttpNodes.Answer;
 import io.balsa.model.FormatLevel;
 import io.balsa.tls.CertificateAuthority;
@@ -16,6 +17,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.HashMap;
 import java.util.Map;
 import javax.net.ssl.SSLContext;
@@ -135,8 +137,13 @@ final class HttpAccessIT {
                 "the token is gone",
                 () -> nodes.put(1, "/api/v1/kv/k", "v", bearer(WRITER)).status() == 401);
 
-        write("nonsense\n");
-        Waiting.await("it has been looked at", () -> Files.exists(file("tokens")));
+        try (LogLines log = new LogLines(ReloadedFiles.class)) {
+            write("nonsense\n");
+            Waiting.await("it has been looked at", () -> {
+                nodes.get(1, "/api/v1/kv/k", bearer(ADMIN));
+                return log.has("The old content stays in use");
+            });
+        }
         assertThat(nodes.put(1, "/api/v1/kv/k", "v", bearer(ADMIN)).status())
                 .as("a file that makes no sense changes nothing")
                 .isEqualTo(200);
@@ -245,7 +252,8 @@ final class HttpAccessIT {
     }
 
     private void write(String tokens) throws Exception {
-        Files.writeString(file("tokens"), tokens);
+        // In one step, or the node could read an empty file.
+        Files.move(Files.writeString(file("draft"), tokens), file("tokens"), StandardCopyOption.ATOMIC_MOVE);
     }
 
     private Path file(String name) {

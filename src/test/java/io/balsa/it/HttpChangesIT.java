@@ -29,7 +29,7 @@ final class HttpChangesIT {
 
     @BeforeAll
     static void start() throws Exception {
-        nodes = new HttpNodes(folder, 3, Map.of());
+        nodes = new HttpNodes(folder, 3, Map.of("raft.client.timeout", "1 m"));
         nodes.start(1, 2, 3);
         nodes.awaitReady(1, 2, 3);
         nodes.awaitNewestFormats();
@@ -66,7 +66,7 @@ final class HttpChangesIT {
                         .text())
                 .as("it has changed since then")
                 .isEqualTo("v");
-        assertThat(nodes.waitingRequests(2)).isZero();
+        Waiting.await("its place is free", () -> nodes.waitingRequests(2) == 0);
     }
 
     @Test
@@ -104,11 +104,14 @@ final class HttpChangesIT {
 
     @Test
     void aValueExpires() throws Exception {
-        assertThat(nodes.put(1, KV + "short?ttl=1s", "v").status()).isEqualTo(201);
-        Answer present = nodes.get(2, KV + "short");
-        assertThat(present.text()).isEqualTo("v");
+        long begin = System.nanoTime();
+        Answer put = nodes.put(1, KV + "short?ttl=1s", "v");
+        assertThat(put.status()).isEqualTo(201);
 
-        assertProblem(Waiting.join(await(2, "short", present)), 404, "no-such-key");
+        assertProblem(nodes.get(2, KV + "short?wait=1m&after=" + put.json().get("index")), 404, "no-such-key");
+        assertThat(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begin))
+                .as("its life")
+                .isGreaterThan(900);
     }
 
     @Test

@@ -29,7 +29,17 @@ final class HttpIT {
     @BeforeAll
     static void start() throws Exception {
         nodes = new HttpNodes(
-                folder, 3, Map.of("raft.http.max-body-size", LIMIT, "raft.http.courtesy", "on", "raft.priority", 1));
+                folder,
+                3,
+                Map.of(
+                        "raft.http.max-body-size",
+                        LIMIT,
+                        "raft.http.courtesy",
+                        "on",
+                        "raft.priority",
+                        1,
+                        "raft.client.timeout",
+                        "1 m"));
         nodes.start(1, 2, 3);
         nodes.awaitReady(1, 2, 3);
         nodes.awaitNewestFormats();

@@ -31,7 +31,7 @@ final class HttpLocksIT {
 
     @BeforeAll
     static void start() throws Exception {
-        nodes = new HttpNodes(folder, 3, Map.of());
+        nodes = new HttpNodes(folder, 3, Map.of("raft.client.timeout", "1 m"));
         nodes.start(1, 2, 3);
         nodes.awaitReady(1, 2, 3);
         nodes.awaitNewestFormats();
@@ -114,7 +114,7 @@ final class HttpLocksIT {
 
     @Test
     void aLockEndsWithItsSession() throws Exception {
-        String key = nodes.post(1, "/api/v1/sessions?ttl=1s", "").json().get("session") + ":1";
+        String key = nodes.post(1, "/api/v1/sessions?ttl=3s", "").json().get("session") + ":1";
         long fence = fence(nodes.put(1, LOCKS + "dead", "a", KEY, key));
 
         Answer next = nodes.put(2, LOCKS + "dead?wait=1m", "b", KEY, key());

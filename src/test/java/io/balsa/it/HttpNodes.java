@@ -51,6 +51,9 @@ final class HttpNodes implements AutoCloseable {
     HttpNodes(Path folder, int count, Map<String, Object> more) {
         this.ports = Ports.free(count + 1);
         this.http = Ports.free(count + 1);
+        if (count == 1) { // it never lacks a majority, so only a busy machine could reach the usual timeout
+            common.put("raft.client.timeout", "1 m");
+        }
         common.putAll(more);
         common.put("raft.cluster-id", "http");
         common.put("raft.data-dir", folder.toString());

@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.it.HttpNodes.Answer;
 import java.net.Socket;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -54,20 +54,24 @@ final class HttpWaitingIT {
 
     @Test
     void onlySoManyRequestsMayWait() throws Exception {
-        CompletableFuture<Answer> first = nodes.sendAsync(1, "GET " + WAIT + "3s", "");
-        CompletableFuture<Answer> second = nodes.sendAsync(1, "GET " + WAIT + "3s", "");
-        Waiting.await("two wait", () -> nodes.waitingRequests(1) == 2);
+        String[] request = {"GET " + WAIT + "5m HTTP/1.1", HOST, "", ""};
+        try (Socket first = RawHttp.send(nodes.port(1), request);
+                Socket second = RawHttp.send(nodes.port(1), request)) {
+            Waiting.await("two wait", () -> nodes.waitingRequests(1) == 2);
 
-        Answer refused = nodes.get(1, WAIT + "3s");
-        assertProblem(refused, 503, "unavailable");
-        assertThat(refused.json().get("detail").asText()).contains("raft.http.max-waiting");
-        assertThat(nodes.get(1, "/api/v1/kv/k?after=0").status())
-                .as("it does not wait")
-                .isEqualTo(200);
+            Answer refused = nodes.get(1, WAIT + "3s");
+            assertProblem(refused, 503, "unavailable");
+            assertThat(refused.json().get("detail").asText()).contains("raft.http.max-waiting");
+            assertThat(nodes.get(1, "/api/v1/kv/k?after=0").status())
+                    .as("it does not wait")
+                    .isEqualTo(200);
 
-        assertThat(Waiting.join(first).status()).isEqualTo(200);
-        assertThat(Waiting.join(second).status()).isEqualTo(200);
-        assertThat(nodes.waitingRequests(1)).isZero();
+            for (Socket waiting : List.of(first, second)) {
+                waiting.shutdownOutput();
+                assertThat(waiting.getInputStream()).asString(UTF_8).startsWith("HTTP/1.1 200 ");
+            }
+        }
+        Waiting.await("the places are free", () -> nodes.waitingRequests(1) == 0);
     }
 
     /** A client may close its side of the connection after the request, and still read the answer. */

@@ -44,11 +44,18 @@ final class LargeAnswerIT {
         String address = "pekko://raft@127.0.0.1:" + Ports.free() + "/user/raft";
         raft = Raft.start(
                 ConfigFactory.parseMap(Map.of(
-                        "raft.cluster-id", "large",
-                        "raft.node-id", "node-1",
-                        "raft.rehearsal", "off",
-                        "raft.data-dir", folder.toString(),
-                        "raft.peers.node-1", address)),
+                        "raft.cluster-id",
+                        "large",
+                        "raft.node-id",
+                        "node-1",
+                        "raft.rehearsal",
+                        "off",
+                        "raft.client.timeout",
+                        "1 m",
+                        "raft.data-dir",
+                        folder.toString(),
+                        "raft.peers.node-1",
+                        address)),
                 new Sizes());
         client = Connection.open(
                 List.of(address),

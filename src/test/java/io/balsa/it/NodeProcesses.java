@@ -31,6 +31,7 @@ final class NodeProcesses implements AutoCloseable {
     static final Target TARGET = new Target("it", "main");
 
     private static final Config CONFIG = ConfigFactory.load();
+    static final Config PATIENT = ConfigFactory.parseString("raft.client.timeout = 1 m");
     /** Without the warm-up, because the tests start hundreds of nodes, most of them for a few seconds. */
     private static final String HEAD = "raft {\n  cluster-id = \"it\"\n  rehearsal = off\n  peers {\n";
 
@@ -48,6 +49,7 @@ final class NodeProcesses implements AutoCloseable {
     private final Map<String, Long> forgotten = new HashMap<>();
     private final Map<String, List<String>> tracers = new HashMap<>();
     private Connection observer;
+    private Connection reader;
     private Config clients = CONFIG;
     private final Map<String, String> environment = new HashMap<>();
     private Path home = Shell.HOME;
@@ -288,7 +290,10 @@ final class NodeProcesses implements AutoCloseable {
 
     /** Returns the log of a node. */
     NodeLog log(String id) {
-        return NodeLog.of(observer(), address(id));
+        if (reader == null) { // the observer gives up after a second
+            reader = connect(PATIENT.withFallback(clients));
+        }
+        return NodeLog.of(reader, address(id));
     }
 
     /** Waits for a leader that hears a majority, and returns its id. */
@@ -372,6 +377,9 @@ final class NodeProcesses implements AutoCloseable {
         killAll();
         if (observer != null) {
             observer.close();
+        }
+        if (reader != null) {
+            reader.close();
         }
     }
 

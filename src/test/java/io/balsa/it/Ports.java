@@ -16,14 +16,14 @@ import java.util.concurrent.ThreadLocalRandom;
  * none that the system gives to outgoing connections, and another run of the tests on this machine keeps away from them
  * as long as this one lives.
  */
-final class Ports {
+public final class Ports {
     private static final int FIRST = 12_000;
     private static final int END = 32_000;
     private static final FileChannel TAKEN = open();
 
     private Ports() {}
 
-    static synchronized int free() {
+    public static synchronized int free() {
         while (true) {
             int port = ThreadLocalRandom.current().nextInt(FIRST, END);
             if (isFree(port) && take(port)) {
@@ -32,7 +32,7 @@ final class Ports {
         }
     }
 
-    static List<Integer> free(int count) {
+    public static List<Integer> free(int count) {
         List<Integer> ports = new ArrayList<>();
         while (ports.size() < count) {
             ports.add(free());

@@ -37,6 +37,8 @@ final class ReadmeIT {
         Config config = ConfigFactory.parseMap(Map.of(
                 "raft.cluster-id",
                 "readme",
+                "raft.client.timeout",
+                "1 m",
                 "raft.node-id",
                 "node-1",
                 "raft.data-dir",

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -37,7 +38,7 @@ final class ShedLockIT {
 
     @BeforeAll
     static void start(@TempDir Path folder) throws IOException {
-        cluster = EmbeddedCluster.start(folder, 1);
+        cluster = EmbeddedCluster.start(folder, 1, Map.of("raft.client.timeout", "1 m"));
         one = provider(cluster);
         other = provider(cluster);
     }
@@ -121,7 +122,7 @@ final class ShedLockIT {
     @Test
     void aClusterThatDoesNotAnswerIsNoTakenLock(@TempDir Path folder) throws IOException {
         ExtensibleLockProvider closed;
-        try (EmbeddedCluster ending = EmbeddedCluster.start(folder, 1)) {
+        try (EmbeddedCluster ending = EmbeddedCluster.start(folder, 1, Map.of("raft.client.timeout", "1 m"))) {
             closed = provider(ending);
             locked(closed, "report", LONG, Duration.ZERO).unlock();
         }

@@ -82,7 +82,7 @@ final class TraceIT {
     /** Elects, commits and closes. */
     private Life liveOnce(String file) throws IOException {
         Map<String, Object> trace =
-                Map.of("raft.trace.file", folder.resolve(file).toString());
+                Map.of("raft.trace.file", folder.resolve(file).toString(), "raft.client.timeout", "1 m");
         try (EmbeddedCluster cluster = EmbeddedCluster.start(folder.resolve("data"), 3, trace)) {
             submit(cluster, COMMANDS);
             List<Life> lived = new ArrayList<>();

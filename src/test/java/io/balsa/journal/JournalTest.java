@@ -10,6 +10,7 @@ import io.balsa.model.LogEntry;
 import io.balsa.model.NodeId;
 import io.balsa.model.Payload;
 import io.balsa.protocol.Local;
+import io.balsa.role.IdleDrivenTime;
 import io.balsa.sim.SimDisk;
 import io.balsa.sim.SimDisk.Operation;
 import io.balsa.storage.SegmentedLog;
@@ -36,7 +37,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 final class JournalTest {
     private static final Duration RETRY = Duration.ofSeconds(5);
 
-    private static final ActorTestKit KIT = ActorTestKit.create(ManualTime.config());
+    private static final ActorTestKit KIT = ActorTestKit.create(IdleDrivenTime.config());
 
     private final ManualTime time = ManualTime.get(KIT.system());
     private final TestProbe<Local> raft = KIT.createTestProbe();

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.config.BadConfigException;
 import io.balsa.config.NodeConfig;
 import io.balsa.config.Settings;
+import io.balsa.it.Ports;
 import io.balsa.model.NodeId;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -71,22 +72,16 @@ final class DevelopmentNodeTest {
 
     @Test
     void aPortInUseIsNamedWithOneThatIsFree() throws IOException {
-        int free = freePort();
-        int taken;
-        try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            taken = other.getLocalPort();
-            String expected = "127\\.0\\.0\\.1:" + taken + " is in use\\..* node\\.sh --dev --port 7\\d{3}";
+        int free = Ports.free();
+        int taken = Ports.free();
+        try (ServerSocket other = new ServerSocket(taken, 1, InetAddress.getLoopbackAddress())) {
+            String expected =
+                    "127\\.0\\.0\\.1:" + other.getLocalPort() + " is in use\\..* node\\.sh --dev --port 7\\d{3}";
 
             assertThat(refusal(taken, free)).get().asString().matches(expected);
             assertThat(refusal(free, taken)).get().asString().matches(expected);
         }
         assertThat(refusal(free, taken)).isEmpty();
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
     }
 
     private static Optional<String> refusal(int port, int http) {

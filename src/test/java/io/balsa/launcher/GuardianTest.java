@@ -26,9 +26,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(LogCapturingExtension.class)
 final class GuardianTest {
     /** With timeouts longer than any pause of a busy machine; a test that passes does not use them up. */
-    private static final ActorTestKit KIT = ActorTestKit.create(ConfigFactory.parseString(
-                    "pekko.actor.testkit.typed { single-expect-default = 30 s, default-timeout = 30 s }")
-            .withFallback(ConfigFactory.load()));
+    private static final ActorTestKit KIT = ActorTestKit.create(ConfigFactory.load());
 
     private static final NodeConfig CONFIG = NodeConfig.of(ConfigFactory.parseString("raft.rehearsal = off")
             .withFallback(ConfigFactory.parseFile(Path.of("conf/node-1.conf").toFile())));

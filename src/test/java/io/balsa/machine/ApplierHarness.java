@@ -15,6 +15,7 @@ import io.balsa.protocol.Local;
 import io.balsa.protocol.LogRead;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.ClientReply;
+import io.balsa.role.IdleDrivenTime;
 import io.balsa.sim.SimDisk;
 import io.balsa.storage.snapshot.SnapshotStore;
 import java.io.IOException;
@@ -131,7 +132,7 @@ final class ApplierHarness {
     }
 
     static ActorTestKit kit() {
-        return ActorTestKit.create(ManualTime.config());
+        return ActorTestKit.create(IdleDrivenTime.config());
     }
 
     /** Entries of term 1 from {@code first} to {@code last}, each with the command "c" and its index. */

@@ -7,6 +7,7 @@ import com.typesafe.config.ConfigFactory;
 import io.balsa.client.RaftClient;
 import io.balsa.config.BadConfigException;
 import io.balsa.config.NodeConfig;
+import io.balsa.it.Ports;
 import io.balsa.kv.KeyValueMachine;
 import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.RaftMessage;
@@ -14,8 +15,6 @@ import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.tls.CertificateAuthority;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
@@ -46,7 +45,7 @@ final class ActorSystemTest {
     @TempDir
     private Path folder;
 
-    private final int port = freePort();
+    private final int port = Ports.free();
 
     @Test
     void oneThatSpeaksPlainTextWhereTlsIsOn() throws Exception {
@@ -202,14 +201,6 @@ final class ActorSystemTest {
         try (URLClassLoader loader =
                 new URLClassLoader(new URL[] {folder.toUri().toURL()})) {
             return ConfigFactory.load(loader);
-        }
-    }
-
-    private static int freePort() {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        } catch (IOException e) {
-            throw new IllegalStateException(e);
         }
     }
 }

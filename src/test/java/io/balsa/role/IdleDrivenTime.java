@@ -2,6 +2,9 @@ package io.balsa.role;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import java.util.EnumSet;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -17,10 +20,11 @@ import scala.concurrent.duration.FiniteDuration;
 
 /**
  * Manual time that advances as soon as no actor has anything left to do, where {@link ManualTime} always waits a tenth
- * of a second. Code that waits for the test itself is given that long, too.
+ * of a second, which is too short on a busy machine. Code that waits for the test itself is given that tenth, too.
  */
 public final class IdleDrivenTime extends ExplicitlyTriggeredScheduler {
     private static final long PATIENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long LIMIT_NANOS = TimeUnit.MINUTES.toNanos(1);
     private static final String DISPATCHER =
             "{ type = Dispatcher, executor = \"io.balsa.role.IdleDrivenTime$Configurator\" }";
     private static final Work WORK = new Work();
@@ -30,7 +34,7 @@ public final class IdleDrivenTime extends ExplicitlyTriggeredScheduler {
     }
 
     /** The configuration of an actor system that uses this time in all its dispatchers. */
-    static Config config() {
+    public static Config config() {
         return ConfigFactory.parseString("""
                 pekko {
                   scheduler.implementation = "io.balsa.role.IdleDrivenTime"
@@ -54,18 +58,39 @@ public final class IdleDrivenTime extends ExplicitlyTriggeredScheduler {
 
     /** Counts the tasks that were handed to an executor and are not done. An actor with messages always has one. */
     private static final class Work {
+        private final Set<Thread> working = new HashSet<>();
         private int open;
 
         synchronized void begin() {
             open++;
         }
 
+        synchronized void run() {
+            working.add(Thread.currentThread());
+        }
+
         synchronized void end() {
+            working.remove(Thread.currentThread());
             open--;
             notifyAll();
         }
 
+        /** Waits until every task is done, or itself waits. A task that only lacks a processor is not left behind. */
         synchronized void settle() {
+            long begin = System.nanoTime();
+            do {
+                if (System.nanoTime() - begin > LIMIT_NANOS) {
+                    throw new AssertionError("actors are still busy after a minute, on " + working);
+                }
+                awaitEnd();
+            } while (open > working.stream().filter(Work::waits).count());
+        }
+
+        private static boolean waits(Thread thread) {
+            return EnumSet.of(Thread.State.WAITING, Thread.State.TIMED_WAITING).contains(thread.getState());
+        }
+
+        private synchronized void awaitEnd() {
             long deadline = System.nanoTime() + PATIENCE_NANOS;
             try {
                 for (long left = PATIENCE_NANOS; open > 0 && left > 0; left = deadline - System.nanoTime()) {
@@ -99,6 +124,11 @@ public final class IdleDrivenTime extends ExplicitlyTriggeredScheduler {
         public void execute(Runnable task) {
             WORK.begin();
             super.execute(task);
+        }
+
+        @Override
+        protected void beforeExecute(Thread thread, Runnable task) {
+            WORK.run();
         }
 
         @Override

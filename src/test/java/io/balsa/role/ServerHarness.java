@@ -62,8 +62,7 @@ final class ServerHarness implements AutoCloseable {
 
     /** One actor system for all tests, because stopping one in manual time takes seconds. */
     private static final ActorTestKit KIT = ActorTestKit.create(IdleDrivenTime.config()
-            .withFallback(ConfigFactory.parseString(
-                    "pekko { daemonic = on, actor.testkit.typed.single-expect-default = 30s }"))
+            .withFallback(ConfigFactory.parseString("pekko.daemonic = on"))
             .withFallback(ConfigFactory.load()));
 
     private static final ManualTime TIME = ManualTime.get(KIT.system());

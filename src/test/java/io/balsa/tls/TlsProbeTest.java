@@ -3,6 +3,7 @@ package io.balsa.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.config.PeerAddress;
+import io.balsa.it.Ports;
 import io.balsa.tls.TlsProbe.Verdict;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -117,7 +118,7 @@ final class TlsProbeTest {
     }
 
     private static ServerSocket plain(ServerSocketFactory factory) throws IOException {
-        return factory.createServerSocket(0, 5, InetAddress.getLoopbackAddress());
+        return factory.createServerSocket(Ports.free(), 5, InetAddress.getLoopbackAddress());
     }
 
     private SSLServerSocket secure() throws IOException, GeneralSecurityException {

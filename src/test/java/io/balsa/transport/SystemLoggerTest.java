@@ -16,8 +16,6 @@ final class SystemLoggerTest {
     private final ActorTestKit kit = ActorTestKit.create(ConfigFactory.parseString("""
             pekko.use-slf4j = off
             pekko.loggers = [io.balsa.transport.SystemLogger]
-            pekko.logger-startup-timeout = 1 m
-            pekko.actor.testkit.typed.filter-leeway = 30 s
             """));
 
     @Test

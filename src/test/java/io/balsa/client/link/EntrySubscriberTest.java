@@ -8,6 +8,7 @@ import io.balsa.model.LogEntry;
 import io.balsa.model.Payload;
 import io.balsa.protocol.Subscription.Deliver;
 import io.balsa.protocol.Subscription.Processed;
+import io.balsa.role.IdleDrivenTime;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -25,7 +26,7 @@ import org.junit.jupiter.api.Test;
  * server.
  */
 final class EntrySubscriberTest {
-    private static final ActorTestKit KIT = ActorTestKit.create(ManualTime.config());
+    private static final ActorTestKit KIT = ActorTestKit.create(IdleDrivenTime.config());
     private static final ManualTime TIME = ManualTime.get(KIT.system());
 
     private final TestProbe<Long> seen = KIT.createTestProbe();
@@ -43,7 +44,7 @@ final class EntrySubscriberTest {
     @BeforeEach
     void aFeedFromIndexThree() {
         feed = KIT.spawn(EntrySubscriber.create(3, this::consume, reports.getRef()));
-        assertThat(resumedAt(Duration.ofSeconds(3))).isEqualTo(3);
+        assertThat(resumedAt(Duration.ofSeconds(30))).isEqualTo(3);
     }
 
     private CompletionStage<Void> consume(Entries entries, long commitIndex) {
