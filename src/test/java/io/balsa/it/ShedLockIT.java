@@ -12,6 +12,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -39,7 +40,7 @@ final class ShedLockIT {
 
     @BeforeAll
     static void start(@TempDir Path folder) throws IOException {
-        cluster = EmbeddedCluster.start(folder, 1);
+        cluster = EmbeddedCluster.start(folder, 1, Map.of("raft.client.timeout", "1 m"));
         one = provider(cluster);
         other = provider(cluster);
     }
@@ -146,7 +147,7 @@ final class ShedLockIT {
     @Test
     void aClusterThatDoesNotAnswerIsNoTakenLock(@TempDir Path folder) throws IOException {
         ExtensibleLockProvider closed;
-        try (EmbeddedCluster ending = EmbeddedCluster.start(folder, 1)) {
+        try (EmbeddedCluster ending = EmbeddedCluster.start(folder, 1, Map.of("raft.client.timeout", "1 m"))) {
             closed = provider(ending);
             locked(closed, "report", LONG, Duration.ZERO).unlock();
         }
