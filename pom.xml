@@ -47,7 +47,9 @@
     <maven.compiler.release>17</maven.compiler.release>
 
     <scala.binary.version>2.13</scala.binary.version>
-    <pekko.version>1.7.0</pekko.version>
+    <pekko.version>1.7.1</pekko.version>
+    <!-- Pekko's BOM and test kit of 1.7.1 do not resolve everywhere. So the artifacts are listed one by one below. -->
+    <pekko-testkit.version>1.7.0</pekko-testkit.version>
     <pekko-http.version>1.3.0</pekko-http.version>
     <scala.version>2.13.18</scala.version>
     <config.version>1.4.9</config.version>
@@ -80,10 +82,43 @@
     <dependencies>
       <dependency>
         <groupId>org.apache.pekko</groupId>
-        <artifactId>pekko-bom_${scala.binary.version}</artifactId>
+        <artifactId>pekko-actor_${scala.binary.version}</artifactId>
         <version>${pekko.version}</version>
-        <type>pom</type>
-        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-actor-typed_${scala.binary.version}</artifactId>
+        <version>${pekko.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-remote_${scala.binary.version}</artifactId>
+        <version>${pekko.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-serialization-jackson_${scala.binary.version}</artifactId>
+        <version>${pekko.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-slf4j_${scala.binary.version}</artifactId>
+        <version>${pekko.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-coordination_${scala.binary.version}</artifactId>
+        <version>${pekko.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-cluster-sharding-typed_${scala.binary.version}</artifactId>
+        <version>${pekko.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-actor-testkit-typed_${scala.binary.version}</artifactId>
+        <version>${pekko-testkit.version}</version>
       </dependency>
       <dependency>
         <groupId>org.apache.pekko</groupId>
@@ -148,7 +183,7 @@
         <artifactId>assertj-core</artifactId>
         <version>${assertj.version}</version>
       </dependency>
-      <!-- Pekko asks for these; ssl-config, beneath pekko-stream, asks for older ones. The BOM is silent on both. -->
+      <!-- Pekko asks for these; ssl-config, beneath pekko-stream, asks for older ones. -->
       <dependency>
         <groupId>org.scala-lang</groupId>
         <artifactId>scala-library</artifactId>

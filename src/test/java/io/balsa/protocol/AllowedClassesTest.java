@@ -8,6 +8,7 @@ import java.io.ObjectOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.zip.GZIPOutputStream;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.serialization.Serialization;
 import org.apache.pekko.serialization.SerializationExtension;
@@ -57,6 +58,19 @@ final class AllowedClassesTest {
         byte[] sent = "{}".getBytes(StandardCharsets.UTF_8);
 
         assertThatThrownBy(() -> WIRE.deserialize(sent, format, name).get()).hasMessageContaining(name);
+    }
+
+    @Test
+    void aFewCompressedBytesCannotFillTheHeap() throws Exception {
+        int format = WIRE.serializerFor(Hello.class).identifier();
+        ByteArrayOutputStream sent = new ByteArrayOutputStream();
+        try (GZIPOutputStream out = new GZIPOutputStream(sent)) {
+            out.write(new byte[17 << 20]);
+        }
+
+        assertThatThrownBy(() -> WIRE.deserialize(sent.toByteArray(), format, Hello.class.getName())
+                        .get())
+                .hasMessageContaining("max-decompressed-size");
     }
 
     @Test
