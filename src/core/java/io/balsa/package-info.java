@@ -65,6 +65,9 @@
  *                                             for each chunk
  * a session ends                              machine.Sessions: closed, expired, or too many
  * a lock is granted, or lost                  lock.LockTable; client.KeptSession tells the holder of the loss
+ * a program waits for a lock                  coordination.Acquisition; coordination.Operation makes a blocking call
+ *                                             or a stage of it
+ * a program's code is called                  client.CallbackThread (stages), coordination.Listeners (listeners)
  * a Pekko Lease is acquired                   pekko.BalsaLease, on a lock of coordination.AsyncLocks
  * a key expires                               kv.Expiries; role.Leader#appendForExpiry, when no client writes
  * add a verb to the command line              cli.Verbs has the list; cli.KeyValueVerbs is an example

@@ -4,7 +4,8 @@
  * <ul>
  *   <li>{@link io.balsa.client.RaftClient} is the client as an actor. {@link io.balsa.client.Connection} is the client
  *       for programs without actors.
- *   <li>{@link io.balsa.client.RequestQueue} passes commands and queries from any thread to the actor.
+ *   <li>{@link io.balsa.client.RequestQueue} passes commands and queries from any thread to the actor, and {@code
+ *       CallbackThread} passes the answers to the program.
  *   <li>{@link io.balsa.client.delivery} batches and repeats requests, {@link io.balsa.client.link} finds the servers
  *       and the leader, and {@code io.balsa.client.bundle} joins the messages of several clients.
  * </ul>

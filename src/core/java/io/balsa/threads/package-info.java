@@ -1,6 +1,9 @@
 /**
- * Thread pools that run each other's short tasks. A lone command passes a dozen actors on each node, and waking a
- * thread for each of them costs more than their work.
+ * Balsa's own threads. {@code TimerThread} and {@code OwnThreads} stand in for those that the JDK shares with the
+ * program (decision 31).
+ *
+ * <p>The rest are thread pools that run each other's short tasks. A lone command passes a dozen actors on each node,
+ * and waking a thread for each of them costs more than their work.
  *
  * <p>When a task wakes an actor of an idle <em>lending</em> pool, its own thread runs that actor afterwards. So the
  * thread that has read from a socket also runs Artery and the raft actor, and the thread that has synced the log also

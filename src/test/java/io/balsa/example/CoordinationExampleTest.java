@@ -25,6 +25,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -181,7 +182,7 @@ final class CoordinationExampleTest {
 
         SharedMap nodes = shared.map("nodes");
         nodes.watchAll(change -> jobs.reload(change));
-        nodes.putWhileAlive("node-1", "up");
+        nodes.register("node-1", "up");
 
         long number = shared.counter("orders").increment();
         boolean sold = shared.transaction()
@@ -194,6 +195,19 @@ final class CoordinationExampleTest {
         assertThat(List.of(jobs.next(), jobs.next())).containsExactly("run true", "node-1 up");
         assertThat(sold).isTrue();
         assertThat(shared.map("seats").get("12")).contains("order 1");
+    }
+
+    @Test
+    void withStages() {
+        // begin stages
+        CompletionStage<Long> number = shared.lock("orders")
+                .acquireAsync(Duration.ofSeconds(5))
+                .thenCompose(lock ->
+                        shared.counter("tickets").incrementAsync().whenComplete((sum, failure) -> lock.closeAsync()));
+        // end stages
+
+        assertThat(number).succeedsWithin(Duration.ofMinutes(1)).isEqualTo(1L);
+        shared.lock("orders").acquire(Duration.ofMinutes(1)).close();
     }
 
     @Test

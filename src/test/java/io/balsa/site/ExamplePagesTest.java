@@ -26,6 +26,7 @@ final class ExamplePagesTest {
         "coordination.md, CoordinationExampleTest, client",
         "coordination.md, CoordinationExampleTest, scheduler",
         "coordination.md, CoordinationExampleTest, values",
+        "coordination.md, CoordinationExampleTest, stages",
         "coordination.md, Invoices, storage",
         "coordination.md, CoordinationExampleTest, shedlock",
         "coordination.md, CoordinationExampleTest, machines",
