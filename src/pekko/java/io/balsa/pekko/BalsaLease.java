@@ -11,14 +11,15 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.coordination.lease.LeaseException;
 import org.apache.pekko.coordination.lease.LeaseSettings;
 import org.apache.pekko.coordination.lease.javadsl.Lease;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Pekko's {@link Lease}, as the lock of the same name in the cluster. Pekko creates it from the section {@code
@@ -31,26 +32,27 @@ import org.apache.pekko.coordination.lease.javadsl.Lease;
  * <p>When renewals fail, {@link #checkLease} turns false and the last callback for this grant is called, before another
  * owner can get the lease. A process that was paused learns it late, so a storage should compare the {@link #fence}.
  * After a loss in the first second, the callback is called up to ten times more, until the next release or grant.
+ *
+ * <p>Stages complete, and callbacks run, on threads that may block. What a callback throws is logged.
+ *
+ * <p>The leases of Pekko's split brain resolver and of cluster singletons are known by their names, and have further
+ * rules. The page {@code pekko.md} of the manual lists them.
  */
 public final class BalsaLease extends Lease {
     private static final Duration RETRY_PAUSE = Duration.ofMillis(100);
-
-    /**
-     * A loss so soon after the grant may overtake it on the way to the caller, for example when the process was paused.
-     * Pekko's singleton would ignore it and run without its lease. So such a loss is repeated at this interval.
-     */
-    private static final Duration EARLY = Duration.ofSeconds(1);
-
-    private static final int REPETITIONS = 10;
+    private static final Logger LOG = LoggerFactory.getLogger(BalsaLease.class);
 
     private final LeaseSettings settings;
     private final Leases leases;
     private final AsyncLocks locks;
+    private final LeaseCaller caller;
     private final LeaseOperations operations;
-    private volatile Optional<Grant> grant = Optional.empty();
 
-    /** The lock, and the callback for its loss. */
-    private record Grant(Held held, AtomicReference<Optional<Consumer<Optional<Throwable>>>> onLost) {}
+    /** The last grant that was not released. It may be lost. */
+    private volatile Optional<LeaseGrant> grant = Optional.empty();
+
+    /** When {@code acquire} last found the lease held, in nanoseconds. */
+    private volatile long acquiredAt;
 
     /** Starts the extension {@link Balsa} if it does not run yet. */
     public BalsaLease(LeaseSettings settings, ExtendedActorSystem system) {
@@ -61,7 +63,9 @@ public final class BalsaLease extends Lease {
         this.settings = settings;
         this.leases = leases;
         this.locks = leases.locks(settings.timeoutSettings());
-        this.operations = new LeaseOperations(settings);
+        this.caller = leases.callerOf(settings.leaseName());
+        this.operations = new LeaseOperations(settings, leases.timers());
+        caller.warning().ifPresent(LOG::warn);
     }
 
     @Override
@@ -84,31 +88,40 @@ public final class BalsaLease extends Lease {
         if (answer.isGiven()) {
             return CompletableFuture.completedFuture(null);
         }
-        if (acquireAgain(onLost)) {
-            return CompletableFuture.completedFuture(answer.give(true));
+        if (caller.isSingleton() && grant.isPresent() && !isHeld()) {
+            // A manager whose singleton had stopped answers a loss with acquire and then release, and starts the
+            // singleton if it is told true. After false it asks again.
+            endGrant();
+            return answer.give(false);
+        }
+        // The resolver always asks the cluster. The answer renews the session, so the lease outlasts the attempt of the
+        // other half.
+        if (!caller.isResolver() && acquireAgain(onLost, answer)) {
+            return answer.give(true);
         }
         return locks.tryAcquire(settings.leaseName(), settings.ownerName())
                 .thenCompose(held -> held.isPresent()
-                        ? onGranted(new Grant(held.get(), new AtomicReference<>(onLost)), answer)
-                        : CompletableFuture.completedFuture(answer.give(false)))
+                        ? onGranted(held.get(), onLost, answer)
+                        : answer.give(acquireAgain(onLost, answer)))
                 .handle((done, failure) ->
                         failure == null ? CompletableFuture.completedFuture(null) : retry(failure, onLost, answer))
                 .thenCompose(next -> next);
     }
 
     /** Looks at the lock again after the callback is replaced, so that a loss in between is not missed. */
-    private boolean acquireAgain(Optional<Consumer<Optional<Throwable>>> onLost) {
-        if (onLost.isPresent() && checkLease()) {
-            grant.ifPresent(own -> own.onLost().set(onLost));
+    private boolean acquireAgain(Optional<Consumer<Optional<Throwable>>> onLost, LeaseOperations.Answer answer) {
+        if (isHeld()) {
+            acquiredAt = System.nanoTime();
+            onLost.ifPresent(callback -> grant.orElseThrow().listen(callback, answer));
         }
-        return checkLease();
+        return isHeld();
     }
 
     private CompletionStage<?> retry(
             Throwable failure, Optional<Consumer<Optional<Throwable>>> onLost, LeaseOperations.Answer answer) {
         Throwable cause = answer.noteProblem(failure);
         return isTemporary(cause) && !locks.isClosed()
-                ? LeaseOperations.after(RETRY_PAUSE).thenCompose(paused -> acquire(onLost, answer))
+                ? leases.timers().pause(RETRY_PAUSE).thenCompose(paused -> acquire(onLost, answer))
                 : CompletableFuture.failedFuture(cause);
     }
 
@@ -120,55 +133,71 @@ public final class BalsaLease extends Lease {
                 || (cause instanceof RefusedException refused && refused.refusal() == Outcome.Refusal.UNSUPPORTED);
     }
 
-    private CompletionStage<Boolean> onGranted(Grant granted, LeaseOperations.Answer answer) {
+    private CompletionStage<Void> onGranted(
+            Held held, Optional<Consumer<Optional<Throwable>>> onLost, LeaseOperations.Answer answer) {
         if (!answer.reserve()) {
-            return granted.held().release();
+            return giveBack(held);
         }
+        LeaseGrant granted = new LeaseGrant(caller, held, leases);
+        onLost.ifPresent(callback -> granted.listen(callback, answer));
+        grant.ifPresent(LeaseGrant::end);
         grant = Optional.of(granted);
-        leases.granted(settings.leaseName(), granted.held());
+        acquiredAt = System.nanoTime();
+        granted.begin();
         answer.giveReserved(true);
-        AtomicBoolean hasLasted = new AtomicBoolean();
-        LeaseOperations.after(EARLY).thenRun(() -> hasLasted.set(granted.held().isHeld()));
-        granted.held().onLost(reason -> onLost(granted, reason, hasLasted.get() ? 0 : REPETITIONS));
-        return CompletableFuture.completedFuture(true);
-    }
-
-    private void onLost(Grant lost, String reason, int repetitions) {
-        leases.ended(settings.leaseName(), lost.held());
-        LeaseException cause =
-                new LeaseException("the lease " + settings.leaseName() + " is lost with its session: " + reason);
-        lost.onLost().get().ifPresent(callback -> callback.accept(Optional.of(cause)));
-        LeaseOperations.after(EARLY)
-                .thenRunAsync(
-                        () -> {
-                            if (repetitions > 0 && grant.equals(Optional.of(lost))) {
-                                onLost(lost, reason, repetitions - 1);
-                            }
-                        },
-                        AsyncLocks.CALLBACKS);
+        caller.onGranted(held);
+        return CompletableFuture.completedFuture(null);
     }
 
     /**
-     * Answers false when this owner did not hold the lease. After a timeout the release is repeated in the background.
+     * Answers true when this owner does not hold the lease afterwards, also when it had lost it or never had it. After
+     * a timeout the release goes on in the background; it never frees a later acquisition.
      */
     @Override
     public CompletionStage<Boolean> release() {
-        return leases.releasing(operations.add("released", answer -> giveBack().thenAccept(answer::give)));
+        return leases.releasing(operations.add("released", this::release));
     }
 
-    private CompletionStage<Boolean> giveBack() {
-        Optional<Held> held = grant.map(Grant::held);
+    private CompletionStage<Void> release(LeaseOperations.Answer answer) {
+        if (isHeld() && caller.stillNeeds(Duration.ofNanos(System.nanoTime() - acquiredAt))) {
+            return answer.give(false);
+        }
+        return endGrant()
+                .map(held -> giveBack(held).thenCompose(released -> answer.give(true)))
+                .orElseGet(() -> answer.give(true));
+    }
+
+    private Optional<Held> endGrant() {
+        Optional<LeaseGrant> last = grant;
         grant = Optional.empty();
-        held.ifPresent(own -> leases.ended(settings.leaseName(), own));
-        return held.map(Held::release).orElse(CompletableFuture.completedFuture(false));
+        last.ifPresent(LeaseGrant::end);
+        return last.map(LeaseGrant::held);
     }
 
+    /** Completes when the lock is released, or lost with its session. */
+    private static CompletionStage<Void> giveBack(Held held) {
+        return held.release().thenAccept(released -> {}).exceptionally(failure -> {
+            if (failure.getCause() instanceof SessionLostException) {
+                return null;
+            }
+            throw new CompletionException(failure.getCause());
+        });
+    }
+
+    /**
+     * Returns true when this owner certainly holds the lease. The split brain resolver is always told false: otherwise
+     * it would decide a new split without {@code acquire}, and release the lease at the time set for the last one.
+     */
     @Override
     public boolean checkLease() {
+        return !caller.isResolver() && isHeld();
+    }
+
+    private boolean isHeld() {
         return fence().isPresent();
     }
 
-    /** Returns a number that is larger than those of all earlier holders; empty when {@link #checkLease} is false. */
+    /** Returns a number that is larger than those of all earlier holders; empty when the lease may not be held. */
     public OptionalLong fence() {
         return grant.map(own -> Leases.fence(own.held())).orElse(OptionalLong.empty());
     }

@@ -19,8 +19,10 @@ import org.apache.pekko.coordination.lease.TimeoutSettings;
 final class LeaseChecks {
     private static final String RESOLVER = "pekko.cluster.split-brain-resolver.";
     private static final String OF_RESOLVER = RESOLVER + "lease-majority.lease-implementation";
-    private static final List<String> USERS =
-            List.of(OF_RESOLVER, "pekko.cluster.singleton.use-lease", "pekko.cluster.sharding.use-lease");
+    private static final String OF_COORDINATOR = "pekko.cluster.sharding.coordinator-singleton.use-lease";
+    private static final List<String> USERS = List.of(
+            OF_RESOLVER, "pekko.cluster.singleton.use-lease", "pekko.cluster.sharding.use-lease", OF_COORDINATOR);
+    private static final String LONGEST_SESSION = "raft.session.expire-after";
     private static final String ENDS_WHEN_DOWN = "pekko.cluster.run-coordinated-shutdown-when-down";
 
     private LeaseChecks() {}
@@ -92,6 +94,10 @@ final class LeaseChecks {
         if (config.hasPath(ENDS_WHEN_DOWN) && !config.getBoolean(ENDS_WHEN_DOWN)) {
             warnings.add("a downed actor system keeps its leases until it ends: set " + ENDS_WHEN_DOWN + " to on");
         }
+        if (usesBalsa(config, OF_COORDINATOR)) {
+            warnings.add("Pekko stops the shard region for good when its coordinator loses a lease in an outage: set "
+                    + OF_COORDINATOR + " to \"\", and protect the shards with pekko.cluster.sharding.use-lease");
+        }
         if (usesBalsa(config, OF_RESOLVER)) {
             checkResolver(config, warnings);
         }
@@ -104,6 +110,12 @@ final class LeaseChecks {
         if (certain.minus(timeouts.getHeartbeatInterval()).toMillis() < twoElections) {
             warnings.add("all leases may be lost when the Raft leader fails: raise heartbeat-timeout to at least "
                     + 4 * twoElections + " ms");
+        }
+        Duration longest = config.getDuration(LONGEST_SESSION);
+        // A process without a node learns the cluster's limit when it opens its session.
+        if (config.hasPath("raft.node-id") && timeouts.getHeartbeatTimeout().compareTo(longest) > 0) {
+            warnings.add("the cluster cuts heartbeat-timeout to " + longest.toMillis() + " ms: lower it, or raise "
+                    + LONGEST_SESSION + " on all nodes");
         }
         if (timeouts.getOperationTimeout().toMillis() < twoElections) {
             warnings.add("acquire may fail when the Raft leader fails: raise lease-operation-timeout to at least "

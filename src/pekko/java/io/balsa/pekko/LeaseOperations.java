@@ -2,17 +2,14 @@ package io.balsa.pekko;
 
 import io.balsa.client.UnavailableException;
 import io.balsa.coordination.AsyncLocks;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.Future;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.apache.pekko.Done;
 import org.apache.pekko.coordination.lease.LeaseException;
 import org.apache.pekko.coordination.lease.LeaseSettings;
 import org.apache.pekko.coordination.lease.LeaseTimeoutException;
@@ -27,13 +24,17 @@ final class LeaseOperations {
     private static final int MOST_WAITING = 1000;
 
     private final LeaseSettings settings;
+    private final LeaseTimers timers;
     private final Deque<Supplier<CompletionStage<?>>> waiting = new ArrayDeque<>();
     private boolean running;
 
-    /** The answer to one call. The result and the timeout compete for it. */
+    /**
+     * The answer to one call. The result and the timeout compete for it. Callbacks of the caller may block, so its stage
+     * completes on a thread of its own, not on those that renew the session and notice its loss.
+     */
     final class Answer {
         private final CompletableFuture<Boolean> future = new CompletableFuture<>();
-        private final AtomicBoolean given = new AtomicBoolean();
+        private final CompletableFuture<Void> given = new CompletableFuture<>();
         private final String verb;
         private volatile Throwable problem = new UnavailableException("no majority of raft.peers has answered");
 
@@ -42,20 +43,28 @@ final class LeaseOperations {
         }
 
         boolean isGiven() {
-            return given.get();
+            return given.isDone();
+        }
+
+        /** Returns whether the answer is given, but the caller's stage has not completed yet. */
+        boolean isOnItsWay() {
+            return isGiven() && !future.isDone();
         }
 
         /** Returns false when it is too late. Otherwise the caller must call {@link #giveReserved}. */
         boolean reserve() {
-            return given.compareAndSet(false, true);
+            return given.complete(null);
         }
 
         void giveReserved(boolean result) {
-            future.complete(result);
+            AsyncLocks.CALLBACKS.execute(() -> future.complete(result));
         }
 
-        boolean give(boolean result) {
-            return reserve() && future.complete(result);
+        CompletionStage<Void> give(boolean result) {
+            if (reserve()) {
+                giveReserved(result);
+            }
+            return given;
         }
 
         /** Keeps a failure as the cause of the timeout, and returns it without its wrapper. */
@@ -68,16 +77,20 @@ final class LeaseOperations {
         private void fail(Throwable failure) {
             Throwable cause = noteProblem(failure);
             if (reserve()) {
-                future.completeExceptionally(new LeaseException(describe("")).initCause(cause));
+                failReserved(new LeaseException(describe("")).initCause(cause));
             }
         }
 
         private void timeOut() {
             if (reserve()) {
-                future.completeExceptionally(new LeaseTimeoutException(describe(" within "
-                                + settings.timeoutSettings().operationTimeout().toCoarsest()))
-                        .initCause(problem));
+                String limit = " within "
+                        + settings.timeoutSettings().operationTimeout().toCoarsest();
+                failReserved(new LeaseTimeoutException(describe(limit)).initCause(problem));
             }
+        }
+
+        private void failReserved(Throwable failure) {
+            AsyncLocks.CALLBACKS.execute(() -> future.completeExceptionally(failure));
         }
 
         private String describe(String when) {
@@ -85,13 +98,9 @@ final class LeaseOperations {
         }
     }
 
-    LeaseOperations(LeaseSettings settings) {
+    LeaseOperations(LeaseSettings settings, LeaseTimers timers) {
         this.settings = settings;
-    }
-
-    /** Completes after a time, without a thread of the application, which may be busy or have ended. */
-    static CompletionStage<Done> after(Duration time) {
-        return new CompletableFuture<Done>().completeOnTimeout(Done.done(), time.toNanos(), TimeUnit.NANOSECONDS);
+        this.timers = timers;
     }
 
     /**
@@ -113,22 +122,24 @@ final class LeaseOperations {
             wasRunning = running;
             running = true;
         }
-        after(settings.timeoutSettings().getOperationTimeout()).thenRun(answer::timeOut);
         if (!wasRunning) {
             runWaiting();
         }
-        return forCaller(answer.future);
+        if (!answer.isGiven()) {
+            limit(answer, timers.pause(settings.timeoutSettings().getOperationTimeout()));
+        }
+        return answer.future;
     }
 
-    /**
-     * Callbacks of the caller may block. They must not run on the threads that renew the session and notice its loss.
-     */
-    private static CompletionStage<Boolean> forCaller(CompletionStage<Boolean> answer) {
-        CompletableFuture<Boolean> own = new CompletableFuture<>();
-        answer.handleAsync(
-                (result, failure) -> failure == null ? own.complete(result) : own.completeExceptionally(failure),
-                AsyncLocks.CALLBACKS);
-        return own;
+    private static void limit(Answer answer, CompletableFuture<Void> timeout) {
+        Future<?> unused = answer.given.thenRun(() -> timeout.complete(null));
+        unused = timeout.whenComplete((over, closed) -> {
+            if (closed == null) {
+                answer.timeOut();
+            } else {
+                answer.fail(closed);
+            }
+        });
     }
 
     private void runWaiting() {

@@ -47,7 +47,8 @@ final class LeaseTrial {
                 LOG.warn(
                         "leases do not work yet: {}. Check that most of raft.peers run and can reach this process",
                         failure.getCause().getMessage());
-                LeaseOperations.after(PAUSE).thenRun(this::repeat);
+                CompletionStage<Void> pause = leases.timers().pause(PAUSE);
+                pause.thenRunAsync(this::repeat, AsyncLocks.CALLBACKS);
             }
         });
     }
@@ -56,11 +57,14 @@ final class LeaseTrial {
         LeaseSettings settings =
                 new LeaseSettings("trial-" + UUID.randomUUID(), self.hostPort(), timeouts, ConfigFactory.empty());
         BalsaLease lease = new BalsaLease(settings, leases);
-        return lease.acquire().thenCompose(acquired -> lease.release()).thenApply(released -> {
-            if (!released) {
-                throw new LeaseException("the lease was lost at once: raise heartbeat-timeout");
-            }
-            return Done.done();
-        });
+        return lease.acquire()
+                .thenApply(acquired -> lease.checkLease())
+                .thenCompose(held -> lease.release().thenApply(released -> held))
+                .thenApply(held -> {
+                    if (!held) {
+                        throw new LeaseException("the lease was lost at once: raise heartbeat-timeout");
+                    }
+                    return Done.done();
+                });
     }
 }

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.balsa.client.ConnectionSource;
 import io.balsa.coordination.AsyncLocks;
 import io.balsa.coordination.Held;
+import io.balsa.threads.TimerThread;
 import java.net.URLDecoder;
 import java.time.Duration;
 import java.util.HashMap;
@@ -14,13 +15,12 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.ActorPath;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.coordination.lease.TimeoutSettings;
 
-/** What the leases of one actor system share: their session, and the fences of those that are held. */
+/** What the leases of one actor system share: their session, their timers, and the fences of those that are held. */
 final class Leases {
     /** How long a shutdown waits for releases that are under way. */
     private static final Duration RELEASE_TIMEOUT = Duration.ofSeconds(1);
@@ -30,6 +30,7 @@ final class Leases {
     private final Map<Timing, AsyncLocks> sessions = new HashMap<>();
     private final Map<String, Held> held = new ConcurrentHashMap<>();
     private final Map<Object, CompletableFuture<?>> releases = new ConcurrentHashMap<>();
+    private final LeaseTimers timers = new LeaseTimers();
     private boolean closed;
 
     /** Leases with the same times share a session. */
@@ -53,6 +54,14 @@ final class Leases {
             new LeaseTrial(system, this, settings).begin();
         }
         return locks;
+    }
+
+    LeaseTimers timers() {
+        return timers;
+    }
+
+    LeaseCaller callerOf(String leaseName) {
+        return new LeaseCaller(system, leaseName);
     }
 
     CompletionStage<Done> tryOnce() {
@@ -80,7 +89,7 @@ final class Leases {
     /** Looks for a singleton manager or a shard above an actor, by the names that Pekko gives to their leases. */
     OptionalLong fence(ActorPath actor) {
         for (ActorPath path = actor; !path.equals(path.root()); path = path.parent()) {
-            String ofSingleton = system.name() + "-singleton-" + path;
+            String ofSingleton = LeaseCaller.singletonPrefix(system) + path;
             Held lock = held.get(isShard(path) ? leaseOfShard(path) : ofSingleton);
             if (lock != null) {
                 return fence(lock);
@@ -108,10 +117,14 @@ final class Leases {
      * taken until the other half has given up.
      */
     CompletionStage<?> close() {
-        return CompletableFuture.allOf(releases.values().toArray(CompletableFuture<?>[]::new))
-                .orTimeout(RELEASE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+        CompletableFuture<Void> released =
+                CompletableFuture.allOf(releases.values().toArray(CompletableFuture<?>[]::new));
+        return TimerThread.completeAfter(released, null, RELEASE_TIMEOUT)
                 .exceptionally(unconfirmed -> null)
-                .thenRun(() -> closeForNewSessions().forEach(AsyncLocks::abandon));
+                .thenRun(() -> {
+                    closeForNewSessions().forEach(AsyncLocks::abandon);
+                    timers.close();
+                });
     }
 
     private synchronized List<AsyncLocks> closeForNewSessions() {

@@ -5,8 +5,9 @@
  * the node      RaftRuntime starts and ends it, in an actor system of its own; BalsaSetup passes a state machine
  * actors        BalsaMessages has the protocol; RequestActors and SubscriptionActor serve it
  * streams       BalsaStreams
- * the Lease     BalsaLease is one lease; Leases has what all leases of an actor system share; LeaseChecks and
- *               LeaseTrial report a wrong set-up at the start
+ * the Lease     BalsaLease is one lease, with its LeaseOperations and its LeaseGrant; Leases has what all leases of an
+ *               actor system share; LeaseChecks and LeaseTrial report a wrong set-up at the start
+ * its callers   LeaseCaller knows Pekko's resolver and singletons; SingletonAnnouncer leads proxies to a new instance
  * </pre>
  *
  * <p>The package {@code example} has three programs.

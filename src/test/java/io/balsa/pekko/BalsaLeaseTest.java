@@ -31,7 +31,12 @@ import org.junit.jupiter.api.Test;
 /** Leases when answers are late or lost. {@code LeaseContractIT} has the contract, with real nodes. */
 @Tag("slow")
 final class BalsaLeaseTest {
-    private static final ActorTestKit KIT = ActorTestKit.create(ConfigFactory.parseString(LeaseChecksTest.ONE_PEER));
+    private static final ActorTestKit KIT = ActorTestKit.create(
+            "shop",
+            ConfigFactory.parseString(LeaseChecksTest.ONE_PEER
+                    + "pekko.cluster.split-brain-resolver.lease-majority.release-after = 1 h"));
+    private static final String OF_RESOLVER = "shop-pekko-sbr";
+    private static final String OF_SINGLETON = "shop-singleton-pekko://shop/system/manager";
     private static final Duration LONG = Duration.ofSeconds(30);
     private static final String IMPATIENT = "lease-operation-timeout = 200 ms";
     private static final String OFTEN = "heartbeat-interval = 100 ms";
@@ -176,11 +181,188 @@ final class BalsaLeaseTest {
         assertThat(lost).succeedsWithin(LONG);
         assertThat(lost.join()).containsInstanceOf(LeaseException.class);
         assertThat(replaced).isNotDone();
-        expect(lease.release(), false);
+        expect(lease.release(), true);
         expect(lease.acquire(), true);
     }
 
-    /** Pekko's singleton ignores a loss that reaches it before the grant does. */
+    @Test
+    void aReleaseIsTrueWheneverTheLeaseIsNotHeldAfterwards() {
+        BalsaLease lease = lease(process, OF_RESOLVER, OFTEN);
+        expect(lease.release(), true);
+        expect(lease.acquire(lost::complete), true);
+        cluster.endSessions();
+        assertThat(lost).succeedsWithin(LONG);
+
+        expect(lease.release(), true);
+        expect(lease.release(), true);
+    }
+
+    @Test
+    void aReleaseThatEndsWithTheSessionIsTrue() {
+        BalsaLease lease = lease(process, "a", "");
+        expect(lease.acquire(), true);
+        cluster.endSessions();
+
+        expect(lease.release(), true);
+    }
+
+    @Test
+    void aReleaseThatHasTimedOutFreesNoLaterAcquisition() {
+        BalsaLease lease = lease(process, "a", "lease-operation-timeout = 1 s");
+        await(() -> lease.acquire()
+                .exceptionally(late -> false)
+                .toCompletableFuture()
+                .join());
+        cluster.holdAnswersBack();
+        List.of(lease.release(), lease.release())
+                .forEach(release -> assertThat(release).failsWithin(LONG));
+
+        cluster.deliverAnswers();
+
+        await(() -> lease.acquire()
+                .exceptionally(late -> false)
+                .toCompletableFuture()
+                .join());
+        expect(lease(otherProcess, "a", "").acquire(), false);
+    }
+
+    /** The resolver does both in one tick, when a split is decided just as the time for the last one is over. */
+    @Test
+    void theResolverDoesNotReleaseWhatItHasJustAcquired() {
+        BalsaLease lease = lease(process, OF_RESOLVER, "");
+
+        CompletionStage<Boolean> acquired = lease.acquire();
+        expect(lease.release(), false);
+
+        expect(acquired, true);
+        expect(lease(otherProcess, OF_RESOLVER, "").acquire(), false);
+    }
+
+    @Test
+    void theResolverDecidesEachSplitWithAnAnswerOfTheCluster() {
+        BalsaLease lease = lease(process, OF_RESOLVER, "");
+        expect(lease.acquire(), true);
+        OptionalLong fence = lease.fence();
+        assertThat(lease.checkLease()).isFalse();
+        expect(lease.acquire(), true);
+        assertThat(lease.fence()).isPresent().isEqualTo(fence);
+
+        cluster.endSessions();
+        expect(lease(otherProcess, OF_RESOLVER, "").acquire(), true);
+
+        expect(lease.acquire(), false);
+    }
+
+    /** The manager makes these calls when it loses the lease of a singleton that has stopped by itself. */
+    @Test
+    void aSingletonIsNotGrantedWhatItsNextCallReleases() {
+        BalsaLease lease = lease(process, OF_SINGLETON, OFTEN);
+        expect(lease.acquire(lost::complete), true);
+        cluster.endSessions();
+        assertThat(lost).succeedsWithin(LONG);
+
+        CompletionStage<Boolean> acquired = lease.acquire();
+        expect(lease.release(), true);
+
+        expect(acquired, false);
+        expect(lease.acquire(), true);
+    }
+
+    /** The manager ignores a loss until its dispatcher has passed the grant on, however long that takes. */
+    @Test
+    void aSingletonIsToldOfALossUntilItReleases() {
+        AtomicInteger calls = new AtomicInteger();
+        BalsaLease lease = lease(process, OF_SINGLETON, OFTEN);
+        expect(lease.acquire(why -> calls.incrementAndGet()), true);
+        await(() -> process.timers().running() == 0);
+
+        cluster.endSessions();
+
+        await(() -> calls.get() > 1);
+        expect(lease.release(), true);
+        await(() -> process.timers().running() == 0);
+    }
+
+    @Test
+    void aClassicSingletonGetsAWarningAboutItsProxies() {
+        assertThat(process.callerOf("shop-singleton-pekko://shop/user/reports").warning())
+                .hasValueSatisfying(text -> assertThat(text).contains("/user/reports", "typed ClusterSingleton"));
+        assertThat(process.callerOf("shop-singleton-pekko://shop/system/singletonManagerreports")
+                        .warning())
+                .isEmpty();
+    }
+
+    @Test
+    void aLossIsToldAfterTheAnswerAlthoughTheAnswersCallbackBlocks() {
+        BalsaLease lease = lease(process, "a", OFTEN);
+        CompletableFuture<CompletionStage<Boolean>> acquired = new CompletableFuture<>();
+        CompletableFuture<Boolean> wasAnswered = new CompletableFuture<>();
+        cluster.holdAnswersBack();
+        acquired.complete(lease.acquire(why ->
+                wasAnswered.complete(acquired.join().toCompletableFuture().isDone())));
+        CompletionStage<Boolean> blocked = acquired.join().thenApply(granted -> wasAnswered.join());
+        await(() -> isTaken("a"));
+
+        cluster.deliverAnswers();
+        cluster.endSessions();
+
+        expect(blocked, true);
+    }
+
+    @Test
+    void aCallbackThatThrowsEndsNothing() {
+        AtomicInteger calls = new AtomicInteger();
+        BalsaLease lease = lease(process, OF_SINGLETON, OFTEN);
+        expect(
+                lease.acquire(why -> {
+                    throw new AssertionError("call " + calls.incrementAndGet());
+                }),
+                true);
+
+        cluster.endSessions();
+
+        await(() -> calls.get() > 1);
+        expect(lease.release(), true);
+        expect(lease.acquire(), true);
+    }
+
+    @Test
+    void aCallTimesOutWhileTheDelayThreadOfTheJdkIsBlocked() {
+        CompletableFuture<Void> blocked = new CompletableFuture<>();
+        CompletableFuture<Void> goOn = new CompletableFuture<>();
+        CompletableFuture.delayedExecutor(1, TimeUnit.MILLISECONDS, Runnable::run)
+                .execute(() -> {
+                    blocked.complete(null);
+                    goOn.join();
+                });
+        try {
+            assertThat(blocked).succeedsWithin(LONG);
+            cluster.holdAnswersBack();
+            assertThat(lease(process, "a", IMPATIENT).acquire())
+                    .failsWithin(LONG)
+                    .withThrowableThat()
+                    .withCauseInstanceOf(LeaseTimeoutException.class);
+        } finally {
+            goOn.complete(null);
+        }
+    }
+
+    @Test
+    void noTimerOutlastsItsCallOrItsActorSystem() {
+        BalsaLease lease = lease(process, "a", "");
+        expect(lease.acquire(), true);
+        expect(lease.release(), true);
+        await(() -> process.timers().running() == 0);
+        cluster.holdAnswersBack();
+        CompletionStage<Boolean> underWay = lease.acquire();
+
+        assertThat(process.close()).succeedsWithin(LONG);
+
+        assertThat(underWay).failsWithin(LONG).withThrowableThat().withCauseInstanceOf(LeaseException.class);
+        await(() -> process.timers().running() == 0);
+    }
+
+    /** An actor may ignore a loss that reaches it before the grant does. */
     @Test
     void aLossRightAfterTheGrantIsRepeated() {
         AtomicInteger calls = new AtomicInteger();

@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.balsa.config.BadConfigException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -31,6 +34,29 @@ final class LeaseChecksTest {
     }
 
     @Test
+    void aProcessWithoutANodeDoesNotKnowTheClustersLimit() {
+        assertThat(warnings("raft { node-id = null, lease.heartbeat-timeout = 61 m }"))
+                .isEmpty();
+    }
+
+    /** Which of two {@code reference.conf} wins depends on the class path. */
+    @Test
+    void aCoordinatorInheritsNoLeaseOrGetsAWarning() throws IOException {
+        Config own = ConfigFactory.parseString(Files.readString(Path.of("src/pekko/resources/reference.conf")));
+        Config inherits =
+                ConfigFactory.parseString("pekko.cluster.sharding.coordinator-singleton = ${pekko.cluster.singleton}");
+        Config application = ConfigFactory.parseString(RIGHT + "pekko.cluster.singleton.use-lease = raft.lease");
+
+        assertThat(warnings(ConfigFactory.load(application.withFallback(own).withFallback(inherits))))
+                .isEmpty();
+        assertThat(warnings(
+                        ConfigFactory.load(application.withFallback(inherits).withFallback(own))))
+                .singleElement()
+                .asString()
+                .contains("coordinator-singleton.use-lease to \"\"");
+    }
+
+    @Test
     void otherLeasesAreLeftAlone() {
         assertThat(LeaseChecks.usedLeases(config("raft.lease { lease-class = Other, heartbeat-timeout = 0 }")))
                 .isEmpty();
@@ -53,6 +79,8 @@ final class LeaseChecksTest {
     @CsvSource(delimiter = '|', textBlock = """
             raft.lease { heartbeat-timeout = 2 s, heartbeat-interval = 100 ms } | raise heartbeat-timeout
             raft.lease.lease-operation-timeout = 1 s | raise lease-operation-timeout
+            raft.lease.heartbeat-timeout = 61 m | cuts heartbeat-timeout to 3600000 ms
+            pekko.cluster.sharding.coordinator-singleton.use-lease = raft.lease | stops the shard region for good
             raft.peers.a = "pekko://raft@localhost:7051/user/raft" | each machine would grant its own
             raft.peers.b = "pekko://raft@db2:7051/user/raft" | use 3 or 5
             pekko.cluster.run-coordinated-shutdown-when-down = off | keeps its leases
@@ -64,7 +92,10 @@ final class LeaseChecksTest {
     }
 
     private static List<String> warnings(String setting) {
-        Config config = config(setting);
+        return warnings(config(setting));
+    }
+
+    private static List<String> warnings(Config config) {
         return LeaseChecks.warnings(config, LeaseChecks.usedLeases(config).get(0), Optional.of("db1"));
     }
 

@@ -1,0 +1,42 @@
+package io.balsa.pekko;
+
+import io.balsa.client.UnavailableException;
+import io.balsa.threads.TimerThread;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
+
+/**
+ * The timers of the leases of one actor system. They do not use its scheduler, whose threads may be busy, but they end
+ * with it.
+ */
+final class LeaseTimers {
+    private final Set<CompletableFuture<Void>> running = ConcurrentHashMap.newKeySet();
+    private volatile boolean closed;
+
+    /** Like {@link TimerThread#pause}, but fails with an {@link UnavailableException} at {@link #close}. */
+    CompletableFuture<Void> pause(Duration time) {
+        CompletableFuture<Void> pause = TimerThread.pause(time);
+        running.add(pause);
+        Future<?> unused = pause.whenComplete((over, failure) -> running.remove(pause));
+        if (closed) {
+            fail(pause);
+        }
+        return pause;
+    }
+
+    int running() {
+        return running.size();
+    }
+
+    void close() {
+        closed = true;
+        running.forEach(LeaseTimers::fail);
+    }
+
+    private static void fail(CompletableFuture<Void> pause) {
+        pause.completeExceptionally(new UnavailableException("the leases are closed with their actor system"));
+    }
+}
