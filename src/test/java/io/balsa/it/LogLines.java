@@ -33,6 +33,10 @@ final class LogLines extends AppenderBase<ILoggingEvent> implements AutoCloseabl
         return lines.stream().anyMatch(line -> line.contains(words));
     }
 
+    void clear() {
+        lines.clear();
+    }
+
     @Override
     public void close() {
         logger.detachAppender(this);

@@ -46,6 +46,11 @@ final class Relays implements AutoCloseable {
         cut.add(new Route(address(sender), receiver));
     }
 
+    /** Ends all cuts. A connection that has lost bytes is closed, and its sender opens another one. */
+    void mend() {
+        cut.clear();
+    }
+
     private static String address(int host) {
         return "127.0.0." + (host + 2);
     }
@@ -67,8 +72,12 @@ final class Relays implements AutoCloseable {
                 Socket to = new Socket(InetAddress.getLoopbackAddress(), behind)) {
             to.setTcpNoDelay(true);
             byte[] bytes = new byte[8192];
-            for (int count = 0; count >= 0; count = from.getInputStream().read(bytes)) {
-                to.getOutputStream().write(bytes, 0, cut.contains(route) ? 0 : count);
+            boolean hasLost = false;
+            for (int count = 0;
+                    count >= 0 && (!hasLost || cut.contains(route));
+                    count = from.getInputStream().read(bytes)) {
+                hasLost |= cut.contains(route);
+                to.getOutputStream().write(bytes, 0, hasLost ? 0 : count);
             }
         } catch (IOException ended) {
             // The sender connects again if both hosts still run.
