@@ -87,7 +87,13 @@ final class LeaseGrant {
             LOG.error("the callback for the loss of the lease {} has failed", caller.leaseName(), failure);
         }
         if (repetitions > 0 && listener.isPresent()) {
-            pause(INTERVAL).thenRunAsync(() -> tell(reason, repetitions - 1), AsyncLocks.CALLBACKS);
+            pause(INTERVAL).thenRunAsync(() -> repeat(reason, repetitions - 1), AsyncLocks.CALLBACKS);
+        }
+    }
+
+    private void repeat(String reason, int repetitions) {
+        if (!ended) {
+            tell(reason, repetitions);
         }
     }
 

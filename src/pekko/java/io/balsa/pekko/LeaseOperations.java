@@ -29,8 +29,8 @@ final class LeaseOperations {
     private boolean running;
 
     /**
-     * The answer to one call. The result and the timeout compete for it. Callbacks of the caller may block, so its stage
-     * completes on a thread of its own, not on those that renew the session and notice its loss.
+     * The answer to one call. The result and the timeout compete for it. Callbacks of the caller may block, so its
+     * stage completes on a thread of its own, not on those that renew the session and notice its loss.
      */
     final class Answer {
         private final CompletableFuture<Boolean> future = new CompletableFuture<>();

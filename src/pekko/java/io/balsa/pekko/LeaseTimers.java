@@ -3,7 +3,7 @@ package io.balsa.pekko;
 import io.balsa.client.UnavailableException;
 import io.balsa.threads.TimerThread;
 import java.time.Duration;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
@@ -13,14 +13,15 @@ import java.util.concurrent.Future;
  * with it.
  */
 final class LeaseTimers {
-    private final Set<CompletableFuture<Void>> running = ConcurrentHashMap.newKeySet();
+    private final Map<Object, CompletableFuture<Void>> running = new ConcurrentHashMap<>();
     private volatile boolean closed;
 
     /** Like {@link TimerThread#pause}, but fails with an {@link UnavailableException} at {@link #close}. */
     CompletableFuture<Void> pause(Duration time) {
         CompletableFuture<Void> pause = TimerThread.pause(time);
-        running.add(pause);
-        Future<?> unused = pause.whenComplete((over, failure) -> running.remove(pause));
+        Object key = new Object();
+        running.put(key, pause);
+        Future<?> unused = pause.whenComplete((over, failure) -> running.remove(key));
         if (closed) {
             fail(pause);
         }
@@ -33,7 +34,7 @@ final class LeaseTimers {
 
     void close() {
         closed = true;
-        running.forEach(LeaseTimers::fail);
+        running.values().forEach(LeaseTimers::fail);
     }
 
     private static void fail(CompletableFuture<Void> pause) {

@@ -22,8 +22,8 @@ import scala.Option;
  * accepts an {@link ActorIdentity} at any time.
  *
  * <p>Messages can be lost, so this actor repeats them until each proxy has confirmed or is known not to exist. It stops
- * when the lease ends, because it must not lead a proxy away from a successor. It is a classic actor, because typed ones
- * have no selections.
+ * when the lease ends, because it must not lead a proxy away from a successor. It is a classic actor, because typed
+ * ones have no selections.
  */
 final class SingletonAnnouncer extends AbstractActorWithTimers {
     /** The path of a typed singleton's manager is this, and then the name of the singleton. */

@@ -125,15 +125,17 @@ final class SplitHistoryIT {
                         new PekkoApplications(folder, 0, Files.readString(nodes.conf()) + SETTINGS)) {
             nodes.startAll();
             start(applications, Collections.nCopies(MEMBERS, ConfigFactory.empty()));
-            play(history, lasts -> {
-                for (String id : nodes.others("node-1")) {
-                    if (lasts) {
-                        nodes.freeze(id);
-                    } else {
-                        nodes.thaw(id);
-                    }
-                }
-            });
+            play(history, lasts -> pauseMost(nodes, lasts));
+        }
+    }
+
+    private static void pauseMost(NodeProcesses nodes, boolean paused) throws Exception {
+        for (String id : nodes.others("node-1")) {
+            if (paused) {
+                nodes.freeze(id);
+            } else {
+                nodes.thaw(id);
+            }
         }
     }
 
