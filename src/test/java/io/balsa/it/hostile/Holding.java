@@ -229,8 +229,8 @@ final class Holding {
         return Duration.ofNanos((long) Math.pow(10, random.nextDouble(4, 9.8)));
     }
 
-    /** Now and then for longer than the time to live, so that holders meet the faults. */
+    /** Before a fault for so long that others are granted what the holder has lost in it. */
     private Duration workTime() {
-        return Duration.ofMillis(random.nextInt(25) == 0 ? random.nextInt(6000) : random.nextInt(20));
+        return Duration.ofMillis(ledger.isFaultAhead() && random.nextBoolean() ? random.nextInt(7000, 10_000) : random.nextInt(20));
     }
 }

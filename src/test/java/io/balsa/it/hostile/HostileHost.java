@@ -34,6 +34,14 @@ public final class HostileHost {
     private final SplittableRandom random;
     private volatile boolean over;
 
+    /** Each comes once in this order, and then they come at random. */
+    private enum Fault {
+        STALL,
+        MAJORITY_GOES,
+        COORDINATION_CLOSES,
+        NODE_GOES
+    }
+
     private HostileHost(long seed) {
         this.random = new SplittableRandom(seed);
     }
@@ -80,9 +88,12 @@ public final class HostileHost {
         played.run();
         long end = System.nanoTime() + time.toNanos();
         for (int round = 0; end - System.nanoTime() > 0; round++) {
-            block(Duration.ofMillis(random.nextInt(4000, 7000)));
-            int kind = round % 2 == 0 ? 0 : round < 6 ? round / 2 + 1 : random.nextInt(1, 4);
-            Mischief.expecting(ledger, "a fault of kind " + kind, () -> fault(kind));
+            block(Duration.ofMillis(random.nextInt(3000, 6000)));
+            Fault fault = Fault.values()[round < Fault.values().length ? round : random.nextInt(Fault.values().length)];
+            ledger.announceFault(true);
+            block(Duration.ofSeconds(1));
+            ledger.announceFault(false);
+            Mischief.expecting(ledger, fault.name(), () -> play(fault));
         }
         Mischief.expecting(ledger, "the last checks", this::finish);
     }
@@ -152,17 +163,17 @@ public final class HostileHost {
         return thread;
     }
 
-    private void fault(int kind) {
+    private void play(Fault fault) {
         int victim = random.nextInt(PROGRAMS);
-        ledger.count("fault " + kind);
-        switch (kind) {
-            case 0 -> {
+        ledger.count(fault.name());
+        switch (fault) {
+            case STALL -> {
                 programs.get(victim).connection().submit(Program.stall(OUTAGE));
                 block(OUTAGE);
             }
-            case 1 -> restart(List.of(victim));
-            case 2 -> programs.get(victim).replaceCoordination();
-            default -> restart(List.of(victim, (victim + 1) % PROGRAMS));
+            case MAJORITY_GOES -> restart(List.of(victim, (victim + 1) % PROGRAMS));
+            case COORDINATION_CLOSES -> programs.get(victim).replaceCoordination();
+            case NODE_GOES -> restart(List.of(victim));
         }
     }
 

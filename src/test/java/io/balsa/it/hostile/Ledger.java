@@ -24,6 +24,7 @@ final class Ledger {
     private final Map<Object, Call> calls = new HashMap<>();
     private final Map<String, Long> counts = new TreeMap<>();
     private final List<String> violations = new ArrayList<>();
+    private volatile boolean faultAhead;
 
     /**
      * A program that has got a permit and has not begun to release it.
@@ -93,6 +94,15 @@ final class Ledger {
                 .filter(call -> System.nanoTime() - call.since() > LONGEST_CALL.toNanos())
                 .findFirst()
                 .ifPresent(call -> violate(HANGS + call.what()));
+    }
+
+    /** Holders that know of the next fault keep what they hold through it. */
+    void announceFault(boolean ahead) {
+        faultAhead = ahead;
+    }
+
+    boolean isFaultAhead() {
+        return faultAhead;
     }
 
     synchronized void count(String what) {
