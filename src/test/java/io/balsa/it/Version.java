@@ -20,11 +20,12 @@ record Version(String name, Path home, String settings) {
     static final Version TODAY = new Version("today", Shell.HOME, "");
 
     /**
-     * Returns this build, with a setting that keeps the cluster from formats that released nodes do not read, so that
-     * those can return.
+     * Returns this build, with a setting that keeps the cluster from formats that the release does not read, so that
+     * its nodes can return.
      */
-    static final Version TODAY_HELD_BACK =
-            new Version("today, held back", Shell.HOME, "raft.format-level = " + FormatLevel.FIRST + "\n");
+    static Version todayHeldBackFor(Release release) {
+        return new Version("today, held back", Shell.HOME, "raft.format-level = " + release.formatLevel() + "\n");
+    }
 
     /** Returns a released version: the distribution of this build with the released classes, and their names. */
     static Version of(Release release, Path folder) throws IOException {
@@ -36,9 +37,14 @@ record Version(String name, Path home, String settings) {
                 Files.copy(file, copy, StandardCopyOption.COPY_ATTRIBUTES);
             }
         }
-        Files.copy(release.file("balsa.jar"), home.resolve("lib/balsa-" + release + ".jar"));
-        Path client = home.resolve("bin/client.sh");
-        Files.writeString(client, Files.readString(client).replace("io.balsa.cli.ClientMain", "io.balsa.cli.Client"));
+        for (Path jar : release.jars()) {
+            String name = jar.getFileName().toString().replace(".jar", "-" + release + ".jar");
+            Files.copy(jar, home.resolve("lib").resolve(name));
+        }
+        if (release.formatLevel() == FormatLevel.FIRST) {
+            Path client = home.resolve("bin/client.sh");
+            Files.writeString(client, Files.readString(client).replace("cli.ClientMain", "cli.Client"));
+        }
         return new Version(release.toString(), home, "");
     }
 

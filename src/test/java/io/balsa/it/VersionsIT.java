@@ -76,7 +76,7 @@ final class VersionsIT {
             released.start(nodes, nodes.ids());
             nodes.awaitLeader();
             check(Version.TODAY.ask(nodes, VERBS));
-            notes = replaceUnderLoad(nodes, released);
+            notes = replaceUnderLoad(nodes, release, released);
             nodes.awaitEqualLogs();
             check(released.ask(nodes, VERBS));
         }
@@ -85,12 +85,12 @@ final class VersionsIT {
     }
 
     /** Up, back while that is possible, and up for good. */
-    private static List<ContendingClient.Note> replaceUnderLoad(NodeProcesses nodes, Version released)
+    private static List<ContendingClient.Note> replaceUnderLoad(NodeProcesses nodes, Release release, Version released)
             throws Exception {
         try (CounterClient counterClient = CounterClient.start(nodes.connect(), "pulse", PAUSE);
                 ContendingClients contendingClients =
                         new ContendingClients(List.of(nodes.connect(), nodes.connect()), CLIENTS, PAUSE)) {
-            replaceAll(nodes, Version.TODAY_HELD_BACK, Turn.LEADER_LAST, counterClient);
+            replaceAll(nodes, Version.todayHeldBackFor(release), Turn.LEADER_LAST, counterClient);
             replaceAll(nodes, released, Turn.LEADER_LAST, counterClient);
             replaceAll(nodes, Version.TODAY, Turn.LEADER_FIRST, counterClient);
             nodes.await("the newest formats are in use", () -> nodes.ids().stream()

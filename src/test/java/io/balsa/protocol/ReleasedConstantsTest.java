@@ -26,7 +26,7 @@ final class ReleasedConstantsTest {
     @ParameterizedTest
     @MethodSource("releases")
     void keepTheirNames(Release release) throws Exception {
-        List<Enum<?>> constants = constants(release.file("balsa.jar"));
+        List<Enum<?>> constants = constants(release.jars().get(0));
 
         assertThat(constants).hasSizeGreaterThan(20).allSatisfy(constant -> {
             Class<?> today = Class.forName(constant.getDeclaringClass().getName());

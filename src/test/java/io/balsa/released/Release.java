@@ -1,5 +1,8 @@
 package io.balsa.released;
 
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import io.balsa.model.FormatLevel;
 import io.balsa.sim.SimDisk;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -31,6 +34,21 @@ public record Release(Path folder) {
 
     public Path file(String name) {
         return folder.resolve(name);
+    }
+
+    /** Returns what must be found in the data, besides the keys. */
+    public Config expected() {
+        return ConfigFactory.parseFile(file("expected.conf").toFile());
+    }
+
+    /** Returns the newest format level that this release reads. */
+    public int formatLevel() {
+        return expected().hasPath("format-level") ? expected().getInt("format-level") : FormatLevel.FIRST;
+    }
+
+    /** Returns the jars with the classes of this release, the core first. */
+    public List<Path> jars() {
+        return Stream.of("balsa-core.jar", "balsa.jar").map(this::file).filter(Files::exists).toList();
     }
 
     /** Returns the data folders of the nodes, by node name. */

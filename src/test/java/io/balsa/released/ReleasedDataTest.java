@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.fail;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
 import io.balsa.config.NodeConfig;
 import io.balsa.config.Settings;
 import io.balsa.kv.KvCommand;
@@ -62,7 +61,7 @@ final class ReleasedDataTest {
             for (Optional<Snapshot> beginning : beginnings) {
                 RestoredStore restoredStore = new RestoredStore(KIT, storage, beginning);
                 assertThat(pairs(restoredStore)).as("from %s", beginning).isEqualTo(pairs);
-                checkSession(restoredStore, expected(release).getConfig("session"));
+                checkSession(restoredStore, release.expected().getConfig("session"));
                 assertThat(pairs(restoredStore)).as("after repetitions").isEqualTo(pairs);
             }
         }
@@ -72,7 +71,7 @@ final class ReleasedDataTest {
     @MethodSource("folders")
     void isReadByTheNodeItBelongsTo(Release release, String node, SimDisk disk) {
         Settings settings = NodeConfig.load(release.file(node + ".conf")).settings();
-        Config wanted = expected(release).getConfig("entry");
+        Config wanted = release.expected().getConfig("entry");
         List<LogEntry> entries = new ArrayList<>();
         try (FolderCheck check = FolderCheck.of(disk)) {
             assertThat(check.identity().clusterId()).isEqualTo(settings.clusterId());
@@ -100,11 +99,7 @@ final class ReleasedDataTest {
         }
     }
 
-    private static Config expected(Release release) {
-        return ConfigFactory.parseFile(release.file("expected.conf").toFile());
-    }
-
-    private static List<Optional<Snapshot>> beginnings(Storage storage) {
+    static List<Optional<Snapshot>> beginnings(Storage storage) {
         List<Optional<Snapshot>> beginnings = new ArrayList<>();
         storage.snapshots().list().forEach(file -> beginnings.add(Optional.of(file.snapshot())));
         if (storage.log().firstIndex() == 1) {
@@ -117,10 +112,11 @@ final class ReleasedDataTest {
         byte[] key = session.getString("increments").getBytes(StandardCharsets.UTF_8);
         byte[] command = new KvCommand.Increment(key, 1).encode();
         List<Long> answers = session.getLongList("answers");
-        for (int sequence = 1; sequence <= answers.size(); sequence++) {
-            Submitted told = restoredStore.submit(new Payload.Command(session.getLong("id"), sequence, 0, command));
+        long first = session.hasPath("first-sequence") ? session.getLong("first-sequence") : 1;
+        for (int i = 0; i < answers.size(); i++) {
+            Submitted told = restoredStore.submit(new Payload.Command(session.getLong("id"), first + i, 0, command));
             assertThat(told.statuses()).containsExactly(Status.DONE);
-            assertThat(KvReply.decode(told.replies()[0]).number()).isEqualTo(answers.get(sequence - 1));
+            assertThat(KvReply.decode(told.replies()[0]).number()).isEqualTo(answers.get(i));
         }
     }
 

@@ -3,10 +3,12 @@ package io.balsa.released;
 import com.typesafe.config.ConfigFactory;
 import io.balsa.config.NodeConfig;
 import io.balsa.config.Settings;
+import io.balsa.coordination.CoordinationMachines;
 import io.balsa.journal.LogReader;
 import io.balsa.kv.KeyValueMachine;
 import io.balsa.machine.AppliedIndex;
 import io.balsa.machine.Applier;
+import io.balsa.machine.NamedMachines;
 import io.balsa.machine.OpenQueries;
 import io.balsa.machine.snapshot.SnapshotWriter;
 import io.balsa.model.Entries;
@@ -26,7 +28,7 @@ import org.apache.pekko.actor.testkit.typed.javadsl.FishingOutcomes;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** Restores the key-value store from a data folder like a server, but without the server. */
+/** Restores the keys and locks from a data folder like a server, but without the server. */
 final class RestoredStore {
     private static final Duration LIMIT = Duration.ofMinutes(1);
 
@@ -40,6 +42,7 @@ final class RestoredStore {
     private final TestProbe<SnapshotWriter.Command> writer;
     private final ActorRef<Applier.Command> applier;
     private final KeyValueMachine machine = new KeyValueMachine();
+    private final NamedMachines machines = CoordinationMachines.beside(machine);
     private LogEntry last;
 
     /**
@@ -52,7 +55,7 @@ final class RestoredStore {
         client = kit.createTestProbe();
         writer = kit.createTestProbe();
         applier = kit.spawn(Applier.create(new Applier.Parts(
-                machine,
+                machines,
                 kit.spawn(LogReader.create(storage.log(), storage.snapshots())),
                 raft.getRef(),
                 new AppliedIndex(),
@@ -66,6 +69,21 @@ final class RestoredStore {
 
     KeyValueMachine machine() {
         return machine;
+    }
+
+    NamedMachines machines() {
+        return machines;
+    }
+
+    /** Applies one more entry, at the log time of the last one. */
+    void apply(Payload payload) {
+        apply(last.time(), payload);
+    }
+
+    /** Applies one more entry, at a log time in ms. */
+    void apply(long time, Payload payload) {
+        last = new LogEntry(new EntryId(last.index() + 1, last.term()), time, payload);
+        commit(List.of(Entries.of(last)), List.of());
     }
 
     /** Applies one more command and returns its answer. */
