@@ -4,7 +4,6 @@ import io.balsa.Consistency;
 import io.balsa.config.Settings;
 import io.balsa.config.Settings.Timing;
 import io.balsa.machine.Applier;
-import io.balsa.machine.SessionMachine;
 import io.balsa.model.Entries;
 import io.balsa.model.EntryId;
 import io.balsa.model.FormatLevel;
@@ -39,23 +38,20 @@ import org.apache.pekko.actor.typed.javadsl.ReceiveBuilder;
 final class Leader extends Role implements Observer.Leadership {
     static final String NAME = "Leader";
 
-    /** How long the log may be without an entry while something will expire, in milliseconds. */
-    private static final long LONGEST_SILENCE = 60_000;
-
     private final Replication replication;
     private final Pending pending = new Pending();
     private final LeaderReads reads = new LeaderReads();
     private final LeadershipTransfer leadershipTransfer;
     private final Reconfiguration reconfiguration;
     private final long electedAt;
-    private final long timeAtElection;
+    private final LeaderTime time;
     private final long firstOfTerm;
 
     private Leader(Node node) {
         super(node);
         this.electedAt = node.clock().now();
         node.stallDetector().elected(electedAt);
-        this.timeAtElection = node.logTime();
+        this.time = new LeaderTime(node.clock(), electedAt, node.logTime());
         this.firstOfTerm = node.log().last().index() + 1;
         this.replication = new Replication(node);
         this.leadershipTransfer = new LeadershipTransfer(node, replication);
@@ -164,10 +160,10 @@ final class Leader extends Role implements Observer.Leadership {
     /** Creates entries of this term from the payloads and sends them to this server's disk and to all followers. */
     private Entries append(List<Payload> payloads) {
         long next = node.log().last().index() + 1;
-        long time = currentLogTime();
+        long now = time.now();
         List<LogEntry> entries = new ArrayList<>(payloads.size());
         for (Payload payload : payloads) {
-            entries.add(new LogEntry(new EntryId(next++, node.currentTerm()), time, payload));
+            entries.add(new LogEntry(new EntryId(next++, node.currentTerm()), now, payload));
         }
         Entries block = Entries.of(entries);
         node.append(block);
@@ -241,6 +237,7 @@ final class Leader extends Role implements Observer.Leadership {
             return reject(request, refusal.orElse(Reason.UNSUPPORTED));
         }
         Entries block = append(payloads);
+        time.requestedAt(block.timeAt(block.last().index()));
         Applier.Waiting answer = new Applier.Waiting(block.first(), block.last(), request.client(), request.request());
         pending.add(new Pending.Batch(answer, block.bytes(), node.clock().now()));
         advanceCommit();
@@ -429,25 +426,13 @@ final class Leader extends Role implements Observer.Leadership {
      * Appends an empty entry when the time has come for something in the state to expire, and the log has no entry of
      * that time yet. All servers remove it when they apply this entry, so they do it at the same index.
      *
-     * <p>The next leader continues from the time of the last entry. So if the log had no entry for long, things would
-     * expire that much too late. To prevent this, the leader also appends an entry after each {@link #LONGEST_SILENCE},
-     * as long as there is something that will expire.
+     * <p>Until then, such entries hand the time that has passed to the next leader; see {@link LeaderTime}.
      */
     private void appendForExpiry() {
-        long expiry = node.nextExpiry();
-        if (expiry == SessionMachine.NEVER || expiry <= node.logTime()) {
-            return;
-        }
-        long now = currentLogTime();
-        if ((expiry <= now || now - node.logTime() >= LONGEST_SILENCE)
-                && refusal().isEmpty()) {
+        if (time.needsEntry(node.nextExpiry(), node.logTime()) && refusal().isEmpty()) {
             append(List.of(new Payload.NoOp()));
             advanceCommit();
         }
-    }
-
-    private long currentLogTime() {
-        return timeAtElection + node.clock().millisSince(electedAt);
     }
 
     @Override

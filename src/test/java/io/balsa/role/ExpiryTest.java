@@ -18,6 +18,8 @@ import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Something in the state machine expires at the first entry whose time has reached its expiry. When no client writes,
@@ -25,10 +27,11 @@ import org.junit.jupiter.api.Test;
  */
 final class ExpiryTest {
     /** Log time in ms. It begins with 0 when the first leader is elected. */
-    private static final int EXPIRY = 1000;
+    private static final int EXPIRY = 200;
 
     private final ServerHarness server = new ServerHarness(3);
     private final TestProbe<ClientReply> client = server.kit().createTestProbe();
+    private long logTime;
 
     @BeforeEach
     void lead() {
@@ -46,20 +49,20 @@ final class ExpiryTest {
         server.expireAt(EXPIRY);
         submit();
         follow(3);
-        beat(3, EXPIRY - 200);
-        assertThat(lastIndex()).as("before the expiry").isEqualTo(3);
+        server.awaitApplied(3);
+        beat(3, EXPIRY - 100);
+        assertThat(newEntries()).as("before the expiry").allMatch(entry -> entry.time() < EXPIRY);
 
-        server.received(N2);
-        beat(3, 1000);
-        assertThat(lastIndex()).as("while it is not committed").isEqualTo(4);
-        assertThat(newEntries()).singleElement().satisfies(entry -> {
+        beat(3, 2000);
+        assertThat(newEntries()).as("while it is not committed").singleElement().satisfies(entry -> {
             assertThat(entry.payload()).isInstanceOf(Payload.NoOp.class);
             assertThat(entry.time()).isGreaterThanOrEqualTo(EXPIRY);
         });
 
-        follow(4);
-        beat(4, 2000);
-        assertThat(lastIndex()).as("after it was applied").isEqualTo(4);
+        long last = lastIndex();
+        follow(last);
+        beat(last, 2000);
+        assertThat(lastIndex()).as("after it was applied").isEqualTo(last);
     }
 
     @Test
@@ -87,10 +90,10 @@ final class ExpiryTest {
         assertThat(lastIndex()).isEqualTo(4);
     }
 
-    /** The next leader continues from the time of the last entry. */
     @Test
-    void logTimeIsKeptRecentWhileSomethingWillExpire() {
-        server.expireAt(100_000);
+    void somethingFarAwayCostsAnEntryAMinute() {
+        beat(2, 480_000);
+        server.expireAt(86_400_000);
         submit();
         follow(3);
         beat(3, 59_000);
@@ -98,6 +101,45 @@ final class ExpiryTest {
 
         beat(3, 1500);
         assertThat(lastIndex()).isEqualTo(4);
+    }
+
+    /** The next leader continues from the time of the last entry. Every leader here begins with a new process. */
+    @ParameterizedTest
+    @CsvSource({"0, 2000", "0, 3000", "0, 9900", "100000, 2000"})
+    void aTimeToLiveEndsInTimeWhenTheLeaderChangesAgainAndAgain(int before, int eachLeads) {
+        int ttl = 10_000;
+        beat(2, before);
+        server.expireAt(before + ttl);
+        submit();
+        int led = before == 0 ? eachLeads : ttl - 100;
+        keepUp(led);
+        while (logTime() < before + ttl && led <= 2 * ttl) {
+            server.restart();
+            server.lead();
+            for (int left = eachLeads; left > 0 && logTime() < before + ttl; left -= 100) {
+                keepUp(100);
+                led += 100;
+            }
+        }
+
+        assertThat(led).as("ms with a leader; a fifth of twice the time is left for elections").isBetween(ttl, 16_000);
+    }
+
+    /** Lets time pass while n2 takes every entry, and waits until the state machine has applied them. */
+    private void keepUp(int millis) {
+        for (int left = millis; left > 0; left -= 100) {
+            long last = lastIndex();
+            follow(last);
+            server.awaitApplied(last);
+            server.pass(100);
+        }
+        server.awaitDurable();
+    }
+
+    /** Returns the time of the newest entry that n2 was sent. */
+    private long logTime() {
+        newEntries().forEach(entry -> logTime = Math.max(logTime, entry.time()));
+        return logTime;
     }
 
     private void submit() {

@@ -270,6 +270,16 @@ final class ServerHarness implements AutoCloseable {
         }
     }
 
+    /** Waits until the state machine has applied the entry at this index, and the server knows its next expiry. */
+    void awaitApplied(long index) {
+        long end = System.nanoTime() + Duration.ofSeconds(30).toNanos();
+        while (status().applied() < index) {
+            if (System.nanoTime() - end > 0) {
+                throw new AssertionError(index + " is not applied: " + status());
+            }
+        }
+    }
+
     long term() {
         return status().term();
     }
