@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
@@ -42,6 +43,7 @@ public final class FileDisk implements Disk {
 
     private final Path folder;
     private Optional<Lock> reserved = Optional.empty();
+    private volatile Optional<HeldLock> held = Optional.empty();
 
     /** Creates the folder only when it is first written to. */
     public FileDisk(Path folder) {
@@ -67,12 +69,16 @@ public final class FileDisk implements Disk {
     @Override
     public long room() throws IOException {
         makeFolder(folder);
-        return usable();
+        return usable().orElseThrow(() -> new IOException("the system does not report the free space of " + folder));
     }
 
-    /** Does not use {@link java.nio.file.FileStore}, which needs the mount table. A plain chroot has none. */
-    private long usable() {
-        return folder.toFile().getUsableSpace();
+    /**
+     * Returns the free bytes; empty when the system fails to report them, for which Java answers 0. Does not use {@link
+     * java.nio.file.FileStore}, which needs the mount table. A plain chroot has none.
+     */
+    private OptionalLong usable() {
+        long free = folder.toFile().getUsableSpace();
+        return free == 0 && folder.toFile().getTotalSpace() == 0 ? OptionalLong.empty() : OptionalLong.of(free);
     }
 
     @Override
@@ -130,9 +136,11 @@ public final class FileDisk implements Disk {
         if (!LOCKED.add(real)) {
             throw inUse();
         }
-        Optional<Lock> lock = Optional.empty();
+        Optional<HeldLock> lock = Optional.empty();
         try {
             lock = lock(real);
+            lock.ifPresent(HeldLock::allocate);
+            held = lock;
             return lock.orElseThrow(this::inUse);
         } finally {
             if (lock.isEmpty()) {
@@ -145,7 +153,7 @@ public final class FileDisk implements Disk {
         return new FolderRefusedException("the data folder " + folder + " is in use by another process");
     }
 
-    private static Optional<Lock> lock(Path real) throws IOException {
+    private static Optional<HeldLock> lock(Path real) throws IOException {
         FileChannel channel = FileChannel.open(real.resolve(LOCK), WRITE_ONLY, OwnerOnly.file());
         boolean held = false;
         try {
@@ -188,17 +196,27 @@ public final class FileDisk implements Disk {
 
     /**
      * Turns an exception into a {@link StorageFullException} when the disk is full. Java has no exception for ENOSPC
-     * and EDQUOT, and the system's messages are in the user's language. So the disk counts as full when almost no room
-     * is left. It also counts as full when a write failed and another file of that size cannot be written either,
-     * although the folder can still be changed and synced: then the inodes or a quota are used up, or the file system
-     * never writes in place.
+     * and EDQUOT, and the system's messages are in the user's language. So this method tries what the disk still does.
+     * A disk that is read-only, or of which it cannot tell, has failed.
      *
-     * @param needed how many bytes were to be written; -1 if the failed operation was not a write
+     * @param needed how many bytes were to be written; 0 for a new name, -1 for a sync
      */
-    private IOException detectFull(IOException failure, int needed) {
+    private synchronized IOException detectFull(IOException failure, int needed) {
         boolean known = failure.getClass() != IOException.class && failure.getClass() != FileSystemException.class;
-        boolean full = !known && (usable() < ALMOST_FULL || (needed >= 0 && !hasRoomFor(needed) && canSync()));
+        boolean full = !known
+                && Files.isWritable(folder)
+                && (usable().orElse(Long.MAX_VALUE) < ALMOST_FULL || (needed >= 0 && refusesOnlyGrowth(needed)));
         return full ? new StorageFullException(failure.getMessage()) : failure;
+    }
+
+    /**
+     * Returns whether the inodes or a quota are used up: another file of this size cannot be written either, but what
+     * is there can still be changed and synced. A broken disk refuses both.
+     */
+    private boolean refusesOnlyGrowth(int bytes) {
+        return !hasRoomFor(bytes)
+                && canSync()
+                && (bytes == 0 || held.filter(HeldLock::overwrite).isPresent());
     }
 
     private boolean hasRoomFor(int bytes) {
@@ -226,6 +244,24 @@ public final class FileDisk implements Disk {
 
     /** A lock on a file. The system releases it when the channel is closed or the process ends. */
     private record HeldLock(Path real, FileChannel channel, long since) implements Lock {
+        /** Gives the file its one byte while there is room, so that {@link #overwrite} needs none. */
+        void allocate() {
+            if (real.resolve(LOCK).toFile().length() == 0) {
+                overwrite();
+            }
+        }
+
+        /** Returns whether the disk writes and syncs the byte of this file, which has no meaning. */
+        boolean overwrite() {
+            try {
+                channel.write(ByteBuffer.allocate(1), 0);
+                channel.force(false);
+                return true;
+            } catch (IOException broken) {
+                return false;
+            }
+        }
+
         @Override
         public Duration held() {
             return Duration.ofNanos(System.nanoTime() - since);

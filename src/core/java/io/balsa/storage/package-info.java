@@ -4,7 +4,7 @@
  * <p>The folder holds the server's identity, its term and vote, the log, and snapshots:
  *
  * <pre>
- * lock                    locked by the process that uses the folder
+ * lock                    locked by the process that uses the folder; its byte is overwritten to test the disk
  * identity.json           {@link io.balsa.storage.StorageIdentity}: cluster, group, node, and the folder's own id
  * ballot                  {@link io.balsa.storage.hardstate.HardState}: term, vote, and the storage ids of the peers
  * log/NUMBER.log          {@code Segment}: a part of the log; NUMBER is the index of its first entry

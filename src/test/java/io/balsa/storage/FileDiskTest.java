@@ -2,6 +2,7 @@ package io.balsa.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.balsa.model.EntryId;
 import java.io.IOException;
@@ -179,6 +180,55 @@ final class FileDiskTest {
         file.close();
         Files.delete(link);
         assertThat(parent).isEmptyDirectory();
+    }
+
+    /** Each write to the first page of this process's memory fails with EIO, while the folder can still be synced. */
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void aDiskOnWhichEveryWriteFailsIsNotFull() throws IOException {
+        assertThat(failureOfAWrite(Path.of("/proc/self/mem"), "file", "trial", "lock"))
+                .isInstanceOf(IOException.class)
+                .isNotInstanceOf(StorageFullException.class);
+    }
+
+    /** This is how a quota looks: there is room, and only new bytes are refused. */
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void aDiskThatOnlyOverwritesIsFull() throws IOException {
+        assertThat(failureOfAWrite(Path.of("/dev/full"), "file", "trial")).isInstanceOf(StorageFullException.class);
+    }
+
+    /** The system reports no room for a folder that it cannot reach. */
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void aFolderThatIsGoneIsNotFull() throws IOException {
+        Path folder = Files.createDirectory(parent.resolve("data"));
+        Path link = Files.createSymbolicLink(folder.resolve("file"), Path.of("/proc/self/mem"));
+        try (Disk.File file = new FileDisk(folder).open("file")) {
+            Files.delete(link);
+            Files.delete(folder);
+
+            assertThatThrownBy(() -> file.write(ByteBuffer.allocate(1), 0))
+                    .isInstanceOf(IOException.class)
+                    .isNotInstanceOf(StorageFullException.class);
+        }
+    }
+
+    /** Writes to a locked folder in which some names stand for a device. */
+    private Throwable failureOfAWrite(Path device, String... names) throws IOException {
+        for (String name : names) {
+            Files.createSymbolicLink(parent.resolve(name), device);
+        }
+        FileDisk disk = new FileDisk(parent);
+        Disk.Lock lock = disk.lock();
+        try (lock;
+                Disk.File file = disk.open("file")) {
+            return catchThrowable(() -> file.write(ByteBuffer.allocate(1), 0));
+        } finally {
+            for (String name : names) {
+                Files.deleteIfExists(parent.resolve(name));
+            }
+        }
     }
 
     @Test
