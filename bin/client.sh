@@ -3,6 +3,11 @@
 # JAVA_OPTS has more flags for the JVM.
 set -eu
 
+# The programs of lock and elect get the caller's environment. This script sets variables that the caller may have
+# exported too, so it keeps the caller's in its first two arguments until Java starts.
+set -- "$(export -p)" "${LC_ALL+=$LC_ALL}" "$@"
+unset lib
+
 home=$(readlink -f "$0")
 home=${home%/bin/*}
 . "$home/bin/java.sh"
@@ -20,14 +25,36 @@ if [ -p /dev/stdout ] || [ -S /dev/stdout ]; then pipe=true; fi
 
 archive client
 
+# Java cannot tell the caller's descriptors from its own.
+descriptors=$(
+    for open in /proc/self/fd/*; do
+        [ ! -e "$open" ] || [ "$open" -ef "$0" ] || [ "${open##*/}" -le 2 ] || printf '%s ' "${open##*/}"
+    done
+)
+
+exported=$1 locale=$2
+shift 2
 # Starts fast: a verb ends before the C2 compiler would have warmed up, before inlining pays off, and before the
 # first garbage collection.
-exec "$java" \
+set -- "$java" \
     -XX:TieredStopAtLevel=1 -XX:C1MaxInlineSize=10 -XX:C1MaxInlineLevel=2 -XX:+UseSerialGC -XX:NewRatio=1 -Xshare:auto \
     -XX:+IgnoreUnrecognizedVMOptions --sun-misc-unsafe-memory-access=allow \
     ${archive:+"-XX:SharedArchiveFile=$archive"} ${archive:+"-Xlog:cds*=off"} \
     -Dbalsa.home="$home" -Dbalsa.stdin.terminal=$stdin -Dbalsa.stdout.terminal=$stdout \
-    -Dbalsa.stdout.pipe=$pipe \
+    -Dbalsa.stdout.pipe=$pipe -Dbalsa.caller.locale="$locale" -Dbalsa.caller.descriptors="$descriptors" \
     -Dlogback.configurationFile="$home/conf/logback-client.xml" \
     ${JAVA_OPTS:-} \
     -cp "$lib/*" io.balsa.cli.ClientMain "$@"
+
+# Some shells drop variables with names such as a.b, among them the exported functions of bash. Linux still has them.
+dropped=$(
+    LC_ALL=C sed -z -e '/^[A-Za-z_][A-Za-z0-9_]*=/d' -e '/^[^-=][^=]*=/!d' -e "s/'/'\\\\''/g" -e "s/.*/'&' /" \
+        "/proc/$$/environ" 2>/dev/null | tr -d '\0'
+) || dropped=
+[ -z "$dropped" ] || eval "set -- env $dropped \"\$@\""
+
+set -- "${LC_ALL-}" "$@"
+command eval "$exported" 2>/dev/null || true
+[ -z "$1" ] || export LC_ALL="$1"
+shift
+exec "$@"

@@ -1,8 +1,9 @@
 package io.balsa.cli;
 
+import io.balsa.threads.TimerThread;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Executors;
 
 /** Lets a verb clean up when a signal ends this process, for example end its program and release its lock. */
 final class CleanupAtExit {
@@ -37,7 +38,7 @@ final class CleanupAtExit {
      * Runs the last step of the body. An interrupt does not end this step early, as it would end a wait of this thread.
      */
     static void finish(Runnable step) {
-        CompletableFuture.runAsync(step).join();
+        Verb.onOwnThread("cleanup-step", Executors.callable(step)).join();
     }
 
     /** Removes the hook. If it runs already, waits until the signal has ended the process, with its own exit code. */
@@ -50,6 +51,6 @@ final class CleanupAtExit {
     }
 
     private static void await(CompletableFuture<Void> stage) {
-        stage.completeOnTimeout(null, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS).join();
+        TimerThread.completeAfter(stage, null, TIMEOUT).join();
     }
 }

@@ -10,13 +10,13 @@ import io.balsa.lock.LockCommand;
 import io.balsa.lock.LockQuery;
 import io.balsa.lock.LockState;
 import io.balsa.show.Answer;
+import io.balsa.threads.TimerThread;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -34,7 +34,7 @@ import picocli.CommandLine.Parameters;
             "Each machine calls this with the same NAME. The program runs where the client leads the election, and"
                     + " finds its fence in BALSA_FENCE, as with lock. When the program ends, another client can lead."
                     + " This one takes part again after 1s, or up to 1m if the program ends soon each time, until it is"
-                    + " interrupted.",
+                    + " interrupted. The program is started and ended as with lock.",
             "Without a program: shows the leader; exit code 1 when there is none."
         },
         footer = {"", "Example: client.sh elect scheduler --value \"$(hostname)\" -- ./scheduler.sh"})
@@ -88,8 +88,11 @@ final class ElectVerb extends Verb {
         GuardedProgram program = GuardedProgram.of(client, command, timeToLive.get());
         CleanupAtExit.run(() -> untilInterrupted(() -> {
             requireElection(throughOutages(client, () -> state(client)));
-            try (Coordination shared = client.cluster().coordination(timeToLive.get())) {
+            Coordination shared = client.cluster().coordination(timeToLive.get());
+            try {
                 leadAgainAndAgain(client, shared.election(name), candidate, program);
+            } finally {
+                CleanupAtExit.finish(shared::close);
             }
         }));
     }
@@ -115,7 +118,7 @@ final class ElectVerb extends Verb {
             Duration pause = rejoinPause.after(end.run());
             client.output()
                     .remark(name + ": " + end.text() + "; this client takes part again in " + pause.toSeconds() + "s");
-            await(new CompletableFuture<>().completeOnTimeout(null, pause.toMillis(), TimeUnit.MILLISECONDS));
+            await(TimerThread.pause(pause));
         }
     }
 

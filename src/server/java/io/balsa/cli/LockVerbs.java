@@ -36,7 +36,8 @@ final class LockVerbs {
                 "The program finds the fence of the lock in BALSA_FENCE. This number is larger than those of all"
                         + " earlier holders: a storage that refuses smaller ones is safe from a holder that was"
                         + " paused.",
-                "After kill -9 of this client, its program runs on, and loses the lock after --ttl."
+                "When the program ends, the lock is lost, or this client ends, all processes of the program are"
+                        + " ended, also those in the background."
             },
             footer = {
                 "",

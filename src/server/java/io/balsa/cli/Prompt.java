@@ -2,6 +2,7 @@ package io.balsa.cli;
 
 import io.balsa.cli.typing.HistoryFile;
 import io.balsa.cli.typing.Suggestions;
+import io.balsa.threads.TimerThread;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -9,13 +10,13 @@ import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.jline.reader.Candidate;
 import org.jline.reader.EndOfFileException;
 import org.jline.reader.LineReader;
@@ -38,7 +39,7 @@ final class Prompt {
     private static final List<String> EXIT_WORDS = List.of("exit", "quit");
 
     /** How long Tab waits for the cluster to name its members, ms. */
-    private static final long TAB_TIMEOUT_MS = 700;
+    private static final Duration TAB_TIMEOUT = Duration.ofMillis(700);
 
     private final ClientMain client;
     private final Suggestions suggestions;
@@ -166,8 +167,9 @@ final class Prompt {
             ids.addAll(addresses.addresses().keySet());
         }
         Cluster cluster = client.cluster();
-        ids.addAll(CompletableFuture.supplyAsync(() -> cluster.view().nodes().navigableKeySet())
-                .completeOnTimeout(new TreeSet<>(), TAB_TIMEOUT_MS, TimeUnit.MILLISECONDS)
+        CompletableFuture<Collection<String>> asked =
+                Verb.onOwnThread("members", () -> cluster.view().nodes().keySet());
+        ids.addAll(TimerThread.completeAfter(asked, new TreeSet<>(), TAB_TIMEOUT)
                 .exceptionally(silent -> new TreeSet<>())
                 .join());
         return ids;

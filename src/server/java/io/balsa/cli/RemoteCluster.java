@@ -22,6 +22,7 @@ import io.balsa.protocol.reply.AdminReply.Status;
 import io.balsa.protocol.reply.AdminReply.Transferred;
 import io.balsa.show.ClusterView;
 import io.balsa.show.Survey;
+import io.balsa.threads.TimerThread;
 import io.balsa.tls.TlsProbe;
 import java.time.Duration;
 import java.util.List;
@@ -29,7 +30,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /** A cluster that is reached over the network. Opens one connection, when the first request needs it. */
@@ -143,7 +143,7 @@ final class RemoteCluster implements Cluster {
         TlsProbe probe = new TlsProbe(STEP_TIMEOUT);
         long deadline = System.nanoTime() + SEARCH_TIMEOUT.toNanos();
         return clusterAddresses.addresses().values().stream()
-                .takeWhile(address -> System.nanoTime() < deadline)
+                .takeWhile(address -> System.nanoTime() - deadline < 0)
                 .map(PeerAddress::parse)
                 .flatMap(server -> reason(server, probe.ask(server)).stream())
                 .findFirst();
@@ -158,8 +158,7 @@ final class RemoteCluster implements Cluster {
                 }
             });
         }
-        return answer.completeOnTimeout(false, STEP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-                .join();
+        return TimerThread.completeAfter(answer, false, STEP_TIMEOUT).join();
     }
 
     private Optional<String> reason(PeerAddress server, TlsProbe.Verdict verdict) {

@@ -8,8 +8,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine;
+import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /** Turns an error of the command line parser into a message and a hint with the right usage. */
@@ -31,6 +34,27 @@ final class UsageErrors {
             return Failure.usage(name(at) + " alone is not a verb", verbsBelow(at) + help(at));
         }
         return Failure.usage(plain(wrong.getMessage()), (isVerb(at) ? synopsis(at) : "") + help(at));
+    }
+
+    /**
+     * Refuses an option of the client among the words of a program, as in {@code lock a df -h}.
+     *
+     * @throws ParameterException when there is one, because the user may have meant it for the program
+     */
+    static void refuseOptionsInCommand(ParseResult parsed) {
+        ParseResult verb = parsed.hasSubcommand() ? parsed.subcommand() : parsed;
+        boolean runsProgram = verb.commandSpec().userObject() instanceof LockVerbs.Lock
+                || verb.commandSpec().userObject() instanceof ElectVerb;
+        Optional<ArgSpec> option = verb.matchedArgs().stream()
+                .dropWhile(word -> !(runsProgram && word.paramLabel().equals("COMMAND")))
+                .filter(ArgSpec::isOption)
+                .findFirst();
+        if (option.isPresent()) {
+            throw new ParameterException(
+                    verb.commandSpec().commandLine(),
+                    ((OptionSpec) option.get()).shortestName()
+                            + " stands among the words of the program; put the client's options first, then --");
+        }
     }
 
     /** Returns picocli's message without its technical terms. */

@@ -3,12 +3,14 @@ package io.balsa.cli;
 import io.balsa.cli.show.Output;
 import io.balsa.kv.KvCommand;
 import io.balsa.show.Answer;
+import io.balsa.threads.OwnThreads;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.locks.LockSupport;
@@ -82,6 +84,20 @@ abstract class Verb implements Callable<Integer> {
             }
             throw Failure.of(failed.getCause());
         }
+    }
+
+    /** Runs a task that blocks on a new thread. */
+    static <T> CompletableFuture<T> onOwnThread(String name, Callable<T> task) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        Runnable run = () -> {
+            try {
+                result.complete(task.call());
+            } catch (Exception | Error failure) {
+                result.completeExceptionally(failure);
+            }
+        };
+        OwnThreads.named(name).newThread(run).start();
+        return result;
     }
 
     /** Runs a verb that has no end of its own, until the user interrupts it. */

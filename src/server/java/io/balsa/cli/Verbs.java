@@ -186,6 +186,10 @@ final class Verbs {
         line.setCaseInsensitiveEnumValuesAllowed(true);
         line.setParameterExceptionHandler(
                 (wrong, args) -> report(client, UsageErrors.of(UnknownOption.orElse(wrong, args))));
+        line.setExecutionStrategy(parsed -> {
+            UsageErrors.refuseOptionsInCommand(parsed);
+            return new CommandLine.RunLast().execute(parsed);
+        });
         line.setExecutionExceptionHandler((thrown, at, parsed) -> failed(client, thrown));
         return line;
     }

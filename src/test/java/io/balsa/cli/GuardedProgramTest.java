@@ -2,7 +2,9 @@ package io.balsa.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.fail;
 
+import io.balsa.threads.OwnThreads;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -13,17 +15,24 @@ import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs small shell scripts, which write what the test must know into a pipe. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class GuardedProgramTest {
     private static final Duration GRACE = Duration.ofMillis(300);
+    private static final Executor THREADS =
+            task -> OwnThreads.named("test").newThread(task).start();
 
     private final CompletableFuture<String> lost = new CompletableFuture<>();
     private final List<ProcessHandle> started = new CopyOnWriteArrayList<>();
@@ -50,15 +59,14 @@ final class GuardedProgramTest {
 
     @Test
     void aProgramOfAScriptDoesNotReadTheScript() {
-        GuardedProgram program = new GuardedProgram(List.of("sh", "-c", "read line; exit $?"), false, GRACE);
+        GuardedProgram program = program(false, "sh", "-c", "read line; exit $?");
 
         assertThat(program.run(1, lost)).as("the end of the input").hasValue(1);
     }
 
     @Test
     void aProgramThatCannotBeStartedHasACodeOfItsOwn() {
-        GuardedProgram program =
-                new GuardedProgram(List.of(folder.resolve("none").toString()), true, GRACE);
+        GuardedProgram program = program(true, folder.resolve("none").toString());
 
         assertThatThrownBy(() -> program.run(1, lost))
                 .isInstanceOfSatisfying(
@@ -72,7 +80,7 @@ final class GuardedProgramTest {
         OptionalInt ended = script("sleep 300 & echo $! > \"$0\"; wait").run(1, child.thenApply(running -> "lost"));
 
         assertThat(ended).isEmpty();
-        assertThat(child.join()).returns(false, GuardedProgram::isRunning);
+        assertThat(child.join()).returns(false, ProgramProcesses::isRunning);
     }
 
     @Test
@@ -83,7 +91,7 @@ final class GuardedProgramTest {
                 .run(1, program.thenApply(running -> "lost"));
 
         assertThat(ended).isEmpty();
-        assertThat(program.join()).returns(false, GuardedProgram::isRunning);
+        assertThat(program.join()).returns(false, ProgramProcesses::isRunning);
     }
 
     @Test
@@ -94,8 +102,65 @@ final class GuardedProgramTest {
 
         assertThatThrownBy(() -> script("echo $$ > \"$0\"; exec sleep 300").run(1, lost))
                 .isInstanceOf(Verb.Interrupted.class);
-        assertThat(interruption).succeedsWithin(GRACE);
-        assertThat(program.join()).returns(false, GuardedProgram::isRunning);
+        assertThat(interruption).succeedsWithin(Duration.ofSeconds(30));
+        assertThat(program.join()).returns(false, ProgramProcesses::isRunning);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "setsid", "nohup"})
+    @EnabledOnOs(OS.LINUX)
+    void aWorkerWhoseParentHasEndedEndsWhenTheLockIsLost(String prefix) {
+        CompletableFuture<ProcessHandle> worker = child();
+
+        OptionalInt ended = script("echo $(" + prefix + " sleep 300 >/dev/null 2>&1 & echo $!) > \"$0\"; sleep 300")
+                .run(1, worker.thenApply(running -> "lost"));
+
+        assertThat(ended).isEmpty();
+        assertThat(worker.join()).returns(false, ProgramProcesses::isRunning);
+    }
+
+    @Test
+    void aChildWithoutAnEnvironmentIsKilledAfterItsParentHasEnded() {
+        CompletableFuture<ProcessHandle> child = child();
+
+        OptionalInt ended = script("env -i sh -c 'trap \"\" TERM; echo $$; exec sleep 300' > \"$0\" & wait")
+                .run(1, child.thenApply(running -> "lost"));
+
+        assertThat(ended).isEmpty();
+        assertThat(child.join()).returns(false, ProgramProcesses::isRunning);
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void whatAProgramLeavesBehindEndsBeforeTheLockIsReleased() throws IOException {
+        OptionalInt ended = script("sleep 300 & echo $! > \"$0.pid\"; exit 7").run(1, lost);
+
+        long worker = Long.parseLong(Files.readString(Path.of(pipe + ".pid")).strip());
+        ProcessHandle.of(worker).ifPresent(started::add);
+        assertThat(ended).hasValue(7);
+        assertThat(started).noneMatch(ProgramProcesses::isRunning);
+    }
+
+    @Test
+    void theProgramOfAnotherLockRunsOn() {
+        CompletableFuture<ProcessHandle> other = child();
+        CompletableFuture<OptionalInt> otherEnd = CompletableFuture.supplyAsync(
+                () -> script("echo $$ > \"$0\"; exec sleep 300").run(1, lost), THREADS);
+        ProcessHandle running = other.join();
+
+        assertThat(script("true").run(1, new CompletableFuture<>())).hasValue(0);
+
+        assertThat(running).returns(true, ProgramProcesses::isRunning);
+        lost.complete("lost");
+        assertThat(otherEnd.join()).isEmpty();
+    }
+
+    @Test
+    void aProgramIsNotStartedAfterTheLoss() {
+        lost.complete("lost");
+
+        assertThat(program(true, folder.resolve("none").toString()).run(1, lost))
+                .isEmpty();
     }
 
     /** Ends what a mistake has left running. */
@@ -106,22 +171,32 @@ final class GuardedProgramTest {
 
     /** Returns a shell script, which gets the name of the pipe as {@code $0}. */
     private GuardedProgram script(String text) {
-        return new GuardedProgram(List.of("sh", "-c", text, pipe.toString()), true, GRACE);
+        return program(true, "sh", "-c", text, pipe.toString());
+    }
+
+    private static GuardedProgram program(boolean hasInput, String... command) {
+        return new GuardedProgram(List.of(command), hasInput, GRACE, remark -> fail(remark));
     }
 
     /** Returns the process whose id the script writes. */
     private CompletableFuture<ProcessHandle> child() {
-        return firstLine().thenApply(id -> ProcessHandle.of(Long.parseLong(id)).orElseThrow());
+        return firstLine().thenApply(id -> {
+            ProcessHandle child = ProcessHandle.of(Long.parseLong(id)).orElseThrow();
+            started.add(child);
+            return child;
+        });
     }
 
     private CompletableFuture<String> firstLine() {
-        return CompletableFuture.supplyAsync(() -> {
-                    try (BufferedReader reader = Files.newBufferedReader(pipe)) {
-                        return reader.readLine();
-                    } catch (IOException e) {
-                        throw new UncheckedIOException(e);
-                    }
-                })
+        return CompletableFuture.supplyAsync(
+                        () -> {
+                            try (BufferedReader reader = Files.newBufferedReader(pipe)) {
+                                return reader.readLine();
+                            } catch (IOException e) {
+                                throw new UncheckedIOException(e);
+                            }
+                        },
+                        THREADS)
                 .orTimeout(30, TimeUnit.SECONDS);
     }
 }

@@ -6,6 +6,7 @@ import io.balsa.it.Shell.Result;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,7 +17,11 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code client.sh lock} and {@code client.sh elect}: what becomes of their programs and of what they hold. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -35,7 +40,10 @@ final class LockVerbIT {
         }
 
         ProcessHandle program() {
-            return client.children().findFirst().orElseThrow();
+            return client.children()
+                    .filter(child -> !child.info().commandLine().orElse("").contains("balsa-watchdog"))
+                    .findFirst()
+                    .orElseThrow();
         }
 
         int code() throws InterruptedException {
@@ -74,7 +82,18 @@ final class LockVerbIT {
         assertThat(first.err()).isEmpty();
         assertThat(second.code()).isZero();
         assertThat(fence(second.text())).isGreaterThan(fence(first.text()));
-        assertThat(nodes.client("lock", "job", "--", "/nowhere/program").code()).isEqualTo(127);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "3</dev/null"})
+    void aProgramThatIsNotThereIsAnErrorOfTheClient(String descriptor) throws Exception {
+        String client = Shell.HOME.resolve("bin/client.sh").toString();
+        String script = "\"$0\" --config \"$1\" lock job -- /nowhere/program " + descriptor;
+
+        Result result = Shell.run("sh", "-c", script, client, nodes.conf().toString());
+
+        assertThat(result.code()).isEqualTo(127);
+        assertThat(result.err()).startsWith("error: the program cannot be started");
     }
 
     @Test
@@ -112,20 +131,51 @@ final class LockVerbIT {
     }
 
     @Test
-    void aKilledClientLosesTheLockAfterItsTimeToLive() throws Exception {
-        try (Background holder = client("lock", "killed", "--ttl", "6s", "--", "sh", "-c", RUNS_ON)) {
+    void theProgramOfAKilledClientEndsBeforeTheNextOneBegins() throws Exception {
+        String script = "echo $(setsid sleep 600 >/dev/null & echo $!); " + RUNS_ON;
+        try (Background holder = client("lock", "killed", "--ttl", "10s", "--", "sh", "-c", script)) {
+            ProcessHandle worker =
+                    ProcessHandle.of(Long.parseLong(holder.line())).orElseThrow();
             long fence = fence(holder.line());
-            ProcessHandle orphan = holder.program();
+            List<ProcessHandle> parts = List.of(holder.program(), worker);
             holder.client.destroyForcibly();
             try {
-                Result next = nodes.client("lock", "killed", "--wait", "30s", "--", "sh", "-c", "echo $BALSA_FENCE");
+                Result next = nodes.client("lock", "killed", "--wait", "1m", "--", "sh", "-c", "echo $BALSA_FENCE");
 
                 assertThat(next.code()).as(next.err()).isZero();
                 assertThat(fence(next.text())).isGreaterThan(fence);
+                assertThat(parts).allMatch(part -> part.info().command().isEmpty());
             } finally {
-                orphan.destroyForcibly();
+                parts.forEach(ProcessHandle::destroyForcibly);
             }
         }
+    }
+
+    /** Each script runs its program once by itself, and once with the words of {@code lock} before it. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "env -i PATH=\"$PATH\" LC_ALL=C home=h lib=none key=\"it's\" exported=$'\\xe9\\n' a.b=\"c' d\""
+                        + " \"$@\" env | grep -av '^BALSA_\\|^PWD=' | sort | od -c",
+                "job() { echo \"${LC_ALL-none}\"; }; export -f job; unset LC_ALL;"
+                        + " LANG=C \"$@\" bash -c job 7</dev/null",
+                "LC_ALL=C \"$@\" sh -c 'printf \"[%s]\" \"$LC_ALL\" \"$@\"'"
+                        + " sh $'\\xe9' $'\\xe8' '' é $'\\xe7' '' | od -c",
+                "printf '1\\n2\\n' >in; echo old >out; exec 3<in 4>>out; read -r -u 3;"
+                        + " \"$@\" sh -c 'cat \"$0\" - <&3 >&4' <(echo piped); cat out",
+                "rm -f pipe; mkfifo pipe; echo sent >pipe & exec 5<pipe; wait; \"$@\" sh -c 'cat <&5'"
+            })
+    @EnabledOnOs(OS.LINUX)
+    void theProgramHasWhatItsCallerGave(String script, @TempDir Path folder) throws Exception {
+        Path file = Files.writeString(folder.resolve("script"), "cd '" + folder + "'; " + script);
+        String client = Shell.HOME.resolve("bin/client.sh").toString();
+
+        Result alone = Shell.run("bash", file.toString());
+        Result locked = Shell.run("bash", file.toString(), client, "--config=" + nodes.conf(), "lock", "same", "--");
+
+        assertThat(alone.text()).isNotEmpty();
+        assertThat(locked.text()).as(locked.err()).isEqualTo(alone.text());
+        assertThat(locked.err()).isEqualTo(alone.err());
     }
 
     @Test

@@ -48,7 +48,10 @@ public record Release(Path folder) {
 
     /** Returns the jars with the classes of this release, the core first. */
     public List<Path> jars() {
-        return Stream.of("balsa-core.jar", "balsa.jar").map(this::file).filter(Files::exists).toList();
+        return Stream.of("balsa-core.jar", "balsa.jar")
+                .map(this::file)
+                .filter(Files::exists)
+                .toList();
     }
 
     /** Returns the data folders of the nodes, by node name. */

@@ -122,7 +122,9 @@ final class ExpiryTest {
             }
         }
 
-        assertThat(led).as("ms with a leader; a fifth of twice the time is left for elections").isBetween(ttl, 16_000);
+        assertThat(led)
+                .as("ms with a leader; a fifth of twice the time is left for elections")
+                .isBetween(ttl, 16_000);
     }
 
     /** Lets time pass while n2 takes every entry, and waits until the state machine has applied them. */

@@ -1,11 +1,10 @@
 package io.balsa.cli.load;
 
+import io.balsa.threads.TimerThread;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import java.util.concurrent.Phaser;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
@@ -18,7 +17,7 @@ public final class ClosedLoop {
     public static final int MAX_LOOPS = 65_000;
 
     /** Delays the next command after a failure, so that a loop does not spin when no node answers. */
-    private static final Executor RETRY_DELAY = CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS);
+    private static final Duration RETRY_DELAY = Duration.ofMillis(100);
 
     private final long begin = System.nanoTime();
     private final AtomicLong left;
@@ -44,7 +43,7 @@ public final class ClosedLoop {
     /**
      * Starts another loop.
      *
-     * @param send sends one command
+     * @param send sends one command, and does not block
      */
     public void start(Supplier<? extends CompletionStage<?>> send) {
         loops.register();
@@ -78,6 +77,6 @@ public final class ClosedLoop {
         }
         latencyRecorder.failed();
         left.incrementAndGet();
-        RETRY_DELAY.execute(() -> next(send));
+        Future<?> unused = TimerThread.after(RETRY_DELAY, () -> next(send));
     }
 }

@@ -1,0 +1,161 @@
+package io.balsa.cli;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * All processes of one run of a program: the first one, those with the mark of the run in their environment, and the
+ * descendants of both. Only the mark finds a process whose parent has ended, and only Linux shows it.
+ *
+ * <p>This class uses only the JDK, because {@link Watchdog} runs it without libraries.
+ */
+final class ProgramProcesses {
+    /** The variable that holds the marks: one for each run, because a program may run another one under a lock. */
+    static final String MARKS = "BALSA_RUN";
+
+    /** How long to wait for the end of killed processes. */
+    private static final Duration KILL_TIMEOUT = Duration.ofSeconds(2);
+
+    private static final long PAUSE = Duration.ofMillis(5).toNanos();
+
+    private final String mark;
+    private final Set<ProcessHandle> known = new HashSet<>();
+    private boolean interrupted;
+
+    /** @param first the process that was started, if it still exists */
+    ProgramProcesses(String mark, Stream<ProcessHandle> first) {
+        this.mark = mark;
+        first.forEach(known::add);
+    }
+
+    /** Ends a program whose client is gone. Takes the mark, the grace in ms, and the first process id if known. */
+    public static void main(String... args) {
+        Stream<ProcessHandle> first =
+                Stream.of(args).skip(2).flatMap(id -> ProcessHandle.of(Long.parseLong(id)).stream());
+        new ProgramProcesses(args[0], first).end(Duration.ofMillis(Long.parseLong(args[1])), () -> false);
+    }
+
+    /**
+     * Ends all processes: with SIGTERM, and with SIGKILL if they still run after the grace. An interrupt of this thread
+     * is kept for the caller.
+     *
+     * @param urgent ends the grace early when it becomes true
+     * @return the processes that still run, such as those of another user
+     */
+    List<ProcessHandle> end(Duration grace, BooleanSupplier urgent) {
+        BooleanSupplier graceIsOver = after(grace);
+        List<ProcessHandle> rest =
+                signalAndAwait(ProcessHandle::destroy, () -> urgent.getAsBoolean() || graceIsOver.getAsBoolean());
+        if (!rest.isEmpty()) {
+            rest.forEach(ProcessHandle::destroyForcibly);
+            rest = signalAndAwait(ProcessHandle::destroyForcibly, after(KILL_TIMEOUT));
+        }
+        if (interrupted) {
+            Thread.currentThread().interrupt();
+        }
+        return rest;
+    }
+
+    /** Signals the processes, and then those that they have left behind. Returns what runs when the time is over. */
+    private List<ProcessHandle> signalAndAwait(Consumer<ProcessHandle> signal, BooleanSupplier over) {
+        List<ProcessHandle> running = findTwice();
+        while (!running.isEmpty()) {
+            running.forEach(signal);
+            while (!over.getAsBoolean() && running.stream().anyMatch(ProgramProcesses::isRunning)) {
+                pause();
+            }
+            running = findTwice();
+            if (over.getAsBoolean()) {
+                break;
+            }
+        }
+        return running;
+    }
+
+    /** One search can miss a process that is just starting, so only two prove that none is left. */
+    private List<ProcessHandle> findTwice() {
+        List<ProcessHandle> running = find();
+        if (!running.isEmpty()) {
+            return running;
+        }
+        pause();
+        return find();
+    }
+
+    /**
+     * Returns the running processes, each parent before its children. In this order a signal does not let a shell
+     * script start its next command.
+     */
+    private List<ProcessHandle> find() {
+        Map<ProcessHandle, List<ProcessHandle>> children = new HashMap<>();
+        ProcessHandle.allProcesses().forEach(process -> {
+            process.parent().ifPresent(parent -> children.computeIfAbsent(parent, none -> new ArrayList<>())
+                    .add(process));
+            if (isMarked(process)) {
+                known.add(process);
+            }
+        });
+        Set<ProcessHandle> roots = new HashSet<>(known);
+        withDescendants(known, children)
+                .forEach(one -> children.getOrDefault(one, List.of()).forEach(roots::remove));
+        List<ProcessHandle> all = withDescendants(roots, children);
+        known.addAll(all);
+        return all.stream().filter(ProgramProcesses::isRunning).toList();
+    }
+
+    private static List<ProcessHandle> withDescendants(
+            Set<ProcessHandle> roots, Map<ProcessHandle, List<ProcessHandle>> children) {
+        List<ProcessHandle> all = new ArrayList<>(roots);
+        Set<ProcessHandle> seen = new HashSet<>(roots);
+        for (int i = 0; i < all.size(); i++) {
+            children.getOrDefault(all.get(i), List.of()).stream()
+                    .filter(seen::add)
+                    .forEach(all::add);
+        }
+        return all;
+    }
+
+    private boolean isMarked(ProcessHandle process) {
+        try {
+            byte[] environment = Files.readAllBytes(Path.of("/proc/" + process.pid() + "/environ"));
+            return Stream.of(new String(environment, StandardCharsets.ISO_8859_1).split("\0"))
+                    .anyMatch(variable -> variable.startsWith(MARKS + "=") && variable.contains(mark));
+        } catch (IOException hiddenOrGone) {
+            return false;
+        }
+    }
+
+    private void pause() {
+        LockSupport.parkNanos(PAUSE);
+        interrupted |= Thread.interrupted();
+    }
+
+    private static BooleanSupplier after(Duration time) {
+        long end = System.nanoTime() + time.toNanos();
+        return () -> System.nanoTime() - end >= 0;
+    }
+
+    /**
+     * Returns whether a process still runs. A process that has ended stays alive for the JDK until its parent has read
+     * its exit code, which may never happen in a container. But it has no command any more. Of a process of another
+     * user, such as sudo, only the command line can be read.
+     */
+    static boolean isRunning(ProcessHandle process) {
+        ProcessHandle.Info info = process.info();
+        return process.isAlive()
+                && (info.command().isPresent() || info.commandLine().isPresent());
+    }
+}
