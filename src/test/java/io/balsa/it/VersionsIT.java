@@ -46,6 +46,13 @@ final class VersionsIT {
             diagnose
             """;
 
+    /** For releases with locks. The first key expires during the upgrade. */
+    private static final String COORDINATION = """
+            put brief x --ttl 10s
+            put lasting x --ttl 1h
+            lock door -- true
+            """;
+
     @TempDir
     private Path folder;
 
@@ -70,18 +77,25 @@ final class VersionsIT {
     @MethodSource("releases")
     void aClusterIsUpgradedNodeByNodeAndBackUnderLoad(Release release) throws Exception {
         Version released = Version.of(release, folder);
+        String verbs = release.formatLevel() < FormatLevel.THIRD ? VERBS : COORDINATION + VERBS;
         List<ContendingClient.Note> notes;
         try (NodeProcesses nodes = new NodeProcesses(folder)) {
             nodes.clients(PATIENT);
-            released.start(nodes, nodes.ids());
+            (hasOlderFormats(release) ? released : Version.TODAY).start(nodes, nodes.ids());
             nodes.awaitLeader();
-            check(Version.TODAY.ask(nodes, VERBS));
+            check(Version.TODAY.ask(nodes, verbs));
             notes = replaceUnderLoad(nodes, release, released);
             nodes.awaitEqualLogs();
-            check(released.ask(nodes, VERBS));
+            nodes.await("the key has expired", () -> nodes.verb("get", "brief").code() == 1);
+            check(released.ask(nodes, verbs));
         }
         ContendingClients.judge(notes);
         assertThat(notes).hasSizeGreaterThan(100);
+    }
+
+    /** Otherwise nothing is held back, and the cluster begins with this build: the first upgrade would be the last. */
+    private static boolean hasOlderFormats(Release release) {
+        return release.formatLevel() < FormatLevel.NEWEST;
     }
 
     /** Up, back while that is possible, and up for good. */
@@ -90,7 +104,9 @@ final class VersionsIT {
         try (CounterClient counterClient = CounterClient.start(nodes.connect(), "pulse", PAUSE);
                 ContendingClients contendingClients =
                         new ContendingClients(List.of(nodes.connect(), nodes.connect()), CLIENTS, PAUSE)) {
-            replaceAll(nodes, Version.todayHeldBackFor(release), Turn.LEADER_LAST, counterClient);
+            if (hasOlderFormats(release)) {
+                replaceAll(nodes, Version.todayHeldBackFor(release), Turn.LEADER_LAST, counterClient);
+            }
             replaceAll(nodes, released, Turn.LEADER_LAST, counterClient);
             replaceAll(nodes, Version.TODAY, Turn.LEADER_FIRST, counterClient);
             nodes.await("the newest formats are in use", () -> nodes.ids().stream()
