@@ -62,8 +62,8 @@ final class CliPageTest {
               the descriptors are closed and such bytes are replaced.
             - Descriptors above 2 are opened again, so a file shares neither position nor `flock` with the caller. One
               that is open only for writing is appended to. A socket is closed.
-            - The shells set their own variables, such as `PWD` and `SHLVL`. The JVM raises the soft limit of open files,
-              and some JDKs start the program with SIGQUIT blocked.
+            - The shells set their own variables, such as `PWD` and `SHLVL`. The JVM raises the soft limit of open
+              files, and some JDKs start the program with SIGQUIT blocked.
 
             ## Time limits
 
