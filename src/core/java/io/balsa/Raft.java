@@ -32,7 +32,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
  * A Raft server inside your program, with a client of its cluster.
  *
  * <p>All methods may be called from any thread and on any server; the client sends requests to the leader when
- * necessary. Stages complete within {@code raft.client.timeout}, with a value or with one of {@link
+ * necessary. Requests end within {@code raft.client.timeout}, with a value or with one of {@link
  * io.balsa.client.RefusedException} (not carried out, and repeating it will not help), {@link
  * io.balsa.client.UnavailableException} (not carried out, and repeating it may help) and {@link
  * io.balsa.client.OutcomeUnknownException} (may or may not have been carried out). Callbacks run as those of a
@@ -52,6 +52,7 @@ public final class Raft implements ConnectionSource, AutoCloseable {
     private final ActorSystem<EmbeddedGuardian.Command> system;
     private final NodeView view;
     private final CompletableFuture<Connection> connection;
+    private final CompletionStage<Void> ended;
     private final ShutdownHook hook;
     private volatile boolean closed;
 
@@ -60,6 +61,7 @@ public final class Raft implements ConnectionSource, AutoCloseable {
         this.system = system;
         this.view = view;
         this.connection = connection;
+        this.ended = ActorSystemStarter.whenEnded(system).thenRun(this::onEnded);
         this.hook = new ShutdownHook(system, connection);
     }
 
@@ -97,8 +99,6 @@ public final class Raft implements ConnectionSource, AutoCloseable {
                 node.systemName(),
                 ActorSystemStarter.WITHOUT_HOOKS.withFallback(network));
         Raft raft = new Raft(system, environment.view(), connect(recovered, requestQueue));
-        system.getWhenTerminated().thenRun(requestQueue::close).thenRun(environment.view()::stopped);
-        system.getWhenTerminated().thenCompose(ended -> raft.connection.thenAccept(Connection::endRequests));
         if (node.actorSystemConfig().getBoolean(BY_HOOK)) {
             raft.hook.register();
         }
@@ -189,7 +189,7 @@ public final class Raft implements ConnectionSource, AutoCloseable {
      */
     public CompletionStage<Boolean> whenStopped() {
         hook.stopIsAwaited(this::close);
-        return system.getWhenTerminated().thenApplyAsync(ended -> closed, OwnThreads.CALLBACKS);
+        return ended.thenApplyAsync(done -> closed, OwnThreads.CALLBACKS);
     }
 
     /**
@@ -203,11 +203,16 @@ public final class Raft implements ConnectionSource, AutoCloseable {
             closed = true;
         }
         system.tell(EmbeddedGuardian.Order.CLOSE);
-        if (Waits.uninterruptibly(system.getWhenTerminated(), CLOSE_TIMEOUT)) {
+        if (Waits.uninterruptibly(ended, CLOSE_TIMEOUT)) {
             Future<?> unused = connection.thenAccept(Connection::close);
         } else {
             system.terminate();
         }
+    }
+
+    private void onEnded() {
+        view.stopped();
+        Future<?> unused = connection.thenAccept(Connection::endRequests);
     }
 
     private void awaitRecovery() {

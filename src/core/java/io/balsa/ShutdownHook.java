@@ -1,6 +1,7 @@
 package io.balsa;
 
 import io.balsa.client.Connection;
+import io.balsa.config.system.ActorSystemStarter;
 import io.balsa.protocol.Local;
 import io.balsa.threads.OwnThreads;
 import io.balsa.threads.TimerThread;
@@ -40,7 +41,7 @@ final class ShutdownHook {
             system.terminate();
             throw alreadyEnding;
         }
-        system.getWhenTerminated().thenRun(this::remove);
+        ActorSystemStarter.whenEnded(system).thenRun(this::remove);
     }
 
     /** Notes that the program may wait for the end of the server, and how to close it then. */

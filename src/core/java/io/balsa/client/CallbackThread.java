@@ -9,7 +9,10 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -70,9 +73,54 @@ final class CallbackThread {
         }
     }
 
+    /** The future of an answer, or one that depends on it. A callback that waited for it would wait for itself. */
+    private final class Stage<T> extends CompletableFuture<T> {
+        private final CompletableFuture<?> answer;
+
+        Stage() {
+            this.answer = this;
+        }
+
+        private Stage(CompletableFuture<?> answer) {
+            this.answer = answer;
+        }
+
+        @Override
+        public <U> CompletableFuture<U> newIncompleteFuture() {
+            return new Stage<>(answer);
+        }
+
+        @Override
+        public T join() {
+            refuseCallback();
+            return super.join();
+        }
+
+        @Override
+        public T get() throws InterruptedException, ExecutionException {
+            refuseCallback();
+            return super.get();
+        }
+
+        @Override
+        public T get(long timeout, TimeUnit unit) throws InterruptedException, ExecutionException, TimeoutException {
+            refuseCallback();
+            return super.get(timeout, unit);
+        }
+
+        private void refuseCallback() {
+            if (!answer.isDone() && !isDone() && isCurrentThread()) {
+                IllegalStateException mistake = new IllegalStateException("a callback of a stage waits for a later"
+                        + " stage of the same client. That request goes on. Use thenCompose instead of join or get");
+                LOG.error("a wait was refused", mistake);
+                throw mistake;
+            }
+        }
+    }
+
     /** The result of a request on its way to the future of the program. */
     private final class Answer<T> implements BiConsumer<T, Throwable> {
-        private final CompletableFuture<T> future = new CompletableFuture<>();
+        private final CompletableFuture<T> future = new Stage<>();
         private T value;
         private Throwable failure;
 
@@ -181,16 +229,20 @@ final class CallbackThread {
             blocked++;
             turn = new Turn();
             OwnThreads.CALLBACKS.execute(turn);
-            OwnThreads.CALLBACKS.execute(() -> warn(stuck));
+            boolean isLast = blocked == MOST_BLOCKED;
+            OwnThreads.CALLBACKS.execute(() -> warn(stuck, isLast));
         }
     }
 
-    private static void warn(Thread stuck) {
+    private static void warn(Thread stuck, boolean isLast) {
         Exception where = new Exception("the callback is here");
         where.setStackTrace(stuck.getStackTrace());
         LOG.warn(
                 "a callback has kept the answers of the client waiting for a second, so another thread takes over."
                         + " Run work that blocks on an executor of your own, for example with thenAcceptAsync",
                 where);
+        if (isLast) {
+            LOG.error("{} callbacks block now. The next one stops all stages until one of them returns", MOST_BLOCKED);
+        }
     }
 }

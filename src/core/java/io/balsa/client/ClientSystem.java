@@ -36,7 +36,7 @@ final class ClientSystem {
         system.tell(new RaftClient.Leave(left));
         Waits.uninterruptibly(left, SESSION_TIMEOUT);
         system.terminate();
-        if (!Waits.uninterruptibly(system.getWhenTerminated(), STOP_TIMEOUT)) {
+        if (!Waits.uninterruptibly(ActorSystemStarter.whenEnded(system), STOP_TIMEOUT)) {
             system.log().warn("the client's actor system does not stop in time; the client no longer waits for it");
         }
     }

@@ -9,6 +9,7 @@ import io.balsa.config.ClassPath;
 import io.balsa.config.ClientSettings;
 import io.balsa.config.PeerAddress;
 import io.balsa.config.PekkoSettings;
+import io.balsa.config.system.ActorSystemStarter;
 import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.AdminReply;
@@ -32,10 +33,11 @@ import org.apache.pekko.annotation.InternalApi;
  * A client for programs without actors. It starts an actor system with one {@link RaftClient}, or uses an existing
  * client.
  *
- * <p>Every stage completes within {@code raft.client.timeout}, with a value or with one of {@link RefusedException},
- * {@link UnavailableException} and {@link OutcomeUnknownException}. Callbacks run on one thread, in the order of the
- * answers, and should not block. One that does delays the others for a second, and never delays the renewal of a lock.
- * All methods may be called from any thread, also in a shutdown hook.
+ * <p>Every request ends within {@code raft.client.timeout}, with a value or with one of {@link RefusedException},
+ * {@link UnavailableException} and {@link OutcomeUnknownException}. Its stage then completes on one thread, in the
+ * order of the answers. A callback that blocks there delays the later stages for a second, and never the renewal of a
+ * lock. One that waits for a later stage gets an {@link IllegalStateException}. All methods may be called from any
+ * thread, also in a shutdown hook.
  */
 public final class Connection implements ConnectionSource, AutoCloseable {
     private static final Duration CALLBACKS_TIMEOUT = Duration.ofSeconds(2);
@@ -96,7 +98,7 @@ public final class Connection implements ConnectionSource, AutoCloseable {
         ActorSystem<RaftClient.Command> own =
                 ClientSystem.start(RaftClient.Setup.remote(target, endpoints, settings), requestQueue, config);
         Connection connection = over(own, requestQueue).forProgram(Optional.of(own));
-        own.getWhenTerminated().thenRun(connection::endRequests); // also when its client has failed
+        ActorSystemStarter.whenEnded(own).thenRun(connection::endRequests); // also when its client has failed
         return connection;
     }
 
@@ -106,6 +108,7 @@ public final class Connection implements ConnectionSource, AutoCloseable {
      *
      * @param requestQueue the queue of that client
      */
+    @InternalApi
     public static Connection over(ActorRef<RaftClient.Command> client, RequestQueue requestQueue) {
         return new Connection(
                 requestQueue, new PendingFutures(), client, Optional.empty(), Optional.empty(), Optional.empty());

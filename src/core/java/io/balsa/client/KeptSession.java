@@ -158,6 +158,18 @@ public final class KeptSession implements AutoCloseable {
         return reason.isEmpty() && timers.nanos() - renewedAt < lifetime;
     }
 
+    /** Returns how long an answer keeps the session alive for this process, from the sending of its command. */
+    @InternalApi
+    public Duration lifetime() {
+        return Duration.ofNanos(lifetime);
+    }
+
+    /** Returns the time until the session is lost, unless it is renewed before. */
+    @InternalApi
+    public synchronized Duration timeLeft() {
+        return Duration.ofNanos(renewedAt + lifetime - timers.nanos());
+    }
+
     /**
      * Completes with the reason when the session is lost or closed. Each stage that this returns completes on a thread
      * of its own, so its callbacks may block.

@@ -92,7 +92,7 @@ final class Acquisition {
             TimerThread.unlessDone(result, wait, this::endIfTaken);
         }
         TimerThread.unlessDone(result, limit, this::giveUp);
-        Future<?> unused = result.whenComplete((held, failure) -> cleanUp(failure == null && held.isPresent()));
+        Future<?> unused = result.whenComplete((held, failure) -> cleanUp(failure == null ? held : Optional.empty()));
         openSession();
         return new Operation.Begun<>(result, this::revoke);
     }
@@ -121,13 +121,15 @@ final class Acquisition {
         Future<?> unused = result.thenAccept(held -> held.ifPresent(Held::release));
     }
 
-    private void cleanUp(boolean granted) {
+    private void cleanUp(Optional<Held> granted) {
         Optional<Attempt> last;
         synchronized (this) {
             pause.cancel(false);
             last = attempt;
         }
-        last.ifPresent(own -> own.end(granted));
+        // An earlier attempt may have been granted while its session was being lost.
+        last.ifPresent(own -> own.end(
+                granted.filter(held -> held.session() == own.claim.session()).isPresent()));
     }
 
     private synchronized void after(Duration time, Runnable action) {

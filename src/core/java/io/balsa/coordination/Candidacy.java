@@ -53,8 +53,8 @@ public final class Candidacy implements AutoCloseable {
     }
 
     /**
-     * Leaves the election. A leader ends its work first; others can follow it at once. Waits up to five seconds, also
-     * on an interrupted thread.
+     * Leaves the election. A leader ends its work first: others follow when {@code elected} and {@code lost} have
+     * returned. Waits up to five seconds for that, also on an interrupted thread.
      */
     @Override
     public void close() {

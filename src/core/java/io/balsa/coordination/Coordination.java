@@ -138,7 +138,9 @@ public final class Coordination implements AutoCloseable {
             } finally {
                 closed.complete(null);
             }
-            OwnThreads.endIdle();
+            if (context.connection().isClosed()) {
+                OwnThreads.endIdle(); // otherwise the client does it when it is closed
+            }
         } else if (!Listeners.isInListener()) { // the first call may be waiting for that listener
             Waits.uninterruptibly(closed, LISTENERS_TIMEOUT.plus(SHORTEST_WAIT).plus(CLUSTER_TIMEOUT));
         }

@@ -1,5 +1,6 @@
 package io.balsa.coordination;
 
+import io.balsa.client.KeptSession;
 import io.balsa.threads.Waits;
 import java.time.Duration;
 import java.util.Objects;
@@ -93,6 +94,10 @@ public final class Held implements AutoCloseable {
             return CompletableFuture.completedFuture(false);
         }
         return claim.release().thenApply(confirmed -> true);
+    }
+
+    KeptSession session() {
+        return claim.session();
     }
 
     @Override

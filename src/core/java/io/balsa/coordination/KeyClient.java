@@ -38,11 +38,13 @@ final class KeyClient {
     /** Submits a command in the session of this process, so that the value can end with it. */
     Operation<KvReply> submitInSession(KvCommand command) {
         return Operation.write(
-                context.ofProgram(), () -> context.session().get().thenCompose(session -> submit(session, command)));
+                        context.ofProgram(),
+                        () -> context.session().get().thenCompose(session -> submit(session, command)))
+                .map(KeyClient::checked);
     }
 
-    static CompletionStage<KvReply> submit(KeptSession session, KvCommand command) {
-        return session.submit(CoordinationMachines.KEYS, command.encode()).thenApply(KeyClient::checked);
+    static CompletionStage<Applied> submit(KeptSession session, KvCommand command) {
+        return session.submit(CoordinationMachines.KEYS, command.encode());
     }
 
     Operation<KvReply> query(KvQuery query) {

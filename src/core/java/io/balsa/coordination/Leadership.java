@@ -1,8 +1,10 @@
 package io.balsa.coordination;
 
+import io.balsa.threads.TimerThread;
 import io.balsa.threads.Waits;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 
 /**
  * One term of a {@link Candidacy}: its thread calls {@code elected}, waits for the end of the term, and calls {@code
@@ -10,7 +12,8 @@ import java.util.concurrent.CompletableFuture;
  *
  * <p>Programs do the leader's work in {@code elected}, and it may ignore the interrupt that the end sends. Then another
  * thread calls {@code lost} at once. The call after {@code elected} follows all the same, because {@code elected} may
- * have started more work in between.
+ * have started more work in between. The term ends a moment before the session would be lost, so that the time which
+ * {@code elected} has to return never makes {@code lost} late.
  */
 final class Leadership {
     private static final Duration LONGEST_RETURN = Duration.ofMillis(500);
@@ -29,6 +32,7 @@ final class Leadership {
     private Listeners.Call telling;
 
     private boolean inElected;
+    private Future<?> timer = CompletableFuture.completedFuture(null);
 
     Leadership(Context context, Held held, Candidacy.Program program) {
         this.context = context;
@@ -39,8 +43,10 @@ final class Leadership {
     /** Returns when the program has ended its work; false when {@code elected} has thrown an exception. */
     boolean lead() {
         held.onLost(this::end);
+        endBeforeSession();
         synchronized (this) {
             if (end.isDone() || !held.isHeld()) {
+                end("it has not begun");
                 return true;
             }
             inElected = true;
@@ -68,8 +74,18 @@ final class Leadership {
 
     /** Ends the term without waiting. Does nothing when it is over. */
     synchronized void end(String reason) {
+        timer.cancel(false);
         if (end.complete(reason) && inElected) {
             telling = context.listeners().start("the end of " + held, () -> tell(reason));
+        }
+    }
+
+    private synchronized void endBeforeSession() {
+        Duration left = held.session().timeLeft().minus(timeToReturn());
+        if (left.isNegative()) {
+            end("it could not be renewed in time");
+        } else if (!end.isDone()) {
+            timer = TimerThread.after(left, this::endBeforeSession);
         }
     }
 
@@ -88,15 +104,13 @@ final class Leadership {
         }
     }
 
-    /** A quarter of the time from the loss of a session in this process to its earliest end in the cluster. */
     private Duration timeToReturn() {
-        Duration timeToLive = context.session().timeToLive();
-        Duration quarter =
-                timeToLive.minus(context.connection().certain(timeToLive)).dividedBy(4);
-        return quarter.compareTo(LONGEST_RETURN) < 0 ? quarter : LONGEST_RETURN;
+        Duration share = held.session().lifetime().dividedBy(20);
+        return share.compareTo(LONGEST_RETURN) < 0 ? share : LONGEST_RETURN;
     }
 
     private void callLost(String reason) {
-        Listeners.run("lost of " + held, () -> program.lost().accept(reason));
+        context.listeners().prepare().run("lost of " + held, () -> program.lost()
+                .accept(reason));
     }
 }

@@ -48,6 +48,11 @@ final class Operation<T> {
         return new Operation<>(connection, false, () -> new Begun<>(begin.get(), () -> {}));
     }
 
+    /** Returns such an operation, which is taken back as far as possible when the program stops waiting. */
+    static <T> Operation<T> revocableWrite(Connection connection, Supplier<Begun<T>> begin) {
+        return new Operation<>(connection, false, begin);
+    }
+
     <R> Operation<R> map(Function<? super T, ? extends R> function) {
         return new Operation<>(connection, revocable, () -> {
             Begun<T> begun = begin.get();

@@ -93,16 +93,16 @@ public final class SharedMap {
     }
 
     /**
-     * Does {@link #putWhileAlive} now, and again after each loss of the session, until the returned object is closed.
-     * If it fails, nothing stays registered.
+     * Does {@link #putWhileAlive} now, and again whenever the session is lost or the key has no value, until the
+     * returned object is closed. If it fails, the value does not stay; an earlier one may have been replaced.
      */
     public Registration register(String key, String value) {
-        return Registration.of(keys.context(), whileAlive(key, value)).await();
+        return Registration.of(keys, whileAlive(key, value)).await();
     }
 
     /** Does {@link #register} without blocking. */
     public CompletionStage<Registration> registerAsync(String key, String value) {
-        return Registration.of(keys.context(), whileAlive(key, value)).start();
+        return Registration.of(keys, whileAlive(key, value)).start();
     }
 
     /** Stores a value if the key has none. Returns whether it was stored. */

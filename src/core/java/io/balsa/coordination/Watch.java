@@ -106,6 +106,12 @@ public final class Watch implements AutoCloseable {
         Waits.uninterruptibly(end(), CLOSE_TIMEOUT);
     }
 
+    /** Does {@link #close} without blocking. */
+    public CompletionStage<Void> closeAsync() {
+        CompletableFuture<Void> returned = end().toCompletableFuture().thenRun(() -> {});
+        return keys.context().ofProgram().handOver(TimerThread.completeAfter(returned, null, CLOSE_TIMEOUT));
+    }
+
     /** Returns what the caller can wait for. */
     private CompletionStage<?> end() {
         keys.context().remove(activity);
@@ -258,7 +264,7 @@ public final class Watch implements AutoCloseable {
         next.run("the listener to " + range.key(), () -> listener.accept(change));
     }
 
-    private static KvReply.Changes changes(KvReply reply) {
+    static KvReply.Changes changes(KvReply reply) {
         try {
             return reply.changes();
         } catch (MalformedException e) {

@@ -66,9 +66,12 @@ public final class OwnThreads {
      * Ends the threads that have no task, so that none is left after the last {@code close}. Waits for at most a tenth
      * of a second. The next task starts a thread again.
      */
-    public static synchronized void endIdle() {
+    public static void endIdle() {
+        endIdleUntil(System.nanoTime() + LONGEST_WAIT.toNanos());
+    }
+
+    private static synchronized void endIdleUntil(long end) {
         POOLS.forEach(pool -> pool.setKeepAliveTime(POLL_NANOS, TimeUnit.NANOSECONDS));
-        long end = System.nanoTime() + LONGEST_WAIT.toNanos();
         while (POOLS.stream().anyMatch(OwnThreads::hasIdleThreads) && end - System.nanoTime() > 0) {
             LockSupport.parkNanos(POLL_NANOS);
         }

@@ -18,7 +18,8 @@ public final class Waits {
      */
     public static boolean uninterruptibly(CompletionStage<?> stage, Duration limit) {
         CountDownLatch completed = new CountDownLatch(1);
-        stage.whenComplete((value, failure) -> completed.countDown());
+        // Without an executor, a stage of Pekko's would use the common pool.
+        stage.whenCompleteAsync((value, failure) -> completed.countDown(), Runnable::run);
         long begin = System.nanoTime();
         long nanos = TimeUnit.NANOSECONDS.convert(limit);
         boolean interrupted = false;

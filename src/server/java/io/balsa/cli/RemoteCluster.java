@@ -1,7 +1,6 @@
 package io.balsa.cli;
 
 import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
 import io.balsa.Applied;
 import io.balsa.client.Connection;
 import io.balsa.client.Delivered;
@@ -26,7 +25,6 @@ import io.balsa.threads.TimerThread;
 import io.balsa.tls.TlsProbe;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -40,13 +38,6 @@ final class RemoteCluster implements Cluster {
     private static final Duration SEARCH_TIMEOUT = Duration.ofSeconds(4);
 
     private static final Duration STEP_TIMEOUT = Duration.ofSeconds(1);
-
-    /** Keeps the connection open while a signal ends this process, so that {@link CleanupAtExit} can use it. */
-    private static final Config CONNECTED_TO_THE_END = ConfigFactory.parseMap(
-            Map.of(
-                    "pekko.jvm-shutdown-hooks", "off",
-                    "pekko.coordinated-shutdown.run-by-jvm-shutdown-hook", "off"),
-            "client.sh");
 
     private final ClusterAddresses clusterAddresses;
     private CompletableFuture<Connection> opening;
@@ -245,8 +236,7 @@ final class RemoteCluster implements Cluster {
 
     private void open(CompletableFuture<Connection> connection) {
         List<String> addresses = List.copyOf(clusterAddresses.addresses().values());
-        Config config =
-                CONNECTED_TO_THE_END.withFallback(clusterAddresses.config().config());
+        Config config = clusterAddresses.config().config();
         try {
             Connection opened = Connection.open(addresses, clusterAddresses.target(), config);
             ExampleCluster.requireExample(opened, clusterAddresses);

@@ -10,8 +10,10 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.junit.jupiter.api.Assertions.assertAll;
 
+import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaMethodCall;
 import com.tngtech.archunit.core.domain.properties.HasName;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
@@ -20,6 +22,8 @@ import io.balsa.Applied;
 import io.balsa.Consistency;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 import org.apache.pekko.annotation.InternalApi;
 
@@ -129,6 +133,22 @@ final class ArchitectureTest {
             .should()
             .accessTargetWhere(JavaAccess.Predicates.target(
                     HasName.Predicates.nameMatching("currentTimeMillis|systemUTC|systemDefaultZone|now")));
+
+    /** Any code of the process can block them (decision 31). */
+    @ArchTest
+    static final ArchRule nothingRunsOnTheSharedThreadsOfTheJdk = noClasses()
+            .should()
+            .callMethodWhere(DescribedPredicate.describe(
+                    "uses the JDK's delay thread or its common pool", ArchitectureTest::usesSharedThreads));
+
+    private static boolean usesSharedThreads(JavaMethodCall call) {
+        boolean ofStage = call.getTargetOwner().isAssignableTo(CompletionStage.class);
+        boolean hasExecutor =
+                call.getTarget().getRawParameterTypes().stream().anyMatch(type -> type.isAssignableTo(Executor.class));
+        return call.getName().matches("commonPool|parallelStream")
+                || (ofStage && call.getName().matches("delayedExecutor|orTimeout|completeOnTimeout"))
+                || (ofStage && call.getName().endsWith("Async") && !hasExecutor);
+    }
 
     @ArchTest
     static void importsRunOneWay(JavaClasses balsa) {

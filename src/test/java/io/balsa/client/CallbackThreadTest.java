@@ -32,16 +32,33 @@ final class CallbackThreadTest {
     }
 
     @Test
-    void aCallbackThatWaitsForALaterAnswerGetsIt() {
+    void aCallbackThatBlocksIsPassed() {
         CompletableFuture<String> first = new CompletableFuture<>();
-        CompletionStage<String> waiting = callbacks.completing(first).thenApply(answer -> callbacks
-                .completing(CompletableFuture.completedFuture("later"))
-                .toCompletableFuture()
-                .join());
+        CompletableFuture<String> ofLaterCallback = new CompletableFuture<>();
+        CompletionStage<String> blocking = callbacks.completing(first).thenApply(answer -> ofLaterCallback.join());
+        first.complete("first");
+
+        callbacks.completing(CompletableFuture.completedFuture("later")).thenAccept(ofLaterCallback::complete);
+
+        assertThat(blocking).succeedsWithin(LIMIT).isEqualTo("later");
+    }
+
+    @Test
+    void aCallbackThatWaitsForALaterStageFailsAtOnce() {
+        CompletableFuture<String> first = new CompletableFuture<>();
+        CompletableFuture<String> waiting = new CompletableFuture<>();
+        callbacks
+                .completing(first)
+                .thenApply(answer -> callbacks
+                        .completing(new CompletableFuture<String>())
+                        .thenApply(String::strip)
+                        .toCompletableFuture()
+                        .join())
+                .whenComplete((answer, failure) -> waiting.complete(failure.getMessage()));
 
         first.complete("first");
 
-        assertThat(waiting).succeedsWithin(LIMIT).isEqualTo("later");
+        assertThat(waiting).succeedsWithin(LIMIT).asString().contains("Use thenCompose");
     }
 
     @Test

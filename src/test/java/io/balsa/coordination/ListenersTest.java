@@ -12,11 +12,13 @@ import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Listeners that block, throw and call back in, and what is left of them after {@code close}. */
@@ -70,6 +72,7 @@ final class ListenersTest {
             other.map("m").put(key, "v");
             assertThat(seen.poll(30, TimeUnit.SECONDS)).isEqualTo(key);
         }
+        assertThat(watch.thenCompose(Watch::closeAsync)).succeedsWithin(LONG);
     }
 
     @Test
@@ -109,6 +112,25 @@ final class ListenersTest {
 
         assertThat(closed).succeedsWithin(LONG);
         assertThat(other.lock("a").tryAcquire()).isPresent();
+    }
+
+    @Test
+    @Tag("long")
+    void closeInterruptsAListenerThatDoesNotReturn() {
+        CompletableFuture<Void> elected = new CompletableFuture<>();
+        CompletableFuture<Void> interrupted = new CompletableFuture<>();
+        one.election("e").join("one", term -> elected.complete(null), reason -> {
+            try {
+                new CountDownLatch(1).await();
+            } catch (InterruptedException expected) {
+                interrupted.complete(null);
+            }
+        });
+        assertThat(elected).succeedsWithin(LONG);
+
+        one.close();
+
+        assertThat(interrupted).succeedsWithin(LONG);
     }
 
     @Test

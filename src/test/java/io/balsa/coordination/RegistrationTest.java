@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.client.Connection;
 import io.balsa.client.InMemoryMachines;
+import io.balsa.client.OutcomeUnknownException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -82,6 +83,36 @@ final class RegistrationTest {
 
         assertThat(own.isRegistered()).isFalse();
         assertThat(nodes.entries()).isEqualTo(Map.of("replaced", "by another"));
+    }
+
+    /** As in a rolling restart, where the old process ends after the new one has begun. */
+    @Test
+    void aRegistrationComesBackWhenAnotherWithTheSameValueIsClosed() throws InterruptedException {
+        Registration old = one.map("nodes").register("node-1", "up");
+        other.map("nodes").register("node-1", "up");
+        BlockingQueue<Optional<String>> seen = new LinkedBlockingQueue<>();
+        other.map("nodes").watch("node-1", change -> seen.add(change.value()));
+        assertThat(seen.poll()).contains("up");
+
+        old.close();
+
+        assertThat(seen.poll(30, TimeUnit.SECONDS)).isEmpty();
+        assertThat(seen.poll(30, TimeUnit.SECONDS)).contains("up");
+    }
+
+    @Test
+    void aRegistrationThatIsInterruptedAfterSendingIsUnknown() throws InterruptedException {
+        cluster.holdAnswersBack();
+        OtherThread<Registration> caller =
+                OtherThread.calls(() -> one.map("nodes").register("one", "up"));
+        assertThat(cluster.hasApplied(1)).isTrue();
+
+        caller.thread().interrupt();
+
+        assertThat(caller.result())
+                .failsWithin(LONG)
+                .withThrowableThat()
+                .withCauseInstanceOf(OutcomeUnknownException.class);
     }
 
     @Test

@@ -86,6 +86,16 @@ public final class ActorSystemStarter {
     }
 
     /**
+     * Completes when a system has ended. Pekko's own stage runs its callbacks in the common pool, which the program may
+     * block. This one runs them on the thread that has ended the system.
+     */
+    public static CompletionStage<Done> whenEnded(ActorSystem<?> system) {
+        CompletableFuture<Done> ended = new CompletableFuture<>();
+        system.getWhenTerminated().whenCompleteAsync((done, failure) -> ended.complete(Done.done()), Runnable::run);
+        return ended;
+    }
+
+    /**
      * Gets hold of the system while it starts: Pekko passes it to this function when it asks for more serializers,
      * before it opens the port.
      */
@@ -131,7 +141,7 @@ public final class ActorSystemStarter {
      * for a limited time only, because an actor may be blocked by the disk or the state machine.
      */
     private static void keepProcessAlive(ActorSystem<?> system) {
-        CompletableFuture<Done> ended = system.getWhenTerminated().toCompletableFuture();
+        CompletableFuture<Done> ended = whenEnded(system).toCompletableFuture();
         CompletableFuture<Done> shutdownBegan = new CompletableFuture<>();
         CoordinatedShutdown.get(system)
                 .addTask(CoordinatedShutdown.PhaseBeforeServiceUnbind(), "shutdown-began", () -> {

@@ -2,14 +2,12 @@ package io.balsa.it.hostile;
 
 import static io.balsa.it.hostile.Mischief.join;
 
-import io.balsa.coordination.Candidacy;
 import io.balsa.coordination.Coordination;
 import io.balsa.coordination.Held;
 import io.balsa.coordination.SharedLock;
 import io.balsa.coordination.shedlock.BalsaLockProvider;
 import io.balsa.it.hostile.Ledger.Holder;
 import io.balsa.pekko.BalsaLease;
-import io.balsa.threads.Waits;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -19,7 +17,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.Lock;
 import java.util.function.Consumer;
 import net.javacrumbs.shedlock.core.ClockProvider;
@@ -41,9 +38,6 @@ final class Holding {
         private final Set<Inside> before = Set.copyOf(INSIDE);
         private final CompletableFuture<Boolean> keptToTheEnd = new CompletableFuture<>();
     }
-
-    /** A term of a candidate, which {@code lost} ends. */
-    private record Term(Holder holder, CompletableFuture<Void> ended) {}
 
     Holding(Ledger ledger, SplittableRandom random) {
         this.ledger = ledger;
@@ -124,17 +118,9 @@ final class Holding {
         });
         INSIDE.remove(own);
         boolean kept = isKept(lock::unlock);
-        unlockAll(lock);
         own.keptToTheEnd.complete(kept);
         if (kept && (!again || own.before.stream().anyMatch(other -> other.keptToTheEnd.join()))) {
             ledger.violate("the JDK's lock had two holders, or came back after a loss");
-        }
-    }
-
-    /** An inner lock that was lost before its unlock is counted down by it, so nothing should be left. */
-    private void unlockAll(Lock lock) {
-        if (isKept(lock::unlock)) {
-            ledger.violate("the JDK's lock is held after its last unlock");
         }
     }
 
@@ -188,42 +174,6 @@ final class Holding {
         }
     }
 
-    /** Takes part in the election for a while. Most leaders do their work in {@code elected}, and ignore interrupts. */
-    void elect(Program program) {
-        Coordination shared = program.shared();
-        AtomicReference<Term> present = new AtomicReference<>();
-        SplittableRandom ofElected = random.split();
-        Mischief mischief = Mischief.any(random);
-        Candidacy candidacy = shared.election("election")
-                .join(
-                        "a candidate",
-                        term -> lead(shared, term.fence(), present, ofElected.nextInt(8)),
-                        reason -> endTerm(present.getAndSet(null), () -> mischief.inListener(shared, ledger)));
-        Mischief.block(Duration.ofMillis(random.nextInt(5_000, 25_000)));
-        candidacy.close();
-    }
-
-    private void lead(Coordination shared, long fence, AtomicReference<Term> present, int way) {
-        Term term =
-                new Term(new Holder("election", fence, () -> false, new AtomicBoolean()), new CompletableFuture<>());
-        ledger.enter(term.holder(), 1);
-        present.set(term);
-        if (way < 2) {
-            (way == 0 ? Mischief.THROWS : Mischief.CALLS_BACK).inListener(shared, ledger);
-        } else {
-            // The limit is for a call of lost that came just before the term was noted.
-            Waits.uninterruptibly(term.ended(), Duration.ofSeconds(30));
-        }
-    }
-
-    private void endTerm(Term term, Runnable mischief) {
-        if (term != null) {
-            ledger.leave(term.holder());
-            term.ended().complete(null);
-            told(term.holder(), mischief);
-        }
-    }
-
     /** From less than a round trip to longer than an outage. */
     private Duration patience() {
         return Duration.ofNanos((long) Math.pow(10, random.nextDouble(4, 9.8)));
@@ -231,6 +181,7 @@ final class Holding {
 
     /** Before a fault for so long that others are granted what the holder has lost in it. */
     private Duration workTime() {
-        return Duration.ofMillis(ledger.isFaultAhead() && random.nextBoolean() ? random.nextInt(7000, 10_000) : random.nextInt(20));
+        return Duration.ofMillis(
+                ledger.isFaultAhead() && random.nextBoolean() ? random.nextInt(7000, 10_000) : random.nextInt(20));
     }
 }

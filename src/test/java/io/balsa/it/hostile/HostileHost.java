@@ -120,8 +120,10 @@ public final class HostileHost {
     private void startWorkers() {
         for (int i = 0; i < PROGRAMS; i++) {
             int number = i;
-            Holding candidate = new Holding(ledger, random.split());
-            workers.add(repeat("candidate " + i, number, Map.of("election", candidate::elect)));
+            SplittableRandom ofCandidate = random.split();
+            workers.add(repeat("candidate " + i, number, Map.of("election", program -> new Candidate(
+                            ledger, program.shared(), ofCandidate.split())
+                    .takePart())));
             for (int worker = 0; worker < WORKERS; worker++) {
                 Map<String, Consumer<Program>> actions = worker % 2 == 0
                         ? new Holding(ledger, random.split()).actions()
@@ -178,7 +180,7 @@ public final class HostileHost {
     }
 
     private void restart(List<Integer> victims) {
-        victims.forEach(victim -> programs.get(victim).stop());
+        victims.forEach(victim -> programs.get(victim).stop(ledger));
         block(Duration.ofMillis(random.nextLong(OUTAGE.toMillis())));
         victims.forEach(victim -> programs.set(victim, new Program(config, victim)));
     }

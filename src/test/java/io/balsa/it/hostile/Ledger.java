@@ -20,6 +20,7 @@ final class Ledger {
 
     private final Map<String, List<Holder>> holders = new HashMap<>();
     private final Set<String> fences = new HashSet<>();
+    private final Map<String, Long> newestFences = new HashMap<>();
     private final Map<String, Boolean> writes = new HashMap<>();
     private final Map<Object, Call> calls = new HashMap<>();
     private final Map<String, Long> counts = new TreeMap<>();
@@ -46,6 +47,12 @@ final class Ledger {
         }
         if (holder.fence() > 0 && !fences.add(holder.name() + holder.fence())) {
             violate("the fence " + holder.fence() + " of " + holder.name() + " was granted twice");
+        }
+        if (holder.fence() > 0
+                && limit == 1
+                && holder.valid().getAsBoolean()
+                && newestFences.merge(holder.name(), holder.fence(), Math::max) > holder.fence()) {
+            violate("the fence " + holder.fence() + " of " + holder.name() + " is smaller than an earlier one");
         }
         long untold = present.stream()
                 .filter(one -> one.fence() < holder.fence() && !one.told().get())

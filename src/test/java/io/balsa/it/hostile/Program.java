@@ -91,8 +91,11 @@ final class Program {
     }
 
     /** The node goes away first, under the hands of the program. */
-    void stop() {
+    void stop(Ledger ledger) {
         balsa.raft().close();
+        if (!balsa.raft().connection().isClosed()) {
+            ledger.violate("a node has not stopped when its close returns");
+        }
         system.terminate();
         Mischief.join(system.getWhenTerminated());
     }
