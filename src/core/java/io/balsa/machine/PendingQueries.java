@@ -3,6 +3,7 @@ package io.balsa.machine;
 import io.balsa.model.Invariant;
 import io.balsa.protocol.ClientRequest;
 import io.balsa.protocol.FrameLimit;
+import io.balsa.protocol.WaitingList;
 import io.balsa.protocol.reply.ClientReply;
 import io.balsa.protocol.reply.ClientReply.Reason;
 import java.util.Comparator;
@@ -17,8 +18,11 @@ final class PendingQueries {
     private final FrameLimit limit;
     private final Logger log;
     private final WaitingQueries waitingForChange;
-    private final PriorityQueue<Applier.Query> waiting =
-            new PriorityQueue<>(Comparator.comparingLong(Applier.Query::readIndex));
+
+    /** A {@link WaitingList} comes after the other queries of its read index, so that it has those that wait. */
+    private final PriorityQueue<Applier.Query> waiting = new PriorityQueue<>(Comparator.comparingLong(
+                    Applier.Query::readIndex)
+            .thenComparing(query -> WaitingList.isQuestion(query.query())));
 
     /** The last index that the machine has applied. */
     private long applied;
@@ -66,6 +70,10 @@ final class PendingQueries {
         if (query.waitMillis().isPresent() && query.queries().length == 1 && machine instanceof Watchable watchable) {
             open.answered(query); // it is counted as waiting from now on
             serveWhenReady(query, watchable);
+        } else if (WaitingList.isQuestion(query)) {
+            byte[] list = WaitingList.encode(waitingForChange.requestsOf(query.client()));
+            reply(query, new byte[][] {list}, list.length);
+            open.answered(query);
         } else {
             answer(query);
             open.answered(query);
@@ -95,6 +103,10 @@ final class PendingQueries {
             reject(query, Reason.REFUSED);
             return;
         }
+        reply(query, answers, bytes);
+    }
+
+    private void reply(ClientRequest.Query query, byte[][] answers, long bytes) {
         if (!limit.allows(bytes, query.client().bulk())) {
             log.info("{} answers of {} bytes are too large to be sent: {} fit", answers.length, bytes, limit.bytes());
             reject(query, Reason.TOO_LARGE);

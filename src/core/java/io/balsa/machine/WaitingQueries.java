@@ -1,9 +1,14 @@
 package io.balsa.machine;
 
+import io.balsa.protocol.Client;
 import io.balsa.protocol.ClientRequest;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
@@ -24,6 +29,7 @@ final class WaitingQueries {
 
     private final OpenQueries open;
     private final Consumer<ClientRequest.Query> answer;
+    private final Map<Client, Set<Long>> requests = new HashMap<>();
     private List<Waiting> waiting = new ArrayList<>();
     private long ticks;
     private int checksLeft = CHECKS_PER_TICK;
@@ -45,6 +51,11 @@ final class WaitingQueries {
         return waiting.isEmpty();
     }
 
+    /** Returns the request numbers of the waiting queries of a client. */
+    Set<Long> requestsOf(Client client) {
+        return requests.getOrDefault(client, Set.of());
+    }
+
     /** Keeps a query until {@code ready}. Answers it at once when that is true already, or when too many wait. */
     void add(ClientRequest.Query query, BooleanSupplier ready) {
         long wait = Math.min(query.waitMillis().orElse(0L), ClientRequest.Query.LONGEST_WAIT.toMillis());
@@ -52,6 +63,7 @@ final class WaitingQueries {
             answer.accept(query);
         } else {
             waiting.add(new Waiting(query, ready, ticks + wait / TICK.toMillis()));
+            requests.computeIfAbsent(query.client(), first -> new HashSet<>()).add(query.request());
         }
     }
 
@@ -87,12 +99,20 @@ final class WaitingQueries {
         for (Waiting one : before) {
             if (answersLeft > 0 && (ticks >= one.lastTick() || (changed && isReady(one)))) {
                 answersLeft--;
-                open.endWaiting(one.query());
-                answer.accept(one.query());
+                end(one.query());
             } else {
                 waiting.add(one);
             }
         }
         changed &= answersLeft == 0;
+    }
+
+    private void end(ClientRequest.Query query) {
+        requests.computeIfPresent(query.client(), (client, numbers) -> {
+            numbers.remove(query.request());
+            return numbers.isEmpty() ? null : numbers;
+        });
+        open.endWaiting(query);
+        answer.accept(query);
     }
 }

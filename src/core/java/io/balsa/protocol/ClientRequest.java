@@ -95,8 +95,8 @@ public sealed interface ClientRequest extends RaftMessage {
      * @param maxAgeMillis the largest age of the state that may answer a stale query: it contains everything that was
      *     committed this many milliseconds before the query arrived; {@link #ANY_AGE} for no limit
      * @param waitMillis how long the server may wait for a change before it answers, if the state machine knows for
-     *     which one; at most {@link #LONGEST_WAIT}. Only for a message with a single query. Servers that do not know
-     *     this field answer at once
+     *     which one; at most {@link #LONGEST_WAIT}. Only for a message with a single query, and for a {@link
+     *     WaitingList}. Servers that do not know this field answer at once
      */
     record Query(
             Target target,

@@ -180,6 +180,11 @@ final class ApplierHarness {
         ask(readIndex, request, Optional.of(wait.toMillis()), query.getBytes(UTF_8));
     }
 
+    /** Asks which queries of the client wait. */
+    void askForWaitingList(long readIndex, long request) {
+        ask(readIndex, request, Optional.of(0L));
+    }
+
     private void ask(long readIndex, long request, Optional<Long> waitMillis, byte[]... queries) {
         ClientRequest.Query query = new ClientRequest.Query(
                 TARGET, request, client(), Consistency.LINEARIZABLE, ClientRequest.Query.ANY_AGE, queries, waitMillis);

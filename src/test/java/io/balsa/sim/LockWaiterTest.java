@@ -15,19 +15,30 @@ import io.balsa.lock.LockReply;
 import io.balsa.lock.LockReply.Status;
 import io.balsa.model.FormatLevel;
 import io.balsa.model.NodeId;
+import io.balsa.protocol.ClientRequest;
+import io.balsa.protocol.WaitingList;
+import io.balsa.protocol.reply.ClientReply;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** An owner that waits for a lock while another server becomes the leader. */
+/** An owner that waits for a lock while another server becomes the leader, or while messages are lost. */
 final class LockWaiterTest {
     private static final String LOCK = "a";
     private static final Duration TIME_TO_LIVE = Duration.ofSeconds(4);
 
     private final Cluster cluster = clusterWithLocks();
     private boolean started;
+    private ProgramProcess program;
+    private KeptSession holder;
+    private KeptSession waiter;
+    private boolean lost;
 
     private static Cluster clusterWithLocks() {
         SimEnvironment environment = SimEnvironment.of(1, SimEnvironment.Tuning.ORDINARY);
@@ -36,27 +47,93 @@ final class LockWaiterTest {
         return Cluster.in(environment, List.of(S1, S2, S3), List.of()).boot();
     }
 
-    @Test
-    void learnsOfItsGrantFromTheNextLeader() throws LockFormatException {
+    @BeforeEach
+    void oneOwnerHoldsAndAnotherIsInTheQueue() throws LockFormatException {
         cluster.until(
                 () -> cluster.safety().membershipChecks().newest().formatLevel() == FormatLevel.NEWEST,
                 "all servers use the newest formats");
-        ProgramProcess program = new ProgramProcess(NodeId.of("program"), cluster, () -> started = true);
+        program = new ProgramProcess(NodeId.of("program"), cluster, () -> started = true);
         cluster.until(() -> started, "the client runs");
-        KeptSession holder = await(KeptSession.open(program.connection(), TIME_TO_LIVE, program));
-        KeptSession waiter = await(KeptSession.open(program.connection(), TIME_TO_LIVE, program));
+        holder = await(KeptSession.open(program.connection(), TIME_TO_LIVE, program));
+        waiter = await(KeptSession.open(program.connection(), TIME_TO_LIVE, program));
         assertThat(acquire(holder).status()).isEqualTo(Status.GRANTED);
         assertThat(acquire(waiter).status()).isEqualTo(Status.WAITING);
+    }
+
+    @Test
+    void learnsOfItsGrantFromTheNextLeader() throws LockFormatException {
+        CompletableFuture<Applied> grant = awaitGrant();
+
+        cluster.crash(cluster.leader()).awaitLeader();
+        submit(holder, new LockCommand.Release(LOCK, 1));
+
+        assertGrantedWithin(Duration.ofSeconds(2), grant);
+    }
+
+    @Test
+    void learnsOfItsGrantWithinASecondWhenTheAnswerIsLost() throws LockFormatException {
+        CompletableFuture<Applied> grant = awaitGrant();
+        cluster.runFor(Duration.ofSeconds(7));
+        loseTheNext(message -> message instanceof ClientReply.Queried queried && isGrant(queried.answers()));
+
+        submit(holder, new LockCommand.Release(LOCK, 1));
+
+        assertGrantedWithin(Duration.ofSeconds(1), grant);
+        assertThat(lost).isTrue();
+    }
+
+    @Test
+    void learnsOfItsGrantWithinASecondWhenItsQueryIsLost() throws LockFormatException {
+        loseTheNext(message ->
+                message instanceof ClientRequest.Query query && query.waitMillis().orElse(0L) > 0);
+        CompletableFuture<Applied> grant = awaitGrant();
+
+        submit(holder, new LockCommand.Release(LOCK, 1));
+
+        assertGrantedWithin(Duration.ofSeconds(1), grant);
+        assertThat(lost).isTrue();
+    }
+
+    @Test
+    void sendsItsQueryOnlyOnceWhileNothingIsLost() {
+        List<ClientRequest.Query> sent = new ArrayList<>();
+        cluster.onEach(ClientRequest.Query.class, sent::add);
+        CompletableFuture<Applied> grant = awaitGrant();
+
+        cluster.runFor(Duration.ofSeconds(10));
+
+        assertThat(grant).isNotDone();
+        assertThat(sent).filteredOn(query -> query.waitMillis().orElse(0L) > 0).hasSize(1);
+        assertThat(sent).filteredOn(WaitingList::isQuestion).hasSizeBetween(10, 21);
+    }
+
+    private static boolean isGrant(byte[][] answers) {
+        try {
+            return LockReply.decode(answers[0]).status() == Status.GRANTED;
+        } catch (LockFormatException anotherAnswer) {
+            return false;
+        }
+    }
+
+    private void loseTheNext(Predicate<Object> kind) {
+        cluster.environment().network().rule(transmission -> {
+            boolean loses = !lost && kind.test(transmission.message());
+            lost |= loses;
+            return loses ? Optional.empty() : Optional.of(transmission.message());
+        });
+    }
+
+    private CompletableFuture<Applied> awaitGrant() {
         CompletableFuture<Applied> grant = program.connection()
                 .machine(CoordinationMachines.LOCKS)
                 .await(new LockQuery.Await(LOCK, waiter.id(), 1).encode(), Duration.ofSeconds(30))
                 .toCompletableFuture();
         cluster.runFor(Duration.ofMillis(200));
+        return grant;
+    }
 
-        cluster.crash(cluster.leader()).awaitLeader();
-        submit(holder, new LockCommand.Release(LOCK, 1));
-        cluster.runFor(Duration.ofSeconds(2));
-
+    private void assertGrantedWithin(Duration time, CompletableFuture<Applied> grant) throws LockFormatException {
+        cluster.runFor(time);
         assertThat(grant).isDone();
         assertThat(LockReply.decode(grant.join().reply()).status()).isEqualTo(Status.GRANTED);
     }

@@ -4,6 +4,7 @@ import io.balsa.client.link.Endpoint;
 import io.balsa.protocol.Client;
 import io.balsa.protocol.ClientRequest;
 import io.balsa.protocol.Target;
+import io.balsa.protocol.WaitingList;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -68,6 +69,12 @@ public final class InFlightRequests {
         } else {
             endpoint.send(message, pending.bytes());
         }
+    }
+
+    /** Asks a server which queries of this client wait there. Returns the request number. */
+    long askForWaitingList(Endpoint endpoint, Target target) {
+        endpoint.send(WaitingList.question(target, ++requests, client), 0);
+        return requests;
     }
 
     /** Keeps commands out of bundles while their replies are large. */

@@ -21,7 +21,7 @@ import org.apache.pekko.annotation.InternalApi;
 public abstract class PendingRequest {
     /**
      * An attempt counts as lost after this time without an answer, even if its server answers others. The time doubles
-     * with each attempt.
+     * with each attempt that has no answer.
      */
     private static final long LOST = Duration.ofSeconds(1).toNanos();
 
@@ -159,7 +159,7 @@ public abstract class PendingRequest {
 
     /** Returns whether the latest attempt counts as lost. */
     final boolean isLost(long now) {
-        int doublings = Math.min(requests.size() - 1, MOST_DOUBLINGS);
+        int doublings = Math.max(0, Math.min(unanswered - 1, MOST_DOUBLINGS));
         return !waiting && now - sentAt - answerAfter() - allowance() >= LOST << doublings;
     }
 }

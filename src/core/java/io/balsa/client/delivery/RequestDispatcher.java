@@ -52,6 +52,7 @@ public final class RequestDispatcher implements CommandBatch.Origin {
 
     private final Endpoints endpoints;
     private final InFlightRequests inFlight;
+    private final WaitingQueryCheck waitingQueryCheck;
     private final ClientSettings settings;
     private final LongConsumer release;
     private final SendQueue sendQueue = new SendQueue();
@@ -81,6 +82,7 @@ public final class RequestDispatcher implements CommandBatch.Origin {
             Endpoints endpoints, InFlightRequests inFlight, ClientSettings settings, LongConsumer release) {
         this.endpoints = endpoints;
         this.inFlight = inFlight;
+        this.waitingQueryCheck = new WaitingQueryCheck(inFlight);
         this.settings = settings;
         this.release = release;
     }
@@ -125,6 +127,7 @@ public final class RequestDispatcher implements CommandBatch.Origin {
 
     /** Handles an answer of a server. */
     public void onReply(ClientReply reply, long now) {
+        waitingQueryCheck.onReply(reply, now);
         inFlight.takeAttempt(reply.request()).ifPresent(attempt -> {
             attempt.endpoint().heard(now);
             if (reply instanceof ClientReply.Rejected rejected) {
@@ -391,6 +394,8 @@ public final class RequestDispatcher implements CommandBatch.Origin {
             return;
         }
         long silence = context.nanos() - since.getAsLong();
+        // The check also keeps the link in use, so it takes the place of a probe.
+        boolean checked = silence < PROBE_AFTER && waitingQueryCheck.askIfDue(endpoint, context.target(), context.nanos());
         if (silence >= PendingAdminRequests.SILENCE) {
             endpoint.fellSilent();
             endpoints.forgetLeader(endpoint);
@@ -398,7 +403,7 @@ public final class RequestDispatcher implements CommandBatch.Origin {
         } else if (silence >= PROBE_AFTER) {
             boolean leads = endpoints.leader(context.nanos()).equals(Optional.of(endpoint));
             (leads ? endpoints.all() : List.of(endpoint)).forEach(context::askWhoLeads);
-        } else if (context.nanos() - unusedSince(endpoint).orElseThrow() >= PROBE_AFTER) {
+        } else if (!checked && context.nanos() - unusedSince(endpoint).orElseThrow() >= PROBE_AFTER) {
             context.askWhoLeads(endpoint);
         }
     }

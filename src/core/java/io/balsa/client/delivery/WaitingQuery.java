@@ -12,9 +12,12 @@ import org.apache.pekko.annotation.InternalApi;
 /** A query that the leader answers when the state has changed, or after a time. It changes nothing. */
 @InternalApi
 public final class WaitingQuery extends PendingRequest {
+    private static final int MOST_DOUBLINGS = 4;
+
     private final byte[] query;
     private final long waitsUntil;
     private final Consumer<? super Outcome<Applied>> answer;
+    private int missesInARow;
 
     /**
      * @param waitsUntil when the leader must answer without a change, in nanoseconds of the client's clock. Another
@@ -26,6 +29,19 @@ public final class WaitingQuery extends PendingRequest {
         this.query = query;
         this.waitsUntil = waitsUntil;
         this.answer = answer;
+    }
+
+    /** Returns how long after the latest attempt the server's list must have this query, in nanoseconds. */
+    long checkAfter() {
+        return (WaitingQueryCheck.INTERVAL / 2) << Math.min(missesInARow, MOST_DOUBLINGS);
+    }
+
+    /** Records whether the server has listed this query. If not, it is sent again. */
+    void checked(boolean listed) {
+        missesInARow = listed ? 0 : missesInARow + 1;
+        if (!listed) {
+            markUnsent();
+        }
     }
 
     @Override

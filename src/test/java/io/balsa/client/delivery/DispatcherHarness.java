@@ -1,6 +1,7 @@
 package io.balsa.client.delivery;
 
 import io.balsa.Applied;
+import io.balsa.Consistency;
 import io.balsa.client.link.Endpoint;
 import io.balsa.client.link.Endpoints;
 import io.balsa.config.ClientSettings;
@@ -8,6 +9,7 @@ import io.balsa.protocol.Client;
 import io.balsa.protocol.ClientRequest;
 import io.balsa.protocol.RaftMessage;
 import io.balsa.protocol.Target;
+import io.balsa.protocol.WaitingList;
 import io.balsa.protocol.link.Link;
 import io.balsa.protocol.reply.ClientReply;
 import io.balsa.protocol.reply.ClientReply.Reason;
@@ -30,6 +32,7 @@ final class DispatcherHarness implements RequestDispatcher.Context {
 
     private final Map<String, Deque<Sent>> sent = new LinkedHashMap<>();
     private final List<Endpoint> asked = new ArrayList<>();
+    private final List<Long> checks = new ArrayList<>();
     private final Endpoints endpoints = new Endpoints(this::dial);
     private final RequestDispatcher dispatcher;
     private long nanos = Duration.ofDays(1).toNanos();
@@ -93,6 +96,19 @@ final class DispatcherHarness implements RequestDispatcher.Context {
         List<String> addresses = asked.stream().map(Endpoint::address).toList();
         asked.clear();
         return addresses;
+    }
+
+    /** Returns the request numbers of the questions for a {@link WaitingList} since the last call. */
+    List<Long> checks() {
+        List<Long> requests = List.copyOf(checks);
+        checks.clear();
+        return requests;
+    }
+
+    /** Answers such a question. */
+    DispatcherHarness lists(long check, List<Long> waiting) {
+        byte[][] list = {WaitingList.encode(waiting)};
+        return replies(new ClientReply.Queried(check, Consistency.LINEARIZABLE, 1, list));
     }
 
     List<Outcome<Applied>> submit(int... sizes) {
@@ -203,7 +219,11 @@ final class DispatcherHarness implements RequestDispatcher.Context {
         return new Link() {
             @Override
             public void tell(RaftMessage message) {
-                box.add(new Sent("tell", (ClientRequest) message));
+                if (message instanceof ClientRequest.Query query && WaitingList.isQuestion(query)) {
+                    checks.add(query.request());
+                } else {
+                    box.add(new Sent("tell", (ClientRequest) message));
+                }
             }
 
             @Override

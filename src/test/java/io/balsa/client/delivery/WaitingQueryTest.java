@@ -10,6 +10,7 @@ import io.balsa.protocol.ClientRequest;
 import io.balsa.protocol.reply.ClientReply;
 import io.balsa.protocol.reply.ClientReply.Reason;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -46,7 +47,10 @@ final class WaitingQueryTest {
         for (int i = 0; i < 10; i++) {
             assertThat(dispatcherHarness.pace()).isEqualTo(250);
             assertThat(dispatcherHarness.passes(Duration.ofMillis(249)).asked()).isEmpty();
-            assertThat(dispatcherHarness.passes(Duration.ofMillis(1)).asked()).containsExactly(S1);
+            assertThat(dispatcherHarness.checks()).isEmpty();
+            dispatcherHarness.passes(Duration.ofMillis(1));
+            assertThat(dispatcherHarness.checks()).hasSize(i % 2 == 0 ? 1 : 0);
+            assertThat(dispatcherHarness.asked()).isEqualTo(i % 2 == 0 ? List.of() : List.of(S1));
             dispatcherHarness.answers(S1);
         }
     }
@@ -106,7 +110,60 @@ final class WaitingQueryTest {
     }
 
     @Test
-    void anAnswerThatWasLostIsAskedForAgain() {
+    void ofThousandsOfQueriesOnlyTheOneThatTheLeaderLacksIsRepeated() {
+        List<Long> waiting = new ArrayList<>();
+        for (int i = 0; i < 2000; i++) {
+            dispatcherHarness.awaits(WAIT);
+            waiting.add(dispatcherHarness.gets(S1, ClientRequest.Query.class).request());
+        }
+
+        dispatcherHarness.lists(nextCheck(), waiting);
+
+        assertThat(dispatcherHarness.countFor(S1)).isEqualTo(1);
+        long second = dispatcherHarness.gets(S1, ClientRequest.Query.class).request();
+        dispatcherHarness.replies(new ClientReply.Queried(second, first.consistency(), 5, new byte[][] {{1}}));
+        assertThat(outcomes).extracting(RequestDispatcherTest::index).containsExactly(5L);
+    }
+
+    @Test
+    void aListSaysNothingOfAQueryThatWasSentAfterTheQuestion() {
+        long check = nextCheck();
+        dispatcherHarness.awaits(WAIT);
+        dispatcherHarness.next(S1);
+        aliveFor(Duration.ofSeconds(1));
+
+        dispatcherHarness.lists(check, List.of(first.request()));
+
+        assertThat(dispatcherHarness.countFor(S1)).isZero();
+    }
+
+    @Test
+    void aServerThatKnowsNoListKeepsItsQueries() {
+        dispatcherHarness.replies(new ClientReply.Queried(nextCheck(), first.consistency(), 5, new byte[0][]));
+
+        assertThat(dispatcherHarness.countFor(S1)).isZero();
+    }
+
+    /** Its answer may be large, and still on its way. */
+    @Test
+    void aQueryThatIsMissingAgainAndAgainIsRepeatedLessOften() {
+        for (int i = 0; i < 100; i++) {
+            aliveFor(Duration.ofMillis(100));
+            dispatcherHarness.checks().forEach(check -> dispatcherHarness.lists(check, List.of()));
+        }
+
+        assertThat(dispatcherHarness.countFor(S1)).isEqualTo(5);
+    }
+
+    private long nextCheck() {
+        aliveFor(Duration.ofMillis(500));
+        List<Long> checks = dispatcherHarness.checks();
+        assertThat(checks).hasSize(1);
+        return checks.get(0);
+    }
+
+    @Test
+    void withoutAListALostAnswerIsAskedForAgainAfterTheWait() {
         aliveFor(WAIT.plusMillis(900));
         assertThat(dispatcherHarness.countFor(S1)).isZero();
 
