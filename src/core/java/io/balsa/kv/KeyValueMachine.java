@@ -3,6 +3,7 @@ package io.balsa.kv;
 import io.balsa.kv.KvReply.Status;
 import io.balsa.machine.FormatLevelAware;
 import io.balsa.machine.Freezable;
+import io.balsa.machine.NewestIndexAware;
 import io.balsa.machine.SessionMachine;
 import io.balsa.machine.StateHash;
 import io.balsa.machine.StateMachine;
@@ -25,9 +26,11 @@ import java.util.function.Consumer;
  * <p>Below {@link FormatLevel#THIRD}, replies and snapshots are those of older versions, because all servers must have
  * the same ones. These versions do not know values that expire, transactions, and queries for changes.
  */
-public final class KeyValueMachine implements StateMachine, SessionMachine, Watchable, Freezable, FormatLevelAware {
+public final class KeyValueMachine
+        implements StateMachine, SessionMachine, Watchable, Freezable, FormatLevelAware, NewestIndexAware {
     private KvState state = new KvState(new Store(), new Expiries(), 0);
     private int formatLevel = FormatLevel.FIRST;
+    private long newestIndex = NewestIndexAware.UNKNOWN;
 
     /** Returns the number of keys. */
     public int size() {
@@ -40,6 +43,11 @@ public final class KeyValueMachine implements StateMachine, SessionMachine, Watc
             state.keepChangesAfter(index);
         }
         formatLevel = level;
+    }
+
+    @Override
+    public void newestIndex(long index) {
+        newestIndex = index;
     }
 
     /** Applies a command without a session at log time 0. For programs that use a machine without a log. */
@@ -83,7 +91,7 @@ public final class KeyValueMachine implements StateMachine, SessionMachine, Watc
     @Override
     public byte[] query(byte[] bytes) {
         try {
-            KvQuery query = KvQuery.decode(bytes);
+            KvQuery query = withinLog(KvQuery.decode(bytes));
             return isKnown(query) ? new KvReader(state).answer(query) : KvReply.bytes(Status.MALFORMED);
         } catch (MalformedException e) {
             return KvReply.bytes(Status.MALFORMED);
@@ -93,7 +101,7 @@ public final class KeyValueMachine implements StateMachine, SessionMachine, Watc
     @Override
     public BooleanSupplier readyFor(byte[] bytes) {
         try {
-            return readyFor(KvQuery.decode(bytes));
+            return readyFor(withinLog(KvQuery.decode(bytes)));
         } catch (MalformedException e) {
             return () -> true;
         }
@@ -131,6 +139,13 @@ public final class KeyValueMachine implements StateMachine, SessionMachine, Watc
             throw new UncheckedIOException("writing to a hash cannot fail", e);
         }
         return hash.value();
+    }
+
+    /** Turns a query for the changes after an index that the cluster has not reached into one for the present pairs. */
+    private KvQuery withinLog(KvQuery query) {
+        return query instanceof KvQuery.Changes changes && changes.after() > newestIndex
+                ? new KvQuery.Changes(changes.key(), changes.prefix(), -1, changes.limit())
+                : query;
     }
 
     private BooleanSupplier readyFor(KvQuery query) {

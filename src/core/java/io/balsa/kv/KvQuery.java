@@ -68,7 +68,8 @@ public sealed interface KvQuery {
      *
      * @param key the key, or the beginning of the keys, which may be empty
      * @param prefix whether to read the changes of all keys that begin with {@code key}
-     * @param after returns only changes with a larger index. A negative number always gets the present pairs
+     * @param after returns only changes with a larger index. A negative number always gets the present pairs.
+     *     So does a linearizable query with an index that the cluster has not reached, as after a restore
      * @param limit largest number of changes, from 1 on; the machine may return fewer. It returns more when a single
      *     entry of the log has changed more keys
      */

@@ -1,5 +1,6 @@
 package io.balsa.machine;
 
+import io.balsa.Consistency;
 import io.balsa.model.Invariant;
 import io.balsa.protocol.ClientRequest;
 import io.balsa.protocol.FrameLimit;
@@ -82,6 +83,7 @@ final class PendingQueries {
 
     private void serveWhenReady(ClientRequest.Query query, Watchable watchable) {
         try {
+            tellNewestIndex(query);
             waitingForChange.add(query, watchable.readyFor(query.queries()[0]));
         } catch (RuntimeException | StackOverflowError | LinkageError e) {
             log.warn("The state machine does not know what a query waits for, which is refused", e);
@@ -93,6 +95,7 @@ final class PendingQueries {
         byte[][] answers = new byte[query.queries().length][];
         long bytes = 0;
         try {
+            tellNewestIndex(query);
             for (int i = 0; i < answers.length; i++) {
                 answers[i] = machine.query(query.queries()[i]);
                 Invariant.check(answers[i] != null, "%s answered null to a query %s", machine.getClass(), i);
@@ -104,6 +107,16 @@ final class PendingQueries {
             return;
         }
         reply(query, answers, bytes);
+    }
+
+    /**
+     * A linearizable query is served after all entries that were committed when it was sent, also by a follower or a
+     * new leader. So its sender cannot have a larger index from this cluster.
+     */
+    private void tellNewestIndex(ClientRequest.Query query) {
+        if (machine instanceof NewestIndexAware aware) {
+            aware.newestIndex(query.consistency() == Consistency.LINEARIZABLE ? applied : NewestIndexAware.UNKNOWN);
+        }
     }
 
     private void reply(ClientRequest.Query query, byte[][] answers, long bytes) {

@@ -20,8 +20,8 @@ import picocli.CommandLine.Parameters;
         description = {
             "Prints the changes of a key as they happen, until interrupted.",
             "Each line has the index of the change, put or del, the key, and the new value. The first line is the"
-                    + " present value. The nodes remember the newest changes only: after a long interruption,"
-                    + " a line with gap says that changes are missing, and the present values follow."
+                    + " present value. The nodes remember the newest changes only: after a long interruption or a"
+                    + " restore, a line with gap says that changes are missing, and the present values follow."
         })
 final class WatchVerb extends Verb {
     /** How long a node waits for a change before the client asks again. */

@@ -60,7 +60,7 @@ final class PrefixRoutes {
                         routed,
                         limit -> limit.until(
                                 PrefixRoutes::isNews, wait -> gateway.await(CoordinationMachines.KEYS, query, wait)))
-                .thenApply(applied -> response(after, KeyValueRoutes.read(applied, KvReply::changes)));
+                .thenApply(applied -> response(after, applied));
     }
 
     /** Returns whether an answer to a query for changes has any, or cannot have all of them. */
@@ -69,12 +69,15 @@ final class PrefixRoutes {
         return changes.gap() || !changes.changes().isEmpty();
     }
 
-    private static HttpResponse response(long after, KvReply.Changes changes) {
+    private static HttpResponse response(long after, Applied applied) {
+        KvReply.Changes changes = KeyValueRoutes.read(applied, KvReply::changes);
         if (changes.gap()) {
+            String why = after > applied.index()
+                    ? "the cluster has not reached index " + after + ", so it may have been restored or set up anew"
+                    : "the cluster no longer has all changes after " + after;
             throw HttpProblem.of(
                     ProblemType.OUT_OF_RANGE,
-                    "the cluster no longer has all changes after " + after
-                            + "; list the keys again without after=, and go on from the index of that answer");
+                    why + "; list the keys again without after=, and go on from the index of that answer");
         }
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("index", changes.next());

@@ -69,6 +69,23 @@ final class HttpChangesIT {
         assertThat(nodes.waitingRequests(2)).isZero();
     }
 
+    /** As after a restore. None of the requests may wait for its five minutes. */
+    @Test
+    void aWatchThatIsAheadOfTheClusterIsAnsweredAtOnce() throws Exception {
+        nodes.put(1, KV + "restored", "v");
+        String ahead = "after=1000000&wait=5m";
+
+        Answer key = Waiting.join(nodes.sendAsync(2, "GET " + KV + "restored?" + ahead, ""));
+        Answer prefix = Waiting.join(nodes.sendAsync(3, "GET /api/v1/kv?prefix=rest&" + ahead, ""));
+        Answer lock = Waiting.join(nodes.sendAsync(1, "GET /api/v1/locks/restored?" + ahead, ""));
+
+        assertThat(key.text()).isEqualTo("v");
+        assertThat(index(key)).isLessThan(1_000_000);
+        assertProblem(prefix, 410, "out-of-range");
+        assertThat(prefix.json().get("detail").asText()).contains("has not reached", "list the keys again");
+        assertThat(lock.json().get("fence").asLong()).isZero();
+    }
+
     @Test
     void theKeysOfAPrefixAreListedAndFollowed() throws Exception {
         for (int number = 1; number <= 3; number++) {

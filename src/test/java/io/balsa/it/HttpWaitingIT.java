@@ -16,7 +16,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The connections of requests that wait: how many there may be, and what ends them. */
 final class HttpWaitingIT {
-    private static final String WAIT = "/api/v1/kv/k?after=" + Long.MAX_VALUE + "&wait=";
     private static final String HOST = "Host: localhost";
 
     @TempDir
@@ -25,20 +24,24 @@ final class HttpWaitingIT {
     @AutoClose
     private static HttpNodes nodes;
 
+    /** A read that waits for a change which never comes, up to the value of {@code wait}. */
+    private static String unchanged;
+
     @BeforeAll
     static void start() throws Exception {
         nodes = new HttpNodes(folder, 1, Map.of("raft.http.max-waiting", 2, "raft.http.idle-timeout", "1 s"));
         nodes.start(1);
         nodes.awaitReady(1);
         nodes.awaitNewestFormats();
-        nodes.put(1, "/api/v1/kv/k", "v");
+        long index = nodes.put(1, "/api/v1/kv/k", "v").json().get("index").asLong();
+        unchanged = "/api/v1/kv/k?after=" + index + "&wait=";
     }
 
     @Test
     void aWaitIsLongerThanAConnectionMayBeIdle() throws Exception {
         long begin = System.nanoTime();
 
-        assertThat(nodes.get(1, WAIT + "3s").text()).isEqualTo("v");
+        assertThat(nodes.get(1, unchanged + "3s").text()).isEqualTo("v");
 
         assertThat(System.nanoTime() - begin).isGreaterThan(2_900_000_000L);
     }
@@ -54,11 +57,11 @@ final class HttpWaitingIT {
 
     @Test
     void onlySoManyRequestsMayWait() throws Exception {
-        CompletableFuture<Answer> first = nodes.sendAsync(1, "GET " + WAIT + "3s", "");
-        CompletableFuture<Answer> second = nodes.sendAsync(1, "GET " + WAIT + "3s", "");
+        CompletableFuture<Answer> first = nodes.sendAsync(1, "GET " + unchanged + "3s", "");
+        CompletableFuture<Answer> second = nodes.sendAsync(1, "GET " + unchanged + "3s", "");
         Waiting.await("two wait", () -> nodes.waitingRequests(1) == 2);
 
-        Answer refused = nodes.get(1, WAIT + "3s");
+        Answer refused = nodes.get(1, unchanged + "3s");
         assertProblem(refused, 503, "unavailable");
         assertThat(refused.json().get("detail").asText()).contains("raft.http.max-waiting");
         assertThat(nodes.get(1, "/api/v1/kv/k?after=0").status())
@@ -73,7 +76,7 @@ final class HttpWaitingIT {
     /** A client may close its side of the connection after the request, and still read the answer. */
     @Test
     void aClientThatSendsNoMoreGetsItsAnswerAtOnce() throws Exception {
-        try (Socket client = RawHttp.send(nodes.port(1), "GET " + WAIT + "5m HTTP/1.1", HOST, "", "")) {
+        try (Socket client = RawHttp.send(nodes.port(1), "GET " + unchanged + "5m HTTP/1.1", HOST, "", "")) {
             Waiting.await("it waits", () -> nodes.waitingRequests(1) == 1);
             client.shutdownOutput();
 
@@ -88,7 +91,7 @@ final class HttpWaitingIT {
     void aRequestBehindAWaitingOneIsAnsweredAfterIt() throws Exception {
         String both = RawHttp.exchange(
                 nodes.port(1),
-                "GET " + WAIT + "1s HTTP/1.1",
+                "GET " + unchanged + "1s HTTP/1.1",
                 HOST,
                 "",
                 "GET /alive HTTP/1.1",

@@ -2,6 +2,7 @@ package io.balsa.sim;
 
 import io.balsa.machine.FormatLevelAware;
 import io.balsa.machine.Freezable;
+import io.balsa.machine.NewestIndexAware;
 import io.balsa.machine.SessionMachine;
 import io.balsa.machine.StateMachine;
 import io.balsa.machine.Watchable;
@@ -13,7 +14,7 @@ import java.util.function.Consumer;
 
 /** Passes everything on to a state machine of production, and lets an observer see each step that changes its state. */
 final class ObservedMachine<M extends SessionMachine & Watchable & Freezable>
-        implements SessionMachine, Watchable, Freezable, FormatLevelAware {
+        implements SessionMachine, Watchable, Freezable, FormatLevelAware, NewestIndexAware {
     private final M machine;
     private final Observer observer;
 
@@ -99,6 +100,13 @@ final class ObservedMachine<M extends SessionMachine & Watchable & Freezable>
     @Override
     public void restore(InputStream in) throws IOException {
         machine.restore(in);
+    }
+
+    @Override
+    public void newestIndex(long index) {
+        if (machine instanceof NewestIndexAware aware) {
+            aware.newestIndex(index);
+        }
     }
 
     @Override
