@@ -21,9 +21,9 @@ final class PendingQueries {
     private final WaitingQueries waitingForChange;
 
     /** A {@link WaitingList} comes after the other queries of its read index, so that it has those that wait. */
-    private final PriorityQueue<Applier.Query> waiting = new PriorityQueue<>(Comparator.comparingLong(
-                    Applier.Query::readIndex)
-            .thenComparing(query -> WaitingList.isQuestion(query.query())));
+    private final PriorityQueue<Applier.Query> waiting =
+            new PriorityQueue<>(Comparator.comparingLong(Applier.Query::readIndex)
+                    .thenComparing(query -> WaitingList.isQuestion(query.query())));
 
     /** The last index that the machine has applied. */
     private long applied;

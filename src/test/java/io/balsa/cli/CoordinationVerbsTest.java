@@ -103,6 +103,14 @@ final class CoordinationVerbsTest {
         assertThat(run("watch k --prefix").text().lines()).hasSize(100).noneMatch(line -> line.contains("gap"));
     }
 
+    @Test
+    void watchFromAnIndexThatTheClusterHasNotReachedIsAGapAndGoesOn() {
+        run("put k one");
+        cluster.meanwhile(() -> run("put k two"));
+
+        assertThat(run("watch k --from 100").text()).containsSubsequence("\tgap\t", "put\tk\tone", "3\tput\tk\ttwo");
+    }
+
     /** Makes more changes than the nodes remember. */
     private void forgetChanges(String value) {
         StringBuilder line = new StringBuilder("txn");

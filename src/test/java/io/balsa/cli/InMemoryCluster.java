@@ -163,11 +163,13 @@ final class InMemoryCluster implements Cluster {
     @Override
     public CompletionStage<byte[]> query(byte[] query, Freshness freshness) {
         asked.add(freshness);
+        machine.newestIndex(log.size());
         return answer(machine.query(query));
     }
 
     @Override
     public CompletionStage<Applied> await(byte[] query, Duration wait) {
+        machine.newestIndex(log.size());
         BooleanSupplier ready = machine.readyFor(query);
         while (!ready.getAsBoolean() && disturbance.isEmpty() && !events.isEmpty()) {
             events.remove().run();

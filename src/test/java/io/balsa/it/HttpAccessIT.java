@@ -2,6 +2,7 @@ package io.balsa.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.balsa.it.HttpNodes.Answer;
 import io.balsa.model.FormatLevel;
 import io.balsa.tls.CertificateAuthority;
@@ -183,7 +184,11 @@ final class HttpAccessIT {
         Waiting.await("it knows reads that wait", () -> text(reader, "/api/v1/status")
                 .contains("\"formatLevel\":" + FormatLevel.NEWEST));
         String waiting = "raft_http_waiting_requests{cluster=\"http\",group=\"main\"} ";
-        String request = "GET /api/v1/kv/k?wait=5m&after=" + Long.MAX_VALUE + " HTTP/1.1\r\nHost: localhost\r\n\r\n";
+        long index = new ObjectMapper()
+                .readTree(text(reader, "/api/v1/kv"))
+                .get("index")
+                .asLong();
+        String request = "GET /api/v1/kv/k?wait=5m&after=" + index + " HTTP/1.1\r\nHost: localhost\r\n\r\n";
         SSLContext context = TlsClient.context(file("client"), file("trust"));
         try (Socket client = context.getSocketFactory().createSocket(InetAddress.getLoopbackAddress(), nodes.port(1))) {
             client.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));

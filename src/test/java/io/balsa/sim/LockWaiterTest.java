@@ -84,8 +84,8 @@ final class LockWaiterTest {
 
     @Test
     void learnsOfItsGrantWithinASecondWhenItsQueryIsLost() throws LockFormatException {
-        loseTheNext(message ->
-                message instanceof ClientRequest.Query query && query.waitMillis().orElse(0L) > 0);
+        loseTheNext(message -> message instanceof ClientRequest.Query query
+                && query.waitMillis().orElse(0L) > 0);
         CompletableFuture<Applied> grant = awaitGrant();
 
         submit(holder, new LockCommand.Release(LOCK, 1));

@@ -94,7 +94,8 @@ final class WatchAheadTest {
 
     @Test
     void aStaleAnswerIsNoGapBecauseItsServerMayLag() throws MalformedException {
-        assertThat(changes(await(keys.query(query(written + 1), Consistency.STALE))).gap())
+        assertThat(changes(await(keys.query(query(written + 1), Consistency.STALE)))
+                        .gap())
                 .isFalse();
     }
 

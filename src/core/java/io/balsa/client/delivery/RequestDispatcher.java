@@ -395,7 +395,8 @@ public final class RequestDispatcher implements CommandBatch.Origin {
         }
         long silence = context.nanos() - since.getAsLong();
         // The check also keeps the link in use, so it takes the place of a probe.
-        boolean checked = silence < PROBE_AFTER && waitingQueryCheck.askIfDue(endpoint, context.target(), context.nanos());
+        boolean checked =
+                silence < PROBE_AFTER && waitingQueryCheck.askIfDue(endpoint, context.target(), context.nanos());
         if (silence >= PendingAdminRequests.SILENCE) {
             endpoint.fellSilent();
             endpoints.forgetLeader(endpoint);

@@ -34,7 +34,8 @@ final class WaitingQueryCheck {
 
     /** Asks a server for its list, if that is due. Returns whether it has asked. */
     boolean askIfDue(Endpoint server, Target target, long now) {
-        boolean recent = last.filter(question -> now - question.sentAt() < INTERVAL).isPresent();
+        boolean recent =
+                last.filter(question -> now - question.sentAt() < INTERVAL).isPresent();
         if (recent || waitingAt(server, now).isEmpty()) {
             return false;
         }
