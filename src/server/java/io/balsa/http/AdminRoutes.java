@@ -9,6 +9,7 @@ import io.balsa.protocol.reply.AdminReply.Status;
 import io.balsa.protocol.reply.AdminReply.Transferred;
 import io.balsa.show.ClusterView;
 import io.balsa.show.MemberList;
+import io.balsa.threads.TimerThread;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -17,14 +18,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /** Routes that change the cluster itself: its members, its leader, its snapshots. */
 final class AdminRoutes {
-    private static final Executor SHORT_DELAY = CompletableFuture.delayedExecutor(50, TimeUnit.MILLISECONDS);
+    private static final Duration SHORT_DELAY = Duration.ofMillis(50);
 
     private final Gateway gateway;
     private final Duration timeout;
@@ -39,16 +38,15 @@ final class AdminRoutes {
 
     List<Route> routes() {
         return Stream.of(
-                        Route.post("/api/v1/members", this::changeMembers),
-                        Route.delete("/api/v1/members/{id}", this::removeMember),
-                        Route.post("/api/v1/leader/transfer", this::transfer),
-                        Route.post("/api/v1/snapshot", this::snapshot))
+                        Route.post("/api/v1/members", this::changeMembers).withBody(),
+                        Route.delete("/api/v1/members/{id}", this::removeMember).withParameters("withoutQuorum"),
+                        Route.post("/api/v1/leader/transfer", this::transfer).withBody(),
+                        Route.post("/api/v1/snapshot", this::snapshot).withParameters("node"))
                 .map(Route::forAdministrators)
                 .toList();
     }
 
     private CompletionStage<HttpResponse> changeMembers(RoutedRequest routed) {
-        routed.allow();
         return JsonBody.of(routed, "add", "promote", "demote", "remove", "renew", "withoutQuorum")
                 .thenCompose(body -> change(new Members(
                         addresses(body),
@@ -77,7 +75,6 @@ final class AdminRoutes {
     }
 
     private CompletionStage<HttpResponse> removeMember(RoutedRequest routed) {
-        routed.allow("withoutQuorum");
         Members removal = Members.removing(routed.word("id"));
         return change(routed.flag("withoutQuorum") ? removal.forced() : removal);
     }
@@ -146,7 +143,6 @@ final class AdminRoutes {
     }
 
     private CompletionStage<HttpResponse> transfer(RoutedRequest routed) {
-        routed.allow();
         return JsonBody.ofOptional(routed, "to").thenCompose(body -> {
             Optional<String> target = body.optionalText("to");
             return gateway.view().thenCompose(view -> transfer(view, target));
@@ -191,11 +187,10 @@ final class AdminRoutes {
             if (view.term() > term && view.leading().isPresent()) {
                 return CompletableFuture.completedFuture(view);
             }
-            if (System.nanoTime() > end) {
+            if (System.nanoTime() - end > 0) {
                 throw HttpProblem.of(ProblemType.OUTCOME_UNKNOWN, "no member has taken over in time");
             }
-            return CompletableFuture.supplyAsync(() -> awaitNextLeader(term, end), SHORT_DELAY)
-                    .thenCompose(later -> later);
+            return TimerThread.pause(SHORT_DELAY).thenCompose(later -> awaitNextLeader(term, end));
         });
     }
 
@@ -216,8 +211,6 @@ final class AdminRoutes {
 
     /** Takes a snapshot on one member, or on all that answer. */
     private CompletionStage<HttpResponse> snapshot(RoutedRequest routed) {
-        routed.allow("node");
-        routed.discardBody();
         return gateway.view().thenCompose(view -> {
             List<ClusterView.Node> members = routed.query("node")
                     .map(id -> List.of(ClusterRoutes.answering(view, id)))

@@ -49,24 +49,21 @@ final class ClusterRoutes {
                 Route.get("/api/v1/status", this::status),
                 Route.get("/api/v1/members", this::members),
                 Route.get("/api/v1/replication", this::replication),
-                Route.get("/api/v1/log", this::log),
+                Route.get("/api/v1/log", this::log).withParameters("node", "from", "limit"),
                 Route.get("/api/v1/config", this::config),
                 Route.get("/api/v1/openapi.json", this::describe).withoutAuthentication());
     }
 
     private CompletionStage<HttpResponse> status(RoutedRequest routed) {
-        routed.allow();
         return gateway.view().thenApply(view -> Responses.json(view.toAnswer().json()));
     }
 
     private CompletionStage<HttpResponse> members(RoutedRequest routed) {
-        routed.allow();
         return gateway.view()
                 .thenApply(view -> Responses.json(MemberList.of(view).json()));
     }
 
     private CompletionStage<HttpResponse> replication(RoutedRequest routed) {
-        routed.allow();
         return gateway.view().thenApply(view -> {
             Status leader = view.leading().orElseThrow(noLeader(view));
             return Responses.json(Followers.of(leader).json());
@@ -82,14 +79,13 @@ final class ClusterRoutes {
 
     /** Returns one page of a log: the newest entries, or those from an index on. */
     private CompletionStage<HttpResponse> log(RoutedRequest routed) {
-        routed.allow("node", "from", "limit");
         long limit = Math.min(MAX_ENTRIES, routed.number("limit", 1).orElse(DEFAULT_ENTRIES));
         long from = routed.number("from", 1).orElse(0);
         return gateway.view().thenCompose(view -> {
             ClusterView.Node source = source(view, routed.query("node"));
             long last = source.status().orElseThrow().last().index();
             long first = from == 0 ? Math.max(1, last - limit + 1) : from;
-            return gateway.log(source.address(), first, first + limit - 1)
+            return gateway.log(source.address(), first, first + Math.min(limit - 1, Long.MAX_VALUE - first))
                     .thenApply(page -> Responses.json(json(source.id(), requireKept(page, from, limit), false)));
         });
     }
@@ -144,12 +140,10 @@ final class ClusterRoutes {
     }
 
     private CompletionStage<HttpResponse> config(RoutedRequest routed) {
-        routed.allow();
         return CompletableFuture.completedFuture(Responses.json(EffectiveConfig.json(config)));
     }
 
     private CompletionStage<HttpResponse> describe(RoutedRequest routed) {
-        routed.allow();
         return CompletableFuture.completedFuture(
                 Responses.bytes(Responses.OK, ContentTypes.APPLICATION_JSON, description));
     }

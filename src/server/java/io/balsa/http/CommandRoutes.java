@@ -11,7 +11,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
@@ -22,6 +21,7 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 final class CommandRoutes {
     private static final String COMMANDS = "/api/v1/commands";
     private static final String SESSIONS = "/api/v1/sessions";
+    private static final String EXPECTED = "expected";
     private static final String RAW = "application/octet-stream";
 
     /** The shortest time to live of a session: a shorter one could end between two renewals. */
@@ -40,14 +40,15 @@ final class CommandRoutes {
 
     List<Route> routes() {
         return List.of(
-                Route.post(COMMANDS, this::submit),
-                Route.post(SESSIONS, this::openSession),
-                Route.put(SESSIONS + "/{session}", this::renewSession),
-                Route.delete(SESSIONS + "/{session}", this::closeSession));
+                Route.post(COMMANDS, this::submit)
+                        .withHeaders(IdempotencyKey.HEADER)
+                        .withBody(),
+                Route.post(SESSIONS, this::openSession).withParameters("ttl"),
+                Route.put(SESSIONS + "/{session}", this::renewSession).withHeaders(IdempotencyKey.HEADER),
+                Route.delete(SESSIONS + "/{session}", this::closeSession).withHeaders(IdempotencyKey.HEADER));
     }
 
     private CompletionStage<HttpResponse> submit(RoutedRequest routed) {
-        routed.allow();
         Optional<IdempotencyKey> idempotencyKey = IdempotencyKey.of(routed);
         if (routed.mediaType().equals(RAW)) {
             return routed.body()
@@ -58,7 +59,7 @@ final class CommandRoutes {
         if (!keyValues) {
             throw Route.otherMachine();
         }
-        return JsonBody.of(routed, "op", "key", "value", "expected", "by", "text", "ttl", "if", "then")
+        return JsonBody.of(routed, "op", "key", "value", EXPECTED, "by", "text", "ttl", "if", "then")
                 .thenCompose(body -> {
                     KvCommand command = command(body, idempotencyKey.isPresent());
                     return gateway.submit(idempotencyKey, command).thenApply(applied -> done(command, applied));
@@ -69,28 +70,50 @@ final class CommandRoutes {
      * @param inSession whether the command has a session, with which values can end
      */
     private static KvCommand command(JsonBody body, boolean inSession) {
-        return switch (body.text("op")) {
-            case "put" -> put(body, inSession);
-            case "del" -> new KvCommand.Delete(key(body));
-            case "cas" ->
-                new KvCommand.CompareAndSet(
-                        key(body), body.optionalText("expected").map(CommandRoutes::bytes), bytes(body.text("value")));
-            case "incr" -> new KvCommand.Increment(key(body), body.number("by", 1));
-            case "append" -> new KvCommand.Append(bytes(body.text("text")));
-            case "txn" -> transaction(body, inSession);
-            default -> throw HttpProblem.of(ProblemType.BAD_REQUEST, "op must be put, del, cas, incr, append or txn");
-        };
+        String op = body.text("op");
+        KvCommand command =
+                switch (op) {
+                    case "put" ->
+                        body.has(EXPECTED)
+                                ? compareAndSet(body, inSession)
+                                : value(body, inSession).command();
+                    case "del" -> delete(body);
+                    case "cas" -> compareAndSet(body, inSession);
+                    case "incr" -> new KvCommand.Increment(key(body), body.number("by", 1));
+                    case "append" -> new KvCommand.Append(bytes(body.text("text")));
+                    case "txn" -> transaction(body, inSession);
+                    default ->
+                        throw HttpProblem.of(ProblemType.BAD_REQUEST, "op must be put, del, cas, incr, append or txn");
+                };
+        body.requireAllRead("op " + op, EXPECTED);
+        return command;
     }
 
-    private static KvCommand put(JsonBody body, boolean inSession) {
-        OptionalLong ttl = ValueWrite.ttlMillis(body.optionalText("ttl"), inSession);
-        return new ValueWrite(key(body), bytes(body.text("value")), ttl).command();
+    private static ValueWrite value(JsonBody body, boolean inSession) {
+        return new ValueWrite(
+                key(body), bytes(body.text("value")), ValueWrite.ttlMillis(body.optionalText("ttl"), inSession));
+    }
+
+    private static KvCommand compareAndSet(JsonBody body, boolean inSession) {
+        return value(body, inSession).commandIf(expected(body));
+    }
+
+    private static KvCommand delete(JsonBody body) {
+        KvCommand delete = new KvCommand.Delete(key(body));
+        return body.has(EXPECTED) ? new KvCommand.Transaction(List.of(condition(body)), List.of(delete)) : delete;
+    }
+
+    private static KvCommand.Condition condition(JsonBody body) {
+        return new KvCommand.Condition(key(body), expected(body));
+    }
+
+    private static Optional<byte[]> expected(JsonBody body) {
+        return body.optionalText(EXPECTED).map(CommandRoutes::bytes);
     }
 
     private static KvCommand transaction(JsonBody body, boolean inSession) {
-        List<KvCommand.Condition> conditions = body.objects("if", "key", "expected").stream()
-                .map(condition -> new KvCommand.Condition(
-                        key(condition), condition.optionalText("expected").map(CommandRoutes::bytes)))
+        List<KvCommand.Condition> conditions = body.objects("if", "key", EXPECTED).stream()
+                .map(CommandRoutes::condition)
                 .toList();
         List<KvCommand> writes = body.objects("then", "op", "key", "value", "ttl").stream()
                 .map(write -> write(write, inSession))
@@ -104,11 +127,15 @@ final class CommandRoutes {
     }
 
     private static KvCommand write(JsonBody write, boolean inSession) {
-        return switch (write.text("op")) {
-            case "put" -> put(write, inSession);
-            case "del" -> new KvCommand.Delete(key(write));
-            default -> throw HttpProblem.of(ProblemType.BAD_REQUEST, "op in then must be put or del");
-        };
+        String op = write.text("op");
+        KvCommand command =
+                switch (op) {
+                    case "put" -> value(write, inSession).command();
+                    case "del" -> new KvCommand.Delete(key(write));
+                    default -> throw HttpProblem.of(ProblemType.BAD_REQUEST, "op in then must be put or del");
+                };
+        write.requireAllRead("op " + op + " in then");
+        return command;
     }
 
     private static HttpResponse done(KvCommand command, Applied applied) {
@@ -138,8 +165,6 @@ final class CommandRoutes {
     }
 
     private CompletionStage<HttpResponse> openSession(RoutedRequest routed) {
-        routed.allow("ttl");
-        routed.discardBody();
         Optional<Duration> ttl = routed.query("ttl").map(text -> RoutedRequest.duration("ttl", text));
         if (ttl.isEmpty()) {
             return gateway.openSession()
@@ -161,18 +186,21 @@ final class CommandRoutes {
     }
 
     private CompletionStage<HttpResponse> renewSession(RoutedRequest routed) {
-        routed.allow();
-        routed.discardBody();
         return gateway.renewSession(session(routed)).thenApply(renewed -> Responses.json(Map.of("ok", true)));
     }
 
     private CompletionStage<HttpResponse> closeSession(RoutedRequest routed) {
-        routed.allow();
         return gateway.closeSession(session(routed)).thenApply(closed -> Responses.json(Map.of("ok", true)));
     }
 
+    /** Renewing and closing may be repeated anyway, so a key of the same session asks for nothing more. */
     private static long session(RoutedRequest routed) {
-        return RoutedRequest.number("the session", routed.word("session"), 1);
+        long session = RoutedRequest.number("the session", routed.word("session"), 1);
+        if (IdempotencyKey.of(routed).filter(key -> key.session() != session).isPresent()) {
+            throw HttpProblem.of(
+                    ProblemType.BAD_REQUEST, "the Idempotency-Key names another session than the path; leave it out");
+        }
+        return session;
     }
 
     private static byte[] key(JsonBody body) {

@@ -31,21 +31,25 @@ final class CourtesyRoutes {
 
     List<Route> routes() {
         Stream<Route> appending = Stream.of(
+                        Route.get("/req", routed -> append(routed, "age", "age=", "OK\n", ContentTypes.TEXT_PLAIN_UTF8))
+                                .withParameters("age"),
                         Route.get(
-                                "/req", routed -> append(routed, "age", "age=", "OK\n", ContentTypes.TEXT_PLAIN_UTF8)),
-                        Route.get(
-                                "/commit",
-                                routed -> append(routed, "data", "", "true\n", ContentTypes.APPLICATION_JSON)))
+                                        "/commit",
+                                        routed -> append(routed, "data", "", "true\n", ContentTypes.APPLICATION_JSON))
+                                .withParameters("data"))
                 .map(Route::forWriters)
                 .map(route -> keyValues ? route : route.forOtherMachine());
-        return Stream.concat(appending, Stream.of(Route.get("/info", this::info), Route.get("/logs", this::logs)))
+        return Stream.concat(
+                        appending,
+                        Stream.of(
+                                Route.get("/info", this::info),
+                                Route.get("/logs", this::logs).withParameters("n")))
                 .toList();
     }
 
     /** Appends a text to the log. Only for GET: a HEAD request, for example, must not add an entry. */
     private CompletionStage<HttpResponse> append(
             RoutedRequest routed, String parameter, String before, String answer, ContentType type) {
-        routed.allow(parameter);
         String text = routed.query(parameter).filter(value -> !value.isEmpty()).orElse("");
         if (text.isEmpty() || !routed.request().method().value().equals("GET")) {
             throw HttpProblem.of(
@@ -60,13 +64,11 @@ final class CourtesyRoutes {
     }
 
     private CompletionStage<HttpResponse> info(RoutedRequest routed) {
-        routed.allow();
         return gateway.view().thenApply(view -> Responses.json(view.toAnswer().json()));
     }
 
     /** Returns the first n entries; with -n the last ones, newest first; without n the first ones up to the limit. */
     private CompletionStage<HttpResponse> logs(RoutedRequest routed) {
-        routed.allow("n");
         long wanted = routed.number("n", -Integer.MAX_VALUE).orElse(0);
         long count = wanted == 0 ? MAX_ENTRIES : Math.min(MAX_ENTRIES, Math.abs(wanted));
         return gateway.view().thenCompose(view -> {

@@ -1,6 +1,7 @@
 package io.balsa.http;
 
 import io.balsa.http.connection.ConnectionStage;
+import io.balsa.http.connection.PekkoStages;
 import io.balsa.http.event.EventReader;
 import io.balsa.http.event.EventRing;
 import io.balsa.show.Json;
@@ -28,6 +29,8 @@ import org.apache.pekko.util.ByteString;
  * the newest events as one document.
  */
 final class EventRoutes {
+    static final String LAST_EVENT = "Last-Event-ID";
+
     private static final ContentType STREAM = MediaTypes.TEXT_EVENT_STREAM.toContentType();
     private static final String LOST = "events between your last one and the next are no longer stored";
 
@@ -50,7 +53,11 @@ final class EventRoutes {
     }
 
     List<Route> routes() {
-        return List.of(Route.get("/api/v1/events", this::events), Route.get("/api/v1/history", this::history));
+        return List.of(
+                Route.get("/api/v1/events", this::events)
+                        .withParameters("lastEventId")
+                        .withHeaders(LAST_EVENT),
+                Route.get("/api/v1/history", this::history));
     }
 
     /** Returns the number of readers. */
@@ -75,11 +82,10 @@ final class EventRoutes {
     }
 
     private CompletionStage<HttpResponse> events(RoutedRequest routed) {
-        routed.allow("lastEventId");
         if (streams.get() >= maxStreams) {
             throw HttpProblem.of(ProblemType.UNAVAILABLE, "as many streams as raft.http.max-event-streams are open");
         }
-        Optional<String> last = routed.header("Last-Event-ID").or(() -> routed.query("lastEventId"));
+        Optional<String> last = routed.header(LAST_EVENT).or(() -> routed.query("lastEventId"));
         Optional<Long> known = last.flatMap(ring::place);
         boolean lost = last.isPresent() && known.isEmpty();
         long from = known.orElseGet(lost ? ring::beginning : ring::end);
@@ -90,7 +96,7 @@ final class EventRoutes {
                 .concat(Source.unfoldAsync(from, place -> next(reader, place)))
                 .watchTermination((unused, ended) -> {
                     streams.incrementAndGet();
-                    ended.whenComplete((done, failure) -> streams.decrementAndGet());
+                    PekkoStages.direct(ended).whenComplete((done, failure) -> streams.decrementAndGet());
                     return unused;
                 });
         return CompletableFuture.completedFuture(
@@ -126,7 +132,6 @@ final class EventRoutes {
     }
 
     private CompletionStage<HttpResponse> history(RoutedRequest routed) {
-        routed.allow();
         List<Map<String, Object>> events = ring.all().stream()
                 .map(event -> {
                     Map<String, Object> fields = new LinkedHashMap<>();

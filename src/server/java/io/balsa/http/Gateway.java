@@ -22,14 +22,15 @@ import io.balsa.protocol.reply.AdminReply.Transferred;
 import io.balsa.protocol.reply.ClientReply.SessionOpened;
 import io.balsa.show.ClusterView;
 import io.balsa.show.Survey;
+import io.balsa.threads.TimerThread;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
@@ -145,10 +146,9 @@ final class Gateway {
 
     /** Asks all members for their status, and combines the answers. */
     CompletionStage<ClusterView> view() {
-        return members()
-                .exceptionally(silent -> members)
-                .toCompletableFuture()
-                .completeOnTimeout(members, TIMEOUTS.all().toMillis(), TimeUnit.MILLISECONDS)
+        CompletableFuture<Map<String, String>> known =
+                members().exceptionally(silent -> members).toCompletableFuture();
+        return TimerThread.completeAfter(known, members, TIMEOUTS.all())
                 .thenCompose(now -> offClientThread(Survey.take(connection::status, new TreeMap<>(now), TIMEOUTS)));
     }
 

@@ -16,6 +16,7 @@ import io.balsa.http.browser.HttpAddresses;
 import io.balsa.http.browser.Page;
 import io.balsa.http.connection.ConnectionStage;
 import io.balsa.http.connection.ConnectionTable;
+import io.balsa.http.connection.PekkoStages;
 import io.balsa.http.event.EventListener;
 import io.balsa.http.metrics.NodeMeters;
 import io.balsa.protocol.RaftMessage;
@@ -131,8 +132,8 @@ public final class HttpServer {
                     http.limits().idleTimeout(),
                     new CrossOriginPolicy(httpAddresses).around(router::handle));
             context.pipeToSelf(
-                    builder(setup.config(), connections.places(), context.getSystem())
-                            .bindFlow(Flow.fromGraph(stage)),
+                    PekkoStages.direct(builder(setup.config(), connections.places(), context.getSystem())
+                            .bindFlow(Flow.fromGraph(stage))),
                     (binding, failure) -> failure == null ? new Listening(binding) : new Failed(failure));
             return behavior(context, setup, connection);
         });

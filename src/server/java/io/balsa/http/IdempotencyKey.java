@@ -9,7 +9,8 @@ import java.util.regex.Pattern;
  * it is sent to and whenever, because the key is stored in the replicated log.
  */
 record IdempotencyKey(long session, long sequence) {
-    private static final String HEADER = "Idempotency-Key";
+    static final String HEADER = "Idempotency-Key";
+
     private static final Pattern FORM = Pattern.compile("\"?([1-9][0-9]{0,17}):([1-9][0-9]{0,17})\"?");
 
     static Optional<IdempotencyKey> of(RoutedRequest routed) {

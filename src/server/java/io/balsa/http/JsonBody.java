@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -16,11 +17,14 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 
-/** A JSON object from the body of a request. The methods check the type of each field. */
+/**
+ * A JSON object from the body of a request. The methods check the type of each field, and note which fields were read.
+ */
 final class JsonBody {
     private static final String TYPE = "application/json";
 
     private final JsonNode object;
+    private final Set<String> read = new LinkedHashSet<>();
 
     private JsonBody(JsonNode object) {
         this.object = object;
@@ -85,6 +89,37 @@ final class JsonBody {
     }
 
     /**
+     * Refuses the fields that were not read, unless they say nothing because they are null or an empty list.
+     *
+     * @param reader what has read the object, for the message
+     * @param meaningNull the fields in which null says something
+     */
+    void requireAllRead(String reader, String... meaningNull) {
+        object.properties().forEach(field -> {
+            JsonNode value = field.getValue();
+            boolean saysNothing = value.isNull()
+                    ? !List.of(meaningNull).contains(field.getKey())
+                    : value.isArray() && value.isEmpty();
+            if (!read.contains(field.getKey()) && !saysNothing) {
+                throw HttpProblem.of(
+                        ProblemType.BAD_REQUEST,
+                        "the field " + field.getKey() + " is not for " + reader + ", so leave it out; its fields are "
+                                + String.join(", ", read));
+            }
+        });
+    }
+
+    /** Returns whether the object has a field, even with the value null. */
+    boolean has(String field) {
+        return get(field) != null;
+    }
+
+    private JsonNode get(String field) {
+        read.add(field);
+        return object.get(field);
+    }
+
+    /**
      * Returns a text.
      *
      * @throws HttpProblem when it is missing
@@ -95,7 +130,7 @@ final class JsonBody {
 
     /** Returns a text; empty when it is missing or null. */
     Optional<String> optionalText(String field) {
-        JsonNode value = object.get(field);
+        JsonNode value = get(field);
         if (value == null || value.isNull()) {
             return Optional.empty();
         }
@@ -115,7 +150,7 @@ final class JsonBody {
 
     /** Returns a 64-bit integer. */
     long number(String field, long defaultValue) {
-        JsonNode value = object.get(field);
+        JsonNode value = get(field);
         if (value == null) {
             return defaultValue;
         }
@@ -124,7 +159,7 @@ final class JsonBody {
     }
 
     boolean flag(String field) {
-        JsonNode value = object.get(field);
+        JsonNode value = get(field);
         require(value == null || value.isBoolean(), field, "true or false");
         return value != null && value.booleanValue();
     }
@@ -132,7 +167,7 @@ final class JsonBody {
     /** Returns a list of texts; empty when the field is missing. */
     List<String> texts(String field) {
         List<String> texts = new ArrayList<>();
-        JsonNode list = object.get(field);
+        JsonNode list = get(field);
         require(list == null || list.isArray(), field, "a list of texts");
         if (list != null) {
             for (JsonNode item : list) {
@@ -146,7 +181,7 @@ final class JsonBody {
     /** Returns a list of objects without other fields than these; empty when the list is missing. */
     List<JsonBody> objects(String field, String... fields) {
         List<JsonBody> objects = new ArrayList<>();
-        JsonNode list = object.get(field);
+        JsonNode list = get(field);
         require(list == null || list.isArray(), field, "a list of objects");
         if (list != null) {
             for (JsonNode item : list) {
@@ -160,7 +195,7 @@ final class JsonBody {
     /** Returns an object whose values are texts; empty when the field is missing. */
     Map<String, String> textsByName(String field) {
         Map<String, String> texts = new TreeMap<>();
-        JsonNode section = object.get(field);
+        JsonNode section = get(field);
         require(section == null || section.isObject(), field, "an object whose values are texts");
         if (section != null) {
             section.properties().forEach(entry -> {

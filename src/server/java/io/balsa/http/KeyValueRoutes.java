@@ -40,27 +40,37 @@ final class KeyValueRoutes {
     }
 
     List<Route> routes() {
-        return List.of(Route.get(PATH, this::get), Route.put(PATH, this::put), Route.delete(PATH, this::delete));
+        return List.of(
+                Route.get(PATH, this::get)
+                        .withParameters("consistency", "maxAge", "maxAgeMs", "after", "wait")
+                        .withHeaders(IF_MATCH, IF_NONE_MATCH),
+                Route.put(PATH, this::put)
+                        .withParameters("ttl")
+                        .withHeaders(IF_MATCH, IF_NONE_MATCH, IdempotencyKey.HEADER)
+                        .withBody(),
+                Route.delete(PATH, this::delete).withHeaders(IdempotencyKey.HEADER));
     }
 
     private CompletionStage<HttpResponse> get(RoutedRequest routed) {
-        routed.allow("consistency", "maxAgeMs", "after", "wait");
         byte[] key = key(routed);
         byte[] query = new KvQuery.Get(key).encode();
-        return changed(routed, key).thenCompose(change -> ask(routed, query)).thenApply(applied -> {
-            byte[] value = read(applied, KvReply::value);
-            String tag = EntityTags.tag(value);
-            if (EntityTags.of(routed, IF_MATCH)
-                    .filter(tags -> !tags.matchStrongly(tag))
-                    .isPresent()) {
-                throw HttpProblem.of(ProblemType.MISMATCH, "the value has the tag " + tag);
-            }
-            boolean known = EntityTags.of(routed, IF_NONE_MATCH)
-                    .filter(tags -> tags.matchWeakly(tag))
-                    .isPresent();
-            HttpResponse response = known ? Responses.empty(Responses.NOT_MODIFIED) : Responses.octets(value);
-            return Responses.at(applied.index(), Responses.with(response, "ETag", tag));
-        });
+        Freshness freshness = freshness(routed);
+        return changed(routed, key)
+                .thenCompose(change -> gateway.read(query, freshness))
+                .thenApply(applied -> {
+                    byte[] value = read(applied, KvReply::value);
+                    String tag = EntityTags.tag(value);
+                    if (EntityTags.of(routed, IF_MATCH)
+                            .filter(tags -> !tags.matchStrongly(tag))
+                            .isPresent()) {
+                        throw HttpProblem.of(ProblemType.MISMATCH, "the value has the tag " + tag);
+                    }
+                    boolean known = EntityTags.of(routed, IF_NONE_MATCH)
+                            .filter(tags -> tags.matchWeakly(tag))
+                            .isPresent();
+                    HttpResponse response = known ? Responses.empty(Responses.NOT_MODIFIED) : Responses.octets(value);
+                    return Responses.at(applied.index(), Responses.with(response, "ETag", tag));
+                });
     }
 
     /** Waits until the key has changed, or the client has waited long enough. Then it gets an ordinary answer. */
@@ -81,16 +91,22 @@ final class KeyValueRoutes {
                         PrefixRoutes::isNews, wait -> gateway.await(CoordinationMachines.KEYS, query, wait)));
     }
 
-    private CompletionStage<Applied> ask(RoutedRequest routed, byte[] query) {
+    private static Freshness freshness(RoutedRequest routed) {
         Consistency consistency = consistency(routed.query("consistency").orElse("linearizable"));
-        OptionalLong maxAge = routed.number("maxAgeMs", 1);
-        if (maxAge.isEmpty()) {
-            return gateway.read(query, consistency);
+        Optional<Duration> maxAge = maxAge(routed);
+        if (maxAge.isPresent() && consistency != Consistency.STALE) {
+            throw HttpProblem.of(ProblemType.BAD_REQUEST, "maxAge or maxAgeMs is for consistency=stale");
         }
-        if (consistency != Consistency.STALE) {
-            throw HttpProblem.of(ProblemType.BAD_REQUEST, "maxAgeMs is for consistency=stale");
+        return maxAge.map(Freshness::within).orElseGet(() -> Freshness.of(consistency));
+    }
+
+    private static Optional<Duration> maxAge(RoutedRequest routed) {
+        Optional<Duration> maxAge = routed.query("maxAge").map(text -> RoutedRequest.positive("maxAge", text));
+        OptionalLong millis = routed.number("maxAgeMs", 1);
+        if (maxAge.isPresent() && millis.isPresent()) {
+            throw HttpProblem.of(ProblemType.BAD_REQUEST, "maxAge and maxAgeMs are the same limit; give one of them");
         }
-        return gateway.read(query, Freshness.within(Duration.ofMillis(maxAge.getAsLong())));
+        return millis.isPresent() ? Optional.of(Duration.ofMillis(millis.getAsLong())) : maxAge;
     }
 
     private static Consistency consistency(String word) {
@@ -104,7 +120,6 @@ final class KeyValueRoutes {
     }
 
     private CompletionStage<HttpResponse> put(RoutedRequest routed) {
-        routed.allow("ttl");
         byte[] key = key(routed);
         Optional<IdempotencyKey> idempotencyKey = IdempotencyKey.of(routed);
         OptionalLong ttl = ValueWrite.ttlMillis(routed.query("ttl"), idempotencyKey.isPresent());
@@ -150,11 +165,6 @@ final class KeyValueRoutes {
     }
 
     private CompletionStage<HttpResponse> delete(RoutedRequest routed) {
-        routed.allow();
-        if (routed.header(IF_MATCH).or(() -> routed.header(IF_NONE_MATCH)).isPresent()) {
-            throw HttpProblem.of(
-                    ProblemType.UNSUPPORTED_PRECONDITION, "DELETE takes no condition; it removes any value");
-        }
         return submit(IdempotencyKey.of(routed), new KvCommand.Delete(key(routed)), Optional.empty());
     }
 

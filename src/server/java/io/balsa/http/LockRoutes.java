@@ -38,14 +38,16 @@ final class LockRoutes {
 
     List<Route> routes() {
         return List.of(
-                Route.get(LOCKS, this::list),
-                Route.get(LOCK, this::show),
-                Route.put(LOCK, this::acquire),
-                Route.delete(LOCK, this::release));
+                Route.get(LOCKS, this::list).withParameters("prefix", "limit", PageToken.NEXT),
+                Route.get(LOCK, this::show).withParameters("after", "wait"),
+                Route.put(LOCK, this::acquire)
+                        .withParameters("wait", "permits", "limit")
+                        .withHeaders(IdempotencyKey.HEADER)
+                        .withBody(),
+                Route.delete(LOCK, this::release).withHeaders(IdempotencyKey.HEADER));
     }
 
     private CompletionStage<HttpResponse> list(RoutedRequest routed) {
-        routed.allow("prefix", "limit", PageToken.NEXT);
         String prefix = routed.text("prefix").orElse("");
         Optional<String> after = PageToken.read(routed).map(last -> new String(last, UTF_8));
         int limit = routed.integer("limit", LockQuery.Find.MAX_STATES);
@@ -61,7 +63,6 @@ final class LockRoutes {
     }
 
     private CompletionStage<HttpResponse> show(RoutedRequest routed) {
-        routed.allow("after", "wait");
         long known = WaitingRequests.after(routed).orElse(0);
         LockQuery query = checked(() -> new LockQuery.Get(routed.word("name"), known));
         return waiting.handle(routed, limit -> limit.until(state -> state.fence() != known, wait -> state(query, wait)))
@@ -74,7 +75,6 @@ final class LockRoutes {
     }
 
     private CompletionStage<HttpResponse> acquire(RoutedRequest routed) {
-        routed.allow("wait", "permits", "limit");
         LockClaim claim = claim(routed);
         int limit = routed.integer("limit", 1);
         int permits = routed.integer("permits", 1);
@@ -99,7 +99,6 @@ final class LockRoutes {
     }
 
     private CompletionStage<HttpResponse> release(RoutedRequest routed) {
-        routed.allow();
         return claim(routed).release().thenApply(released -> Responses.json(Map.of("ok", true)));
     }
 

@@ -32,7 +32,8 @@ final class PrefixRoutes {
     }
 
     List<Route> routes() {
-        return List.of(Route.get("/api/v1/kv", this::keys));
+        return List.of(
+                Route.get("/api/v1/kv", this::keys).withParameters(PREFIX, LIMIT, PageToken.NEXT, "after", "wait"));
     }
 
     private CompletionStage<HttpResponse> keys(RoutedRequest routed) {
@@ -40,7 +41,6 @@ final class PrefixRoutes {
     }
 
     private CompletionStage<HttpResponse> list(RoutedRequest routed) {
-        routed.allow(PREFIX, LIMIT, PageToken.NEXT);
         KvQuery.Scan scan = new KvQuery.Scan(prefix(routed), PageToken.read(routed), limit(routed));
         return gateway.read(scan.encode(), Consistency.LINEARIZABLE).thenApply(applied -> {
             KvReply.Page page = KeyValueRoutes.read(applied, KvReply::page);
@@ -53,7 +53,11 @@ final class PrefixRoutes {
     }
 
     private CompletionStage<HttpResponse> changes(RoutedRequest routed) {
-        routed.allow(PREFIX, LIMIT, "after", "wait");
+        if (routed.query(PageToken.NEXT).isPresent()) {
+            throw HttpProblem.of(
+                    ProblemType.BAD_REQUEST,
+                    "next is for a list of keys; for more changes, send the index of the last answer as after");
+        }
         long after = WaitingRequests.after(routed).orElseThrow();
         byte[] query = new KvQuery.Changes(prefix(routed), true, after, limit(routed)).encode();
         return waiting.handle(

@@ -18,8 +18,10 @@ import org.apache.pekko.http.javadsl.model.headers.RawRequestURI;
  *
  * @param template the path as in {@code openapi.json}: a word in braces matches one segment, which becomes its value
  * @param least the least role that may send the request; empty if it needs none
+ * @param inputs what the handler reads; at first nothing but the path
  */
-record Route(String method, String template, Optional<CertificateIdentity.Kind> least, Handler handler) {
+record Route(
+        String method, String template, Optional<CertificateIdentity.Kind> least, RouteInputs inputs, Handler handler) {
     /** The beginning of a target in absolute form, which clients send to proxies. */
     private static final Pattern ORIGIN = Pattern.compile("^[A-Za-z][A-Za-z0-9+.-]*://[^/?#]*");
 
@@ -33,28 +35,47 @@ record Route(String method, String template, Optional<CertificateIdentity.Kind> 
     }
 
     static Route get(String template, Handler handler) {
-        return new Route("GET", template, READERS, handler);
+        return new Route("GET", template, READERS, RouteInputs.NONE, handler);
     }
 
     static Route put(String template, Handler handler) {
-        return new Route("PUT", template, WRITERS, handler);
+        return new Route("PUT", template, WRITERS, RouteInputs.NONE, handler);
     }
 
     static Route post(String template, Handler handler) {
-        return new Route("POST", template, WRITERS, handler);
+        return new Route("POST", template, WRITERS, RouteInputs.NONE, handler);
     }
 
     static Route delete(String template, Handler handler) {
-        return new Route("DELETE", template, WRITERS, handler);
+        return new Route("DELETE", template, WRITERS, RouteInputs.NONE, handler);
     }
 
     static Route options(String template, Handler handler) {
-        return new Route("OPTIONS", template, READERS, handler);
+        return new Route("OPTIONS", template, READERS, RouteInputs.NONE, handler);
+    }
+
+    /** Returns this route for a handler that reads these query parameters. */
+    Route withParameters(String... names) {
+        return with(new RouteInputs(List.of(names), inputs.headers(), inputs.body()));
+    }
+
+    /** Returns this route for a handler that obeys these headers. */
+    Route withHeaders(String... names) {
+        return with(new RouteInputs(inputs.parameters(), List.of(names), inputs.body()));
+    }
+
+    /** Returns this route for a handler that reads the body. */
+    Route withBody() {
+        return with(new RouteInputs(inputs.parameters(), inputs.headers(), true));
+    }
+
+    private Route with(RouteInputs other) {
+        return new Route(method, template, least, other, handler);
     }
 
     /** Returns this route for administrators only. {@link io.balsa.http.access.AuditLog} records their requests. */
     Route forAdministrators() {
-        return new Route(method, template, Optional.of(CertificateIdentity.Kind.ADMIN), handler);
+        return new Route(method, template, Optional.of(CertificateIdentity.Kind.ADMIN), inputs, handler);
     }
 
     boolean isForAdministrators() {
@@ -63,12 +84,12 @@ record Route(String method, String template, Optional<CertificateIdentity.Kind> 
 
     /** Returns this route for clients that may write, although its method is GET. */
     Route forWriters() {
-        return new Route(method, template, WRITERS, handler);
+        return new Route(method, template, WRITERS, inputs, handler);
     }
 
     /** Returns this route without authentication, because monitoring programs have no token. */
     Route withoutAuthentication() {
-        return new Route(method, template, Optional.empty(), handler);
+        return new Route(method, template, Optional.empty(), inputs, handler);
     }
 
     /**
@@ -76,14 +97,14 @@ record Route(String method, String template, Optional<CertificateIdentity.Kind> 
      * problem.
      */
     Route forOtherMachine() {
-        return new Route(method, template, least, routed -> {
+        return new Route(method, template, least, inputs, routed -> {
             throw otherMachine();
         });
     }
 
     /** Returns this route with a refusal while too many requests are under way. */
     Route unless(BooleanSupplier crowded) {
-        return new Route(method, template, least, routed -> {
+        return new Route(method, template, least, inputs, routed -> {
             if (crowded.getAsBoolean()) {
                 routed.discardBody();
                 throw HttpProblem.of(

@@ -1,17 +1,16 @@
 package io.balsa.http;
 
 import io.balsa.config.HttpSettings;
+import io.balsa.http.connection.PekkoStages;
+import io.balsa.show.DurationText;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.HttpEntity;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
@@ -26,11 +25,6 @@ record RoutedRequest(
         HttpRequest request, Map<String, String> words, ActorSystem<?> system, HttpSettings.Limits limits) {
     /** Replaces bytes that are not valid UTF-8. */
     private static final char REPLACEMENT = '\ufffd';
-
-    /** A number without a unit is in seconds, as in the options of {@code client.sh}. */
-    private static final Pattern DURATION = Pattern.compile("([0-9]{1,9})(ms|s|m|h)?");
-
-    private static final Map<String, Long> MILLIS = Map.of("ms", 1L, "s", 1_000L, "m", 60_000L, "h", 3_600_000L);
 
     String word(String name) {
         String word = words.get(name);
@@ -60,20 +54,34 @@ record RoutedRequest(
     }
 
     /**
-     * @throws HttpProblem when there are other parameters than these. An unknown parameter is refused rather than
-     *     ignored, because the request would not do what its sender expects.
+     * @throws HttpProblem when there are other parameters than these, or one of them twice
      */
-    void allow(String... names) {
+    void allow(List<String> names) {
         if (request.getUri().rawQueryString().isEmpty()) {
             return;
         }
-        Set<String> known = Set.of(names);
-        query().toMap().keySet().stream()
-                .filter(name -> !known.contains(name))
-                .findFirst()
-                .ifPresent(name -> {
-                    throw HttpProblem.of(ProblemType.BAD_REQUEST, "the parameter " + name + " is not known here");
-                });
+        query().toMultiMap().forEach((name, values) -> {
+            if (!names.contains(name)) {
+                throw HttpProblem.of(
+                        ProblemType.BAD_REQUEST, "the parameter " + name + " is not known here; " + describe(names));
+            }
+            if (values.size() > 1) {
+                throw HttpProblem.of(
+                        ProblemType.BAD_REQUEST, "the parameter " + name + " is given twice; give it once");
+            }
+        });
+    }
+
+    static String describe(List<String> parameters) {
+        return parameters.isEmpty()
+                ? "send this request without parameters"
+                : "the parameters of this request are " + String.join(", ", parameters);
+    }
+
+    /** Returns whether the method is GET or HEAD. */
+    boolean isRead() {
+        String method = request.method().value();
+        return method.equals("GET") || method.equals("HEAD");
     }
 
     /** Returns a parameter that is an integer of at least {@code least}. */
@@ -105,12 +113,18 @@ record RoutedRequest(
 
     /** Parses a time such as {@code 500ms}, {@code 10s} or {@code 5m}. */
     static Duration duration(String what, String text) {
-        Matcher form = DURATION.matcher(text);
-        if (!form.matches()) {
-            throw HttpProblem.of(ProblemType.BAD_REQUEST, what + " must be a time such as 500ms, 10s or 5m");
+        return DurationText.parse(text)
+                .orElseThrow(() -> HttpProblem.of(
+                        ProblemType.BAD_REQUEST, what + " must be a time such as 500ms, 1.5s, 5m, 2h or 7d"));
+    }
+
+    /** Parses a time of more than 0. */
+    static Duration positive(String what, String text) {
+        Duration time = duration(what, text);
+        if (time.isZero()) {
+            throw HttpProblem.of(ProblemType.BAD_REQUEST, what + " must be more than 0");
         }
-        String unit = Optional.ofNullable(form.group(2)).orElse("s");
-        return Duration.ofMillis(Long.parseLong(form.group(1)) * MILLIS.get(unit));
+        return time;
     }
 
     /** Returns a parameter that is true or false; false when it is missing. */
@@ -150,14 +164,18 @@ record RoutedRequest(
             throw HttpProblem.of(
                     ProblemType.TOO_LARGE, length + " bytes, more than raft.http.max-body-size " + limits.bodyBytes());
         }
+        return body(limits.bodyBytes());
+    }
+
+    /** Reads a body. Fails when it is still arriving after {@code most} bytes, or arrives too slowly. */
+    CompletionStage<byte[]> body(long most) {
         if (request.entity() instanceof HttpEntity.Strict whole) {
             return CompletableFuture.completedFuture(whole.getData().toArray());
         }
-        // Callbacks of a stage from Pekko run on the JDK's common pool, which on two cores starts a thread for each.
-        return request.entity()
-                .withSizeLimit(limits.bodyBytes())
-                .toStrict(limits.bodyTimeout().toMillis(), limits.bodyBytes() + 1L, system)
-                .thenApplyAsync(body -> body.getData().toArray(), Runnable::run);
+        return PekkoStages.direct(request.entity()
+                        .withSizeLimit(most)
+                        .toStrict(limits.bodyTimeout().toMillis(), most + 1, system))
+                .thenApply(body -> body.getData().toArray());
     }
 
     /** Refuses a partial or encoded body: a part would replace the whole value, and the encoding would be lost. */

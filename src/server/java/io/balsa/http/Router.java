@@ -82,8 +82,7 @@ final class Router {
         String method = method(request);
         Optional<Route> found =
                 ofPath.stream().filter(route -> route.method().equals(method)).findFirst();
-        boolean unread = found.isEmpty() || method.equals("GET") || method.equals("DELETE");
-        if (unread && !request.entity().isStrict()) {
+        if (found.isEmpty() && !request.entity().isStrict()) {
             request.discardEntityBytes(system);
         }
         try {
@@ -96,9 +95,7 @@ final class Router {
             Map<String, String> words = table.words(route, path);
             RoutedRequest routed = new RoutedRequest(
                     request, words, system, setup.config().http().limits());
-            return route.isForAdministrators()
-                    ? answerAudited(routed, route, sender)
-                    : route.handler().answer(routed);
+            return route.isForAdministrators() ? answerAudited(routed, route, sender) : answer(routed, route);
         } catch (RuntimeException failure) {
             return CompletableFuture.failedFuture(failure);
         }
@@ -134,8 +131,7 @@ final class Router {
     private CompletionStage<HttpResponse> answerAudited(
             RoutedRequest routed, Route route, Optional<CertificateIdentity> who) {
         HttpRequest request = routed.request();
-        boolean hasNoBody =
-                request.entity().isKnownEmpty() || request.method().value().equals("DELETE");
+        boolean hasNoBody = request.entity().isKnownEmpty();
         CompletionStage<byte[]> body = hasNoBody ? CompletableFuture.completedFuture(new byte[0]) : routed.body();
         return body.thenCompose(bytes -> answerWhole(routed, bytes, route).handle((response, failure) -> {
             String outcome =
@@ -159,7 +155,7 @@ final class Router {
 
     private static CompletionStage<HttpResponse> answer(RoutedRequest routed, Route route) {
         try {
-            return route.handler().answer(routed);
+            return route.inputs().check(routed, route.handler()::answer);
         } catch (RuntimeException failure) {
             return CompletableFuture.failedFuture(failure);
         }

@@ -1,7 +1,6 @@
 package io.balsa.http;
 
 import io.balsa.kv.KvCommand;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -25,7 +24,7 @@ record ValueWrite(byte[] key, byte[] value, OptionalLong ttlMillis) {
             return OptionalLong.empty();
         }
         if (!ttl.get().equals(SESSION)) {
-            return OptionalLong.of(positive(RoutedRequest.duration("ttl", ttl.get())));
+            return OptionalLong.of(RoutedRequest.positive("ttl", ttl.get()).toMillis());
         }
         if (!inSession) {
             throw HttpProblem.of(
@@ -34,13 +33,6 @@ record ValueWrite(byte[] key, byte[] value, OptionalLong ttlMillis) {
                             + " POST /api/v1/sessions?ttl=10s opens one");
         }
         return OptionalLong.of(0);
-    }
-
-    private static long positive(Duration ttl) {
-        if (ttl.isZero()) {
-            throw HttpProblem.of(ProblemType.BAD_REQUEST, "ttl must be more than 0");
-        }
-        return ttl.toMillis();
     }
 
     /** Returns the command that stores the value in any case. */

@@ -1,9 +1,10 @@
 package io.balsa.http;
 
+import io.balsa.threads.TimerThread;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Future;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -18,7 +19,7 @@ final class WaitLimit {
     private static final Duration LONGEST_QUERY = Duration.ofSeconds(10);
 
     /** A leader with too many waiting queries answers at once. The pause keeps this node from asking all the time. */
-    private static final long PAUSE_MILLIS = 100;
+    private static final Duration PAUSE = Duration.ofMillis(100);
 
     private final long end;
     private final CompletionStage<?> clientGone;
@@ -67,8 +68,7 @@ final class WaitLimit {
         Duration left = left();
         question.query().apply(left).whenComplete((result, failure) -> {
             if (!left.isZero() && !question.isFinal(result, failure)) {
-                CompletableFuture.delayedExecutor(PAUSE_MILLIS, TimeUnit.MILLISECONDS)
-                        .execute(() -> ask(question));
+                Future<?> unused = TimerThread.after(PAUSE, () -> ask(question));
             } else if (failure == null) {
                 question.answer().complete(result);
             } else {

@@ -60,7 +60,7 @@ final class WaitingRequests {
      */
     static OptionalLong after(RoutedRequest routed) {
         OptionalLong after = routed.number(AFTER, 0);
-        if (after.isEmpty() && routed.query(WAIT).isPresent()) {
+        if (after.isEmpty() && !wait(routed).isZero()) {
             throw HttpProblem.of(
                     ProblemType.BAD_REQUEST,
                     "wait needs after=, the index or fence of an earlier answer, to say which changes are new");

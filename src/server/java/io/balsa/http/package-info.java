@@ -6,8 +6,9 @@
  * subject. They reach the cluster through {@code Gateway}, so any node serves any request. A handler that throws
  * {@code HttpProblem} answers with a problem document.
  *
- * <p>To add a route: write a handler in the {@code *Routes} class of its subject, name it in {@code routes()} there,
- * and describe it in {@code openapi.json}. {@code OpenApiTest} compares the two.
+ * <p>To add a route: write a handler in the {@code *Routes} class of its subject, name it in {@code routes()} there
+ * with the parameters, headers and body that it reads, and describe it in {@code openapi.json}. {@code RouteInputs}
+ * refuses everything else. {@code OpenApiTest} and {@code HttpInputsIT} compare the routes with their description.
  *
  * <p>To add a metric: {@code metrics.NodeMeters} has three ways, one for each source. Use {@code statusGauge} for a
  * value of the node's status, {@code counter} for an event, and {@code io.balsa.measure.Measures} for what happens to

@@ -3,6 +3,7 @@ package io.balsa.show;
 import io.balsa.client.RefusedException;
 import io.balsa.protocol.reply.AdminReply.Peer;
 import io.balsa.protocol.reply.AdminReply.Status;
+import io.balsa.threads.TimerThread;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collection;
@@ -13,7 +14,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -104,7 +104,7 @@ public final class Survey {
         CompletableFuture<?>[] all = questions.stream()
                 .map(answer -> answer.exceptionally(silent -> null))
                 .toArray(CompletableFuture<?>[]::new);
-        return CompletableFuture.allOf(all).completeOnTimeout(null, limit.toMillis(), TimeUnit.MILLISECONDS);
+        return TimerThread.completeAfter(CompletableFuture.allOf(all), null, limit);
     }
 
     private CompletableFuture<Void> asking(String address) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.typesafe.config.ConfigFactory;
+import io.balsa.cli.show.Durations;
 import io.balsa.config.NodeConfig;
 import io.balsa.http.browser.HttpAddresses;
 import io.balsa.http.event.EventListener;
@@ -36,6 +37,38 @@ final class OpenApiTest {
 
         assertThat(served).hasSizeGreaterThan(20).doesNotHaveDuplicates();
         assertThat(described).containsExactlyInAnyOrderElementsOf(served);
+    }
+
+    @Test
+    void eachRouteReadsWhatItsDescriptionLists() {
+        for (Route route : routes()) {
+            JsonNode operation = description
+                    .get("paths")
+                    .get(route.template())
+                    .get(route.method().toLowerCase(Locale.ROOT));
+            List<String> described = new ArrayList<>();
+            operation
+                    .path("parameters")
+                    .forEach(one -> described.add(
+                            one.get("in").asText() + " " + one.get("name").asText()));
+            described.removeIf(one -> one.startsWith("path "));
+            List<String> read = new ArrayList<>();
+            route.inputs().parameters().forEach(name -> read.add("query " + name));
+            route.inputs().headers().forEach(name -> read.add("header " + name));
+
+            assertThat(read).as(route.template()).containsExactlyInAnyOrderElementsOf(described);
+            assertThat(route.inputs().body()).as(route.template()).isEqualTo(operation.has("requestBody"));
+        }
+    }
+
+    @Test
+    void durationsAreThoseOfTheCommandLine() {
+        JsonNode schema = description.at("/components/schemas/duration");
+        assertThat(schema.get("examples")).hasSize(6).allSatisfy(example -> {
+            assertThat(example.asText()).matches(schema.get("pattern").asText());
+            assertThat(RoutedRequest.duration("ttl", example.asText()))
+                    .isEqualTo(new Durations().convert(example.asText()));
+        });
     }
 
     /** {@code HttpFieldsIT} checks the fields of answers. */

@@ -202,14 +202,16 @@ final class HttpLocksIT {
                 "GET LONG                    | 4096",
                 "PUT l?limit=0               | limit must be",
                 "PUT l?limit=3000000000      | limit must be at most",
-                "PUT l?wait=1d               | wait must be a time",
+                "PUT l?wait=1d               | wait must be at most",
+                "PUT l?wait=1w               | wait must be a time",
                 "PUT l?ttl=5s                | ttl is not known",
                 "GET l?wait=5s               | after",
                 "GET l?after=x&wait=5s       | after must be"
             })
     void anInvalidParameterIsNamed(String request, String name) throws Exception {
         String path = request.strip().replace(" ", " " + LOCKS).replace("LONG", "n".repeat(4097));
-        Answer refused = nodes.send(1, path, BodyPublishers.noBody(), KEY, "1:1");
+        String[] key = path.startsWith("GET") ? new String[0] : new String[] {KEY, "1:1"};
+        Answer refused = nodes.send(1, path, BodyPublishers.noBody(), key);
 
         assertProblem(refused, 400, "bad-request");
         assertThat(refused.json().get("detail").asText()).contains(name);

@@ -178,7 +178,7 @@ public final class ConnectionStage extends GraphStage<FlowShape<HttpRequest, Htt
                     .backpressureTimeout(idleTimeout)
                     .onErrorComplete(BackpressureTimeoutException.class)
                     .watchTermination((unused, ended) -> {
-                        ended.whenComplete((done, failure) -> finished.invoke(reader));
+                        PekkoStages.direct(ended).whenComplete((done, failure) -> finished.invoke(reader));
                         return unused;
                     });
         }

@@ -1,5 +1,6 @@
 package io.balsa.http.event;
 
+import io.balsa.threads.TimerThread;
 import io.balsa.trace.RaftEvent;
 import java.time.Duration;
 import java.time.Instant;
@@ -12,7 +13,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 
 /**
  * The newest events of a node, up to a fixed number. Readers fetch the events after the last one that they have, at
@@ -139,7 +139,7 @@ public final class EventRing {
             ticket = ++readers;
             waiting.put(ticket, reader);
         }
-        reader.completeOnTimeout(new Batch(false, List.of(), place, false), timeout.toMillis(), TimeUnit.MILLISECONDS);
+        TimerThread.unlessDone(reader, timeout, () -> reader.complete(new Batch(false, List.of(), place, false)));
         CompletableFuture<Batch> result = reader.whenComplete((batch, failure) -> forget(ticket));
         cancelAfter(result, reader);
         return result;

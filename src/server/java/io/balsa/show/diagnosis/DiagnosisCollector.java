@@ -4,6 +4,7 @@ import io.balsa.client.RefusedException;
 import io.balsa.protocol.reply.AdminReply.Condition;
 import io.balsa.protocol.reply.AdminReply.Peer;
 import io.balsa.protocol.reply.AdminReply.Status;
+import io.balsa.threads.TimerThread;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -14,8 +15,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
@@ -24,7 +23,7 @@ import java.util.function.LongSupplier;
  */
 public final class DiagnosisCollector {
     private final Questions questions;
-    private final long timeoutMillis;
+    private final Duration timeout;
     private final LongSupplier clock;
     private final CompletableFuture<Void> answered = new CompletableFuture<>();
 
@@ -45,7 +44,7 @@ public final class DiagnosisCollector {
      */
     public DiagnosisCollector(Questions questions, Duration timeout, LongSupplier clock) {
         this.questions = questions;
-        this.timeoutMillis = timeout.toMillis();
+        this.timeout = timeout;
         this.clock = clock;
     }
 
@@ -109,8 +108,9 @@ public final class DiagnosisCollector {
     }
 
     private <T> CompletableFuture<T> limited(CompletableFuture<T> answer, T otherwise) {
-        Executor later = CompletableFuture.delayedExecutor(timeoutMillis, TimeUnit.MILLISECONDS);
-        return answer.applyToEither(answered.thenApplyAsync(done -> otherwise, later), either -> either);
+        return answer.applyToEither(
+                answered.thenCompose(done -> TimerThread.completeAfter(answer.copy(), otherwise, timeout)),
+                either -> either);
     }
 
     private static Optional<String> refusal(Throwable failure) {
