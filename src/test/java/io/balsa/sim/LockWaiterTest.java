@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -95,15 +96,16 @@ final class LockWaiterTest {
     }
 
     @Test
-    void sendsItsQueryOnlyOnceWhileNothingIsLost() {
+    void idleQueriesAreSentOnceAndShareTwoChecksASecond() {
         List<ClientRequest.Query> sent = new ArrayList<>();
         cluster.onEach(ClientRequest.Query.class, sent::add);
-        CompletableFuture<Applied> grant = awaitGrant();
+        List<CompletableFuture<Applied>> grants =
+                Stream.generate(this::askForGrant).limit(100).toList();
 
         cluster.runFor(Duration.ofSeconds(10));
 
-        assertThat(grant).isNotDone();
-        assertThat(sent).filteredOn(query -> query.waitMillis().orElse(0L) > 0).hasSize(1);
+        assertThat(grants).noneMatch(CompletableFuture::isDone);
+        assertThat(sent).filteredOn(query -> query.waitMillis().orElse(0L) > 0).hasSize(100);
         assertThat(sent).filteredOn(WaitingList::isQuestion).hasSizeBetween(10, 21);
     }
 
@@ -123,11 +125,15 @@ final class LockWaiterTest {
         });
     }
 
-    private CompletableFuture<Applied> awaitGrant() {
-        CompletableFuture<Applied> grant = program.connection()
+    private CompletableFuture<Applied> askForGrant() {
+        return program.connection()
                 .machine(CoordinationMachines.LOCKS)
                 .await(new LockQuery.Await(LOCK, waiter.id(), 1).encode(), Duration.ofSeconds(30))
                 .toCompletableFuture();
+    }
+
+    private CompletableFuture<Applied> awaitGrant() {
+        CompletableFuture<Applied> grant = askForGrant();
         cluster.runFor(Duration.ofMillis(200));
         return grant;
     }
