@@ -1,8 +1,10 @@
 package io.balsa.machine;
 
+import io.balsa.Consistency;
 import io.balsa.model.Invariant;
 import io.balsa.protocol.ClientRequest;
 import io.balsa.protocol.FrameLimit;
+import io.balsa.protocol.WaitingList;
 import io.balsa.protocol.reply.ClientReply;
 import io.balsa.protocol.reply.ClientReply.Reason;
 import java.util.Comparator;
@@ -17,8 +19,11 @@ final class PendingQueries {
     private final FrameLimit limit;
     private final Logger log;
     private final WaitingQueries waitingForChange;
+
+    /** A {@link WaitingList} comes after the other queries of its read index, so that it has those that wait. */
     private final PriorityQueue<Applier.Query> waiting =
-            new PriorityQueue<>(Comparator.comparingLong(Applier.Query::readIndex));
+            new PriorityQueue<>(Comparator.comparingLong(Applier.Query::readIndex)
+                    .thenComparing(query -> WaitingList.isQuestion(query.query())));
 
     /** The last index that the machine has applied. */
     private long applied;
@@ -66,6 +71,10 @@ final class PendingQueries {
         if (query.waitMillis().isPresent() && query.queries().length == 1 && machine instanceof Watchable watchable) {
             open.answered(query); // it is counted as waiting from now on
             serveWhenReady(query, watchable);
+        } else if (WaitingList.isQuestion(query)) {
+            byte[] list = WaitingList.encode(waitingForChange.requestsOf(query.client()));
+            reply(query, new byte[][] {list}, list.length);
+            open.answered(query);
         } else {
             answer(query);
             open.answered(query);
@@ -74,6 +83,7 @@ final class PendingQueries {
 
     private void serveWhenReady(ClientRequest.Query query, Watchable watchable) {
         try {
+            tellNewestIndex(query);
             waitingForChange.add(query, watchable.readyFor(query.queries()[0]));
         } catch (RuntimeException | StackOverflowError | LinkageError e) {
             log.warn("The state machine does not know what a query waits for, which is refused", e);
@@ -85,6 +95,7 @@ final class PendingQueries {
         byte[][] answers = new byte[query.queries().length][];
         long bytes = 0;
         try {
+            tellNewestIndex(query);
             for (int i = 0; i < answers.length; i++) {
                 answers[i] = machine.query(query.queries()[i]);
                 Invariant.check(answers[i] != null, "%s answered null to a query %s", machine.getClass(), i);
@@ -95,6 +106,20 @@ final class PendingQueries {
             reject(query, Reason.REFUSED);
             return;
         }
+        reply(query, answers, bytes);
+    }
+
+    /**
+     * A linearizable query is served after all entries that were committed when it was sent, also by a follower or a
+     * new leader. So its sender cannot have a larger index from this cluster.
+     */
+    private void tellNewestIndex(ClientRequest.Query query) {
+        if (machine instanceof NewestIndexAware aware) {
+            aware.newestIndex(query.consistency() == Consistency.LINEARIZABLE ? applied : NewestIndexAware.UNKNOWN);
+        }
+    }
+
+    private void reply(ClientRequest.Query query, byte[][] answers, long bytes) {
         if (!limit.allows(bytes, query.client().bulk())) {
             log.info("{} answers of {} bytes are too large to be sent: {} fit", answers.length, bytes, limit.bytes());
             reject(query, Reason.TOO_LARGE);

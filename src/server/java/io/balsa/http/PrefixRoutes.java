@@ -32,7 +32,8 @@ final class PrefixRoutes {
     }
 
     List<Route> routes() {
-        return List.of(Route.get("/api/v1/kv", this::keys));
+        return List.of(
+                Route.get("/api/v1/kv", this::keys).withParameters(PREFIX, LIMIT, PageToken.NEXT, "after", "wait"));
     }
 
     private CompletionStage<HttpResponse> keys(RoutedRequest routed) {
@@ -40,7 +41,6 @@ final class PrefixRoutes {
     }
 
     private CompletionStage<HttpResponse> list(RoutedRequest routed) {
-        routed.allow(PREFIX, LIMIT, PageToken.NEXT);
         KvQuery.Scan scan = new KvQuery.Scan(prefix(routed), PageToken.read(routed), limit(routed));
         return gateway.read(scan.encode(), Consistency.LINEARIZABLE).thenApply(applied -> {
             KvReply.Page page = KeyValueRoutes.read(applied, KvReply::page);
@@ -53,14 +53,18 @@ final class PrefixRoutes {
     }
 
     private CompletionStage<HttpResponse> changes(RoutedRequest routed) {
-        routed.allow(PREFIX, LIMIT, "after", "wait");
+        if (routed.query(PageToken.NEXT).isPresent()) {
+            throw HttpProblem.of(
+                    ProblemType.BAD_REQUEST,
+                    "next is for a list of keys; for more changes, send the index of the last answer as after");
+        }
         long after = WaitingRequests.after(routed).orElseThrow();
         byte[] query = new KvQuery.Changes(prefix(routed), true, after, limit(routed)).encode();
         return waiting.handle(
                         routed,
                         limit -> limit.until(
                                 PrefixRoutes::isNews, wait -> gateway.await(CoordinationMachines.KEYS, query, wait)))
-                .thenApply(applied -> response(after, KeyValueRoutes.read(applied, KvReply::changes)));
+                .thenApply(applied -> response(after, applied));
     }
 
     /** Returns whether an answer to a query for changes has any, or cannot have all of them. */
@@ -69,12 +73,15 @@ final class PrefixRoutes {
         return changes.gap() || !changes.changes().isEmpty();
     }
 
-    private static HttpResponse response(long after, KvReply.Changes changes) {
+    private static HttpResponse response(long after, Applied applied) {
+        KvReply.Changes changes = KeyValueRoutes.read(applied, KvReply::changes);
         if (changes.gap()) {
+            String why = after > applied.index()
+                    ? "the cluster has not reached index " + after + ", so it may have been restored or set up anew"
+                    : "the cluster no longer has all changes after " + after;
             throw HttpProblem.of(
                     ProblemType.OUT_OF_RANGE,
-                    "the cluster no longer has all changes after " + after
-                            + "; list the keys again without after=, and go on from the index of that answer");
+                    why + "; list the keys again without after=, and go on from the index of that answer");
         }
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("index", changes.next());
