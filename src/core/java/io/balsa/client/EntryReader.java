@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
@@ -25,6 +26,7 @@ public final class EntryReader {
     private Optional<Throwable> failure = Optional.empty();
     private long next;
     private boolean answeredBefore;
+    private boolean hasRead;
 
     private record Block(Entries entries, CompletableFuture<Void> taken) {}
 
@@ -72,6 +74,7 @@ public final class EntryReader {
         // The actor of a subscription that has ended may deliver once more.
         Block block = new Block(entries.from(next), new CompletableFuture<>());
         next = Math.max(next, entries.last().index() + 1);
+        hasRead = true;
         received.add(block);
         answer();
         return block.taken();
@@ -94,7 +97,7 @@ public final class EntryReader {
         Throwable cause = why instanceof CompletionException ? why.getCause() : why;
         if (cause instanceof RefusedException refused && refused.refusal() == Outcome.Refusal.OUT_OF_RANGE) {
             answeredBefore = true;
-            oldestIndex().thenAccept(this::onOutOfRange);
+            statuses().thenAccept(this::onOutOfRange);
         } else if (cause instanceof UnavailableException && answeredBefore && !connection.isClosed()) {
             subscribe();
         } else {
@@ -103,30 +106,42 @@ public final class EntryReader {
     }
 
     /** Servers refuse an index before their log in the same way as one that they have not applied yet. */
-    private synchronized void onOutOfRange(long oldestIndex) {
-        if (oldestIndex > next && oldestIndex < Long.MAX_VALUE) {
+    private synchronized void onOutOfRange(List<AdminReply.Status> servers) {
+        long oldestIndex =
+                servers.stream().mapToLong(AdminReply.Status::firstIndex).min().orElse(0);
+        if (oldestIndex > next) {
             fail(new LogGapException(next, oldestIndex));
+        } else if (hasRead && isAheadOf(servers)) {
+            fail(LogGapException.ahead(next, oldestIndex));
         } else {
             subscribe();
         }
     }
 
-    /** Returns where the longest log begins; {@code Long.MAX_VALUE} when no server answers. */
-    private CompletionStage<Long> oldestIndex() {
+    /** A follower may lag, but a leader that hears a majority has every committed entry in its log (§5.4). */
+    private boolean isAheadOf(List<AdminReply.Status> servers) {
+        return servers.stream()
+                        .anyMatch(server -> server.quorum() && server.leader().equals(Optional.of(server.node())))
+                && servers.stream().allMatch(server -> server.last().index() < next - 1);
+    }
+
+    /** Returns the status of each server that answers. */
+    private CompletionStage<List<AdminReply.Status>> statuses() {
         return connection
                 .<List<String>>ask(RaftClient.ListServers::new)
                 .exceptionally(closed -> List.of())
                 .thenCompose(servers -> servers.stream()
-                        .map(this::firstIndexOf)
+                        .map(this::statusOf)
                         .reduce(
-                                CompletableFuture.completedFuture(Long.MAX_VALUE),
-                                (one, other) -> one.thenCombine(other, Math::min)));
+                                CompletableFuture.completedFuture(Stream.empty()),
+                                (one, other) -> one.thenCombine(other, Stream::concat)))
+                .thenApply(Stream::toList);
     }
 
-    private CompletionStage<Long> firstIndexOf(String server) {
+    private CompletionStage<Stream<AdminReply.Status>> statusOf(String server) {
         return connection
                 .<AdminReply.Status>ask(answer -> new RaftClient.AskStatus(server, answer))
-                .handle((status, silent) -> silent == null ? status.firstIndex() : Long.MAX_VALUE);
+                .handle((status, silent) -> Stream.ofNullable(status));
     }
 
     private synchronized void fail(Throwable cause) {
