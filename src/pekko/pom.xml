@@ -28,7 +28,7 @@
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-coordination_${scala.binary.version}</artifactId>
     </dependency>
-    <!-- Only the examples need it. -->
+    <!-- For the examples, and for the proxies of singletons, whose programs have it already. -->
     <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-cluster-sharding-typed_${scala.binary.version}</artifactId>

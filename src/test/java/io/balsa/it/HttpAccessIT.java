@@ -2,8 +2,8 @@ package io.balsa.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.config.access.ReloadedFiles;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.balsa.config.access.ReloadedFiles;
 import io.balsa.it.HttpNodes.Answer;
 import io.balsa.model.FormatLevel;
 import io.balsa.tls.CertificateAuthority;

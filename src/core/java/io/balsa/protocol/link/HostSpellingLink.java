@@ -38,7 +38,7 @@ final class HostSpellingLink implements Link {
     @Override
     public void probe(RaftMessage message) {
         Spelling other = chosen.equals(given) ? canonical : given;
-        other.server().resolveOne(RESOLVE_TIMEOUT).thenAccept(found -> chosen = other);
+        other.server().resolveOne(RESOLVE_TIMEOUT).thenAcceptAsync(found -> chosen = other, Runnable::run);
         chosen.link().probe(message);
     }
 }
