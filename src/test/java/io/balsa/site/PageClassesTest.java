@@ -23,7 +23,12 @@ final class PageClassesTest {
     private static final String TEST = "`(\\w+(?:Test|IT))(?:#(\\w+))?`";
 
     @ParameterizedTest
-    @CsvSource({"architecture.md, " + QUALIFIED, "decisions.md, " + TEST, "contributing.md, " + TEST, "guarantees.md, " + TEST})
+    @CsvSource({
+        "architecture.md, " + QUALIFIED,
+        "decisions.md, " + TEST,
+        "contributing.md, " + TEST,
+        "guarantees.md, " + TEST
+    })
     void everyNamedClassIsThere(String page, String name) throws IOException {
         List<Path> sources = sources();
         List<MatchResult> names =
