@@ -74,7 +74,7 @@ final class CommandRoutes {
         KvCommand command =
                 switch (op) {
                     case "put" ->
-                        body.has(EXPECTED)
+                        expected(body).isPresent()
                                 ? compareAndSet(body, inSession)
                                 : value(body, inSession).command();
                     case "del" -> delete(body);
@@ -85,7 +85,7 @@ final class CommandRoutes {
                     default ->
                         throw HttpProblem.of(ProblemType.BAD_REQUEST, "op must be put, del, cas, incr, append or txn");
                 };
-        body.requireAllRead("op " + op, EXPECTED);
+        body.requireAllRead("op " + op);
         return command;
     }
 
@@ -100,7 +100,9 @@ final class CommandRoutes {
 
     private static KvCommand delete(JsonBody body) {
         KvCommand delete = new KvCommand.Delete(key(body));
-        return body.has(EXPECTED) ? new KvCommand.Transaction(List.of(condition(body)), List.of(delete)) : delete;
+        return expected(body).isPresent()
+                ? new KvCommand.Transaction(List.of(condition(body)), List.of(delete))
+                : delete;
     }
 
     private static KvCommand.Condition condition(JsonBody body) {

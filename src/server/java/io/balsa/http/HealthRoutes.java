@@ -41,6 +41,7 @@ final class HealthRoutes {
                         Route.options("/health", this::healthOf),
                         Route.get("/metrics", this::metrics))
                 .map(Route::withoutAuthentication)
+                .map(Route::ignoringParameters)
                 .toList();
     }
 

@@ -257,8 +257,10 @@ public final class HttpServer {
     private static List<Route> page(Settings settings, HttpAddresses httpAddresses) {
         Page page = new Page(httpAddresses);
         return List.of(
-                Route.get("/", routed -> page.index()).withoutAuthentication(),
-                Route.get("/page/{file}", routed -> file(page, routed)).withoutAuthentication(),
+                Route.get("/", routed -> page.index()).withoutAuthentication().ignoringParameters(),
+                Route.get("/page/{file}", routed -> file(page, routed))
+                        .withoutAuthentication()
+                        .ignoringParameters(),
                 Route.get("/api/v1/directory", routed -> directory(settings, httpAddresses)));
     }
 

@@ -92,14 +92,11 @@ final class JsonBody {
      * Refuses the fields that were not read, unless they say nothing because they are null or an empty list.
      *
      * @param reader what has read the object, for the message
-     * @param meaningNull the fields in which null says something
      */
-    void requireAllRead(String reader, String... meaningNull) {
+    void requireAllRead(String reader) {
         object.properties().forEach(field -> {
             JsonNode value = field.getValue();
-            boolean saysNothing = value.isNull()
-                    ? !List.of(meaningNull).contains(field.getKey())
-                    : value.isArray() && value.isEmpty();
+            boolean saysNothing = value.isNull() || (value.isArray() && value.isEmpty());
             if (!read.contains(field.getKey()) && !saysNothing) {
                 throw HttpProblem.of(
                         ProblemType.BAD_REQUEST,
@@ -107,11 +104,6 @@ final class JsonBody {
                                 + String.join(", ", read));
             }
         });
-    }
-
-    /** Returns whether the object has a field, even with the value null. */
-    boolean has(String field) {
-        return get(field) != null;
     }
 
     private JsonNode get(String field) {

@@ -56,17 +56,22 @@ record Route(
 
     /** Returns this route for a handler that reads these query parameters. */
     Route withParameters(String... names) {
-        return with(new RouteInputs(List.of(names), inputs.headers(), inputs.body()));
+        return with(new RouteInputs(List.of(names), inputs.headers(), inputs.body(), false));
     }
 
     /** Returns this route for a handler that obeys these headers. */
     Route withHeaders(String... names) {
-        return with(new RouteInputs(inputs.parameters(), List.of(names), inputs.body()));
+        return with(new RouteInputs(inputs.parameters(), List.of(names), inputs.body(), false));
     }
 
     /** Returns this route for a handler that reads the body. */
     Route withBody() {
-        return with(new RouteInputs(inputs.parameters(), inputs.headers(), true));
+        return with(new RouteInputs(inputs.parameters(), inputs.headers(), true, false));
+    }
+
+    /** Returns this route for browsers or probes. It has no input, so no parameter could change its answer. */
+    Route ignoringParameters() {
+        return with(new RouteInputs(List.of(), List.of(), false, true));
     }
 
     private Route with(RouteInputs other) {

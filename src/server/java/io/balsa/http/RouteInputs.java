@@ -18,15 +18,20 @@ import java.util.regex.Pattern;
  * @param parameters the names of its query parameters
  * @param headers those of the headers that change what a request does. Proxies and libraries add all sorts of others
  * @param body whether it reads a body
+ * @param anyParameters whether it ignores all parameters: links, caches and probes add theirs
  */
-record RouteInputs(List<String> parameters, List<String> headers, boolean body) {
-    static final RouteInputs NONE = new RouteInputs(List.of(), List.of(), false);
+record RouteInputs(List<String> parameters, List<String> headers, boolean body, boolean anyParameters) {
+    static final RouteInputs NONE = new RouteInputs(List.of(), List.of(), false, false);
 
     /** The headers that change what a request does, each with the advice for a route that does not read it. */
     private static final Map<String, String> ADVICE = advice();
 
-    /** Caches add these to a read. A whole answer is correct for all of them (RFC 9110 §13.1.3, §13.1.5, §14.2). */
-    private static final List<String> OPTIONAL_FOR_READS = List.of("If-Modified-Since", "If-Range", "Range");
+    /**
+     * Caches add the first three to a read, and a whole answer is correct for all of them (RFC 9110 §13.1.3, §13.1.5,
+     * §14.2). Clients add the key to every request, and a read is safe to repeat without it.
+     */
+    private static final List<String> OPTIONAL_FOR_READS =
+            List.of("If-Modified-Since", "If-Range", "Range", IdempotencyKey.HEADER);
 
     /** Some libraries send an empty object when there is nothing to send. */
     private static final Pattern NO_BODY = Pattern.compile("\\s*(\\{\\s*}\\s*)?");
@@ -40,9 +45,7 @@ record RouteInputs(List<String> parameters, List<String> headers, boolean body) 
         List.of(IF_MATCH, IF_NONE_MATCH, "If-Unmodified-Since", "If-Modified-Since", "If-Range")
                 .forEach(name -> advice.put(name, conditions));
         advice.put("Range", "a value can only be changed as a whole");
-        advice.put(
-                IdempotencyKey.HEADER,
-                "it is for commands, and for PUT and DELETE of values, locks and sessions; a read renews no session");
+        advice.put(IdempotencyKey.HEADER, "it is for commands, and for PUT and DELETE of values, locks and sessions");
         advice.put(EventRoutes.LAST_EVENT, "it is for /api/v1/events");
         return advice;
     }
@@ -50,7 +53,9 @@ record RouteInputs(List<String> parameters, List<String> headers, boolean body) 
     /** Calls the handler, unless the request has something that the route does not read. */
     <T> CompletionStage<T> check(RoutedRequest routed, Function<RoutedRequest, CompletionStage<T>> handler) {
         try {
-            routed.allow(parameters);
+            if (!anyParameters) {
+                routed.allow(parameters);
+            }
             routed.request().getHeaders().forEach(header -> check(header.name(), routed));
         } catch (HttpProblem refusal) {
             routed.discardBody();

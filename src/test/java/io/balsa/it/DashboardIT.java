@@ -130,28 +130,31 @@ final class DashboardIT {
         browser.go(url);
         awaitSentence(" leads in term ");
         assertThat(browser.element("locks").isDisplayed()).isFalse();
-        nodes.await("the nodes know each other's versions", () -> answer("GET", url + "api/v1/locks", "1:1")
+        nodes.await("the nodes know each other's versions", () -> answer("GET", url + "api/v1/locks", "1:1", "")
                 .contains("\"locks\":[]"));
-        String key = answer("POST", url + "api/v1/sessions?ttl=10m", "1:1").replaceAll("\\D*(\\d+).*", "$1:1");
+        String key = answer("POST", url + "api/v1/sessions?ttl=10m", "", "").replaceAll("\\D*(\\d+).*", "$1:1");
         String lock = url + "api/v1/locks/"
                 + URLEncoder.encode(EVIL_LOCK, StandardCharsets.UTF_8).replace("+", "%20");
 
-        assertThat(answer("PUT", lock, key)).contains("fence");
+        assertThat(answer("PUT", lock, key, "backup of host-a")).contains("fence");
         nodes.await("the lock is shown", () -> browser.element("locks").isDisplayed());
         assertThat(browser.text("held")).contains(EVIL_LOCK, "backup of host-a");
         browser.picture("locks");
 
-        assertThat(answer("DELETE", lock, key)).contains("ok");
+        assertThat(answer("DELETE", lock, key, "")).contains("ok");
         nodes.await("it is gone", () -> !browser.element("locks").isDisplayed());
         assertThat(browser.complaints()).isEmpty();
     }
 
-    private static String answer(String method, String url, String key) throws Exception {
-        HttpRequest request = HttpRequest.newBuilder(URI.create(url))
-                .method(method, BodyPublishers.ofString("backup of host-a"))
-                .header("Idempotency-Key", key)
-                .build();
-        return HttpClient.newHttpClient().send(request, BodyHandlers.ofString()).body();
+    private static String answer(String method, String url, String key, String value) throws Exception {
+        HttpRequest.Builder request =
+                HttpRequest.newBuilder(URI.create(url)).method(method, BodyPublishers.ofString(value));
+        if (!key.isEmpty()) {
+            request.header("Idempotency-Key", key);
+        }
+        return HttpClient.newHttpClient()
+                .send(request.build(), BodyHandlers.ofString())
+                .body();
     }
 
     @Test

@@ -210,8 +210,7 @@ final class HttpLocksIT {
             })
     void anInvalidParameterIsNamed(String request, String name) throws Exception {
         String path = request.strip().replace(" ", " " + LOCKS).replace("LONG", "n".repeat(4097));
-        String[] key = path.startsWith("GET") ? new String[0] : new String[] {KEY, "1:1"};
-        Answer refused = nodes.send(1, path, BodyPublishers.noBody(), key);
+        Answer refused = nodes.send(1, path, BodyPublishers.noBody(), KEY, "1:1");
 
         assertProblem(refused, 400, "bad-request");
         assertThat(refused.json().get("detail").asText()).contains(name);

@@ -41,8 +41,8 @@ final class HttpOlderNodesIT {
                 "DELETE locks/l"
             })
     void theAnswerSaysWhatToDo(String request) throws Exception {
-        Answer refused =
-                Waiting.join(nodes.sendAsync(1, request.replace(" ", " /api/v1/"), "", "Idempotency-Key", "7:1"));
+        String[] key = request.startsWith("POST") ? new String[0] : new String[] {"Idempotency-Key", "7:1"};
+        Answer refused = Waiting.join(nodes.sendAsync(1, request.replace(" ", " /api/v1/"), "", key));
 
         assertProblem(refused, 501, "unsupported");
         assertThat(refused.json().get("outcome").asText()).isEqualTo("none");
