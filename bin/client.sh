@@ -4,8 +4,9 @@
 set -eu
 
 # The programs of lock and elect get the caller's environment. This script sets variables that the caller may have
-# exported too, so it keeps the caller's in its first two arguments until Java starts.
-set -- "$(export -p)" "${LC_ALL+=$LC_ALL}" "$@"
+# exported too, so it keeps the caller's in its first two arguments until Java starts. Bash's own
+# two are read-only, and setting one would end the shell.
+set -- "$(command export -n SHELLOPTS BASHOPTS 2>/dev/null || :; export -p)" "${LC_ALL+=$LC_ALL}" "$@"
 unset lib
 
 home=$(readlink -f "$0")
@@ -57,4 +58,5 @@ set -- "${LC_ALL-}" "$@"
 command eval "$exported" 2>/dev/null || true
 [ -z "$1" ] || export LC_ALL="$1"
 shift
+set +eu # bash would pass these on in SHELLOPTS
 exec "$@"

@@ -31,6 +31,7 @@ final class CallerContext {
     /** The numbers of Linux for the flags of a descriptor, and for the types of files. */
     private static final int ACCESS = 3;
 
+    private static final int APPEND = 1024;
     private static final int READ_ONLY = 0;
     private static final int WRITE_ONLY = 1;
     private static final int TYPE = 0xF000;
@@ -146,7 +147,9 @@ final class CallerContext {
         Path path = SELF.resolve("fd").resolve(number);
         try {
             List<String> info = Files.readAllLines(SELF.resolve("fdinfo").resolve(number));
-            int access = Integer.parseInt(field(info, "flags:"), 8) & ACCESS;
+            int flags = Integer.parseInt(field(info, "flags:"), 8);
+            // A shell cannot open for reading and appending, and must not let the program overwrite such a file.
+            int access = (flags & APPEND) != 0 && (flags & ACCESS) != READ_ONLY ? WRITE_ONLY : flags & ACCESS;
             String arrow = access == READ_ONLY ? "<" : access == WRITE_ONLY ? ">>" : "<>";
             String open = "exec " + number + arrow + path + "; ";
             return switch ((int) Files.getAttribute(path, "unix:mode") & TYPE) {

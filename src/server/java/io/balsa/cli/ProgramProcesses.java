@@ -33,6 +33,10 @@ final class ProgramProcesses {
 
     private final String mark;
     private final Set<ProcessHandle> known = new HashSet<>();
+
+    /** What the last search has found. */
+    private List<ProcessHandle> last = List.of();
+
     private boolean interrupted;
 
     /** @param first the process that was started, if it still exists */
@@ -57,11 +61,11 @@ final class ProgramProcesses {
      */
     List<ProcessHandle> end(Duration grace, BooleanSupplier urgent) {
         BooleanSupplier graceIsOver = after(grace);
-        List<ProcessHandle> rest =
-                signalAndAwait(ProcessHandle::destroy, () -> urgent.getAsBoolean() || graceIsOver.getAsBoolean());
-        if (!rest.isEmpty()) {
-            rest.forEach(ProcessHandle::destroyForcibly);
-            rest = signalAndAwait(ProcessHandle::destroyForcibly, after(KILL_TIMEOUT));
+        List<ProcessHandle> rest = List.of();
+        if (!signalAndAwait(ProcessHandle::destroy, () -> urgent.getAsBoolean() || graceIsOver.getAsBoolean())) {
+            last.forEach(ProcessHandle::destroyForcibly);
+            signalAndAwait(ProcessHandle::destroyForcibly, after(KILL_TIMEOUT));
+            rest = last.stream().filter(ProgramProcesses::isRunning).toList();
         }
         if (interrupted) {
             Thread.currentThread().interrupt();
@@ -69,20 +73,21 @@ final class ProgramProcesses {
         return rest;
     }
 
-    /** Signals the processes, and then those that they have left behind. Returns what runs when the time is over. */
-    private List<ProcessHandle> signalAndAwait(Consumer<ProcessHandle> signal, BooleanSupplier over) {
-        List<ProcessHandle> running = findTwice();
-        while (!running.isEmpty()) {
-            running.forEach(signal);
-            while (!over.getAsBoolean() && running.stream().anyMatch(ProgramProcesses::isRunning)) {
+    /**
+     * Signals the processes, and then those that they have left behind. Returns false when the time is over first. A
+     * search reads the environment of every process on the machine, so none stands before the signal that follows.
+     */
+    private boolean signalAndAwait(Consumer<ProcessHandle> signal, BooleanSupplier over) {
+        for (last = findTwice(); !last.isEmpty(); last = findTwice()) {
+            last.forEach(signal);
+            while (!over.getAsBoolean() && last.stream().anyMatch(ProgramProcesses::isRunning)) {
                 pause();
             }
-            running = findTwice();
             if (over.getAsBoolean()) {
-                break;
+                return false;
             }
         }
-        return running;
+        return true;
     }
 
     /** One search can miss a process that is just starting, so only two prove that none is left. */

@@ -49,7 +49,7 @@ final class CliPageTest {
 
             The program has its caller's variables, arguments and descriptors, and two more variables: `BALSA_FENCE`,
             and `BALSA_RUN`, by which the client finds processes whose parent has ended. A service that is meant to stay
-            is started with `env -u BALSA_RUN`.
+            is started with `env -u BALSA_RUN sh -c 'service &'`.
 
             The client is a JVM behind a shell script, which has these limits:
 
@@ -61,7 +61,7 @@ final class CliPageTest {
             - Descriptors above 2, and arguments that are not text in the locale, need Linux and bash. Without them
               the descriptors are closed and such bytes are replaced.
             - Descriptors above 2 are opened again, so a file shares neither position nor `flock` with the caller. One
-              that is open only for writing is appended to. A socket is closed.
+              that is open only for writing, or for appending, can only be appended to. A socket is closed.
             - The shells set their own variables, such as `PWD` and `SHLVL`. The JVM raises the soft limit of open
               files, and some JDKs start the program with SIGQUIT blocked.
 

@@ -178,6 +178,29 @@ final class LockVerbIT {
         assertThat(locked.err()).isEqualTo(alone.err());
     }
 
+    /** On many systems {@code /bin/sh} is bash, for which this variable is read-only. */
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void exportedOptionsOfBashDoNotEndTheScript() throws Exception {
+        String client = Shell.HOME.resolve("bin/client.sh").toString();
+
+        Result locked = Shell.run(
+                "env",
+                "SHELLOPTS=braceexpand",
+                "bash",
+                "--posix",
+                client,
+                "--config=" + nodes.conf(),
+                "lock",
+                "options",
+                "--",
+                "bash",
+                "-c",
+                "false; echo went on");
+
+        assertThat(locked.text()).as(locked.err()).contains("went on");
+    }
+
     @Test
     void aLostLockEndsTheProgramWithACodeOfItsOwn() throws Exception {
         try (Background holder = client("lock", "lost", "--ttl", "2s", "--", "sh", "-c", RUNS_ON)) {
