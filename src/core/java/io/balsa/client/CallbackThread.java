@@ -227,16 +227,17 @@ final class CallbackThread {
         Thread stuck = turn.thread;
         if (stuck != null && ++checksOfThisCallback >= CHECKS && blocked < MOST_BLOCKED) {
             blocked++;
+            StackTraceElement[] stack = stuck.getStackTrace(); // before the next turn lets it go on
             turn = new Turn();
             OwnThreads.CALLBACKS.execute(turn);
             boolean isLast = blocked == MOST_BLOCKED;
-            OwnThreads.CALLBACKS.execute(() -> warn(stuck, isLast));
+            OwnThreads.CALLBACKS.execute(() -> warn(stack, isLast));
         }
     }
 
-    private static void warn(Thread stuck, boolean isLast) {
+    private static void warn(StackTraceElement[] stack, boolean isLast) {
         Exception where = new Exception("the callback is here");
-        where.setStackTrace(stuck.getStackTrace());
+        where.setStackTrace(stack);
         LOG.warn(
                 "a callback has kept the answers of the client waiting for a second, so another thread takes over."
                         + " Run work that blocks on an executor of your own, for example with thenAcceptAsync",

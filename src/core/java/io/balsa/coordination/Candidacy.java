@@ -16,6 +16,7 @@ public final class Candidacy implements AutoCloseable {
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration PAUSE = Duration.ofMillis(200);
     private static final Duration FAILURE_PAUSE = Duration.ofSeconds(5);
+    private static final int MOST_DOUBLINGS = 6;
     private static final String LEFT = "this program has left the election";
 
     private final Context context;
@@ -24,6 +25,9 @@ public final class Candidacy implements AutoCloseable {
     private final Thread thread;
     private final Context.Activity activity = this::leave;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
+
+    /** The terms in a row whose {@code elected} has failed. */
+    private int failures;
 
     /** Guards the two fields below. The program could block the monitor of this object. */
     private final Object lock = new Object();
@@ -118,7 +122,8 @@ public final class Candidacy implements AutoCloseable {
                 .awaitInterruptibly()
                 .orElseThrow()) {
             // After a failure of the program, another candidate follows during the pause.
-            pause = lead(held) ? Duration.ZERO : PAUSE;
+            failures = lead(held) ? 0 : Math.min(failures + 1, MOST_DOUBLINGS);
+            pause = failures == 0 ? Duration.ZERO : PAUSE.multipliedBy(1L << (failures - 1));
         } catch (UnavailableException later) {
             pause = PAUSE;
         } catch (RuntimeException failure) {

@@ -1,5 +1,8 @@
 package io.balsa.coordination;
 
+import io.balsa.client.OutcomeUnknownException;
+import io.balsa.client.SessionLostException;
+import io.balsa.client.UnavailableException;
 import io.balsa.threads.TimerThread;
 import io.balsa.threads.Waits;
 import java.time.Duration;
@@ -51,8 +54,7 @@ final class Leadership {
             }
             inElected = true;
         }
-        boolean begun =
-                Listeners.run("elected of " + held, () -> program.elected().accept(new Election.Term(held.fence())));
+        boolean begun = Listeners.run("elected of " + held, this::callElected);
         Listeners.Call other = afterElected();
         if (!begun) {
             end("the program has failed to begin its work");
@@ -64,6 +66,17 @@ final class Leadership {
         Thread.interrupted();
         callLost(reason);
         return begun;
+    }
+
+    /** A call that the end of the term has interrupted is no mistake of the program. */
+    private void callElected() {
+        try {
+            program.elected().accept(new Election.Term(held.fence()));
+        } catch (UnavailableException | OutcomeUnknownException | SessionLostException cutOff) {
+            if (!end.isDone()) {
+                throw cutOff;
+            }
+        }
     }
 
     private synchronized Listeners.Call afterElected() {

@@ -22,7 +22,8 @@ import org.slf4j.LoggerFactory;
 /**
  * A value that is stored as long as this program lives and reaches the cluster. It is stored again when an outage or a
  * pause has cost the session, and when anything else has removed it, until the program closes this object or its {@link
- * Coordination}. A value by which another program replaces it stays.
+ * Coordination}. A value by which another program replaces it stays until the next loss of the session,
+ * so give each process a key of its own.
  */
 public final class Registration implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Registration.class);
