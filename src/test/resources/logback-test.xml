@@ -14,6 +14,9 @@
 
   <logger name="io.balsa.audit" level="INFO"/>
 
+  <!-- It would warn that the test kit has another version than the rest of Pekko; see reference.conf. -->
+  <logger name="org.apache.pekko.util.ManifestInfo" level="ERROR"/>
+
   <root level="WARN">
     <appender-ref ref="CapturingAppender"/>
   </root>

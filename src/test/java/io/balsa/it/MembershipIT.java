@@ -3,6 +3,7 @@ package io.balsa.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.client.Connection;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -178,9 +179,9 @@ final class MembershipIT {
         return id;
     }
 
-    private static String done(NodeProcesses nodes, String... verb) {
+    private static String done(NodeProcesses nodes, String... verb) throws IOException {
         Shell.Result result = askFor(LONG, nodes, verb);
-        assertThat(result.code()).as(result.err()).isZero();
+        assertThat(result.code()).as("%s%s", result.err(), nodes.output()).isZero();
         return result.text().strip();
     }
 

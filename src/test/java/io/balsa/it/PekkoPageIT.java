@@ -49,8 +49,9 @@ public final class PekkoPageIT {
 
     @Test
     void threeProcessesCommit() throws Exception {
-        String text =
-                Files.readString(Path.of("src/site/markdown/embedding.md")).split("```(hocon)?", -1)[5];
+        String text = Files.readString(Path.of("src/site/markdown/embedding.md"))
+                .split("```hocon", -1)[1]
+                .split("```", -1)[0];
         String free = Pattern.compile("705\\d").matcher(text).replaceAll(port -> Integer.toString(Ports.free()));
         List<String> nodes = List.of("node-1", "node-2", "node-3");
         try (JavaPrograms programs = new JavaPrograms(folder)) {
