@@ -74,7 +74,7 @@ final class CommandRoutes {
         KvCommand command =
                 switch (op) {
                     case "put" ->
-                        expected(body).isPresent()
+                        body.has(EXPECTED)
                                 ? compareAndSet(body, inSession)
                                 : value(body, inSession).command();
                     case "del" -> delete(body);

@@ -106,6 +106,11 @@ final class JsonBody {
         });
     }
 
+    /** Returns whether the object has a field, even with the value null. */
+    boolean has(String field) {
+        return get(field) != null;
+    }
+
     private JsonNode get(String field) {
         read.add(field);
         return object.get(field);

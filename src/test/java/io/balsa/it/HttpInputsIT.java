@@ -157,7 +157,7 @@ final class HttpInputsIT {
                 "{'op':'del','key':'c','expected':null}                    | 200 | ",
                 "{'op':'del','key':'c','expected':'theirs'}                | 200 | ",
                 "{'op':'del','key':'c','ttl':null,'if':[]}                 | 200 | ",
-                "{'op':'put','key':'c','value':'v','expected':null}        | 200 | v",
+                "{'op':'put','key':'c','value':'v','expected':null}        | 412 | theirs",
                 "{'op':'put','key':'c','value':'v','expected':'theirs'}    | 200 | v",
                 "{'op':'incr','key':'c','expected':'1'}                    | 400 | theirs",
                 "{'op':'txn','then':[{'op':'del','key':'c','value':'v'}]}  | 400 | theirs"
