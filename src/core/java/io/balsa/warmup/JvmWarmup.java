@@ -174,6 +174,8 @@ public final class JvmWarmup {
                   cluster-id = rehearsal
                   heartbeat-interval = 20 ms, election-timeout { min = 100 ms, max = 200 ms }
                   storage.segment-size = 64 KiB
+                  # The limit of the whole warm-up ends it, also when its cold start takes long.
+                  client.timeout = 10 m
                 }
                 pekko {
                   use-slf4j = off, loggers = [], loglevel = OFF, stdout-loglevel = OFF

@@ -22,6 +22,7 @@ import java.net.SocketException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.io.Tcp;
@@ -82,9 +83,9 @@ final class PeerPortTest {
         for (int i = 0; i < 10; i++) {
             assertThat(isClosed(send(system, join(greeting(ORDINARY), ArteryFrames.nothing(uid, path)))))
                     .isTrue();
+            // Pekko restarts its streams now, and may drop the next message without closing its connection.
+            awaitAnswer(probe, other, path);
         }
-
-        awaitAnswer(probe, other, path);
     }
 
     @Test
@@ -165,9 +166,10 @@ final class PeerPortTest {
 
     /** Repeats a message until it has arrived, because each may be lost with its connection. */
     private static void awaitAnswer(TestKit probe, ActorSystem other, String path) {
+        String hello = "hello " + UUID.randomUUID(); // a late one of an earlier call proves nothing
         probe.awaitAssert(PATIENCE, () -> {
-            other.actorSelection(path).tell("hello", probe.getRef());
-            return probe.expectMsg(Duration.ofSeconds(1), "hello");
+            other.actorSelection(path).tell(hello, probe.getRef());
+            return probe.expectMsg(Duration.ofSeconds(1), hello);
         });
     }
 
