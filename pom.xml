@@ -73,8 +73,8 @@
     <palantir-java-format.version>2.80.0</palantir-java-format.version>
     <checkstyle.version>11.1.0</checkstyle.version>
     <jacoco.version>0.8.14</jacoco.version>
-    <!-- One argument: javac takes a plugin together with its options. -->
-    <linter>-Xplugin:ErrorProne -Xep:ArrayRecordComponent:OFF -Xep:ByteBufferBackingArray:OFF -Xep:MissingSummary:OFF -Xep:DefaultLocale:WARN</linter>
+    <!-- One argument: javac takes a plugin together with its options. InlineMe would be one more dependency. -->
+    <linter>-Xplugin:ErrorProne -Xep:ArrayRecordComponent:OFF -Xep:ByteBufferBackingArray:OFF -Xep:InlineMeSuggester:OFF -Xep:MissingSummary:OFF -Xep:DefaultLocale:WARN</linter>
 
   </properties>
 

@@ -1,12 +1,12 @@
 package io.balsa;
 
 import com.typesafe.config.Config;
+import io.balsa.client.BalsaClient;
 import io.balsa.client.Connection;
-import io.balsa.client.ConnectionSource;
+import io.balsa.client.LogSubscription;
 import io.balsa.client.MachineClient;
 import io.balsa.client.RaftClient;
 import io.balsa.client.RequestQueue;
-import io.balsa.client.delivery.Freshness;
 import io.balsa.config.BadConfigException;
 import io.balsa.config.NetworkSettings;
 import io.balsa.config.NodeConfig;
@@ -29,20 +29,14 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
- * A Raft server inside your program, with a client of its cluster.
- *
- * <p>All methods may be called from any thread and on any server; the client sends requests to the leader when
- * necessary. Requests end within {@code raft.client.timeout}, with a value or with one of {@link
- * io.balsa.client.RefusedException} (not carried out, and repeating it will not help), {@link
- * io.balsa.client.UnavailableException} (not carried out, and repeating it may help) and {@link
- * io.balsa.client.OutcomeUnknownException} (may or may not have been carried out). Callbacks run as those of a
- * {@link Connection} do: on one thread, which they should not block.
+ * A Raft server inside your program, with a client of its cluster. Requests work on any server, because the client
+ * sends them to the leader when necessary. {@link BalsaClient} says how they end.
  *
  * <p>The server stops for good when its disk fails or is damaged, when the state machine throws an exception, or when
  * an invariant is violated. All later requests fail with the cause, and {@link #whenStopped} completes. The program
  * must then end its process, because after a disk failure only recovery in a new process can tell what is on disk.
  */
-public final class Raft implements ConnectionSource, AutoCloseable {
+public final class Raft implements BalsaClient, AutoCloseable {
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(9);
 
     private static final String EMBEDDED = "raft.http.embedded";
@@ -108,8 +102,7 @@ public final class Raft implements ConnectionSource, AutoCloseable {
 
     private static CompletableFuture<Connection> connect(
             CompletableFuture<ActorRef<RaftClient.Command>> recovered, RequestQueue requestQueue) {
-        return recovered.thenApply(
-                client -> Connection.over(client, requestQueue).forProgram());
+        return recovered.thenApply(client -> requestQueue.connection(client).forProgram());
     }
 
     private static Optional<HttpProvider> http(NodeConfig node) {
@@ -123,48 +116,49 @@ public final class Raft implements ConnectionSource, AutoCloseable {
                                 + " io.balsa:balsa-core, or turn it off")));
     }
 
-    /**
-     * Commits and applies a command, exactly once.
-     *
-     * @param command must not be changed afterwards; at most {@code raft.max-command-size} bytes
-     * @return the command's index in the log, and the reply of the state machine. Fails at once when requests of more
-     *     than {@code raft.client.max-pending} bytes are waiting for an answer
-     */
+    @Override
     public CompletionStage<Applied> submit(byte[] command) {
         return connection().submit(command);
     }
 
-    /**
-     * Queries the state machine.
-     *
-     * @param query must not be changed afterwards
-     */
+    @Override
+    public CompletionStage<Applied> read(byte[] query, Consistency consistency) {
+        return connection().read(query, consistency);
+    }
+
+    @Override
+    public CompletionStage<Applied> read(byte[] query, Duration maxAge) {
+        return connection().read(query, maxAge);
+    }
+
+    /** @deprecated use {@link #read(byte[], Consistency)}, and take {@link Applied#reply} */
+    @Deprecated
     public CompletionStage<byte[]> query(byte[] query, Consistency consistency) {
-        return connection().query(query, consistency);
+        return read(query, consistency).thenApply(Applied::reply);
     }
 
-    /**
-     * Queries the state machine of any server whose state is recent enough: it must have applied everything that was
-     * committed {@code maxAge} before it received the query. Fails as unavailable when there is no such server.
-     *
-     * @param query must not be changed afterwards
-     * @param maxAge at least one millisecond; guaranteed as long as no clock gains or loses more than {@code
-     *     raft.read.clock-drift-percent}
-     */
+    /** @deprecated use {@link #read(byte[], Duration)}, and take {@link Applied#reply} */
+    @Deprecated
     public CompletionStage<byte[]> query(byte[] query, Duration maxAge) {
-        return connection().query(query, Freshness.within(maxAge));
+        return read(query, maxAge).thenApply(Applied::reply);
     }
 
-    /**
-     * Returns the client of one of several state machines; see {@link io.balsa.machine.NamedMachines}.
-     *
-     * @param name the name under which the machine was added
-     */
+    @Override
+    public CompletionStage<Applied> await(byte[] query, Duration wait) {
+        return connection().await(query, wait);
+    }
+
+    @Override
+    public LogSubscription subscribe(long from) {
+        return connection().subscribe(from);
+    }
+
+    @Override
     public MachineClient machine(String name) {
         return connection().machine(name);
     }
 
-    /** Returns a client of the cluster with more kinds of requests. It ends with this server. */
+    /** Returns the connection of this server to its cluster. It ends with this server. */
     @Override
     public Connection connection() {
         return connection.join();

@@ -3,16 +3,16 @@ package io.balsa.client;
 import io.balsa.client.delivery.Outcome;
 import io.balsa.client.link.Endpoint;
 import io.balsa.client.link.Endpoints;
-import io.balsa.client.link.EntrySubscriber;
+import io.balsa.model.Entries;
 import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.Client;
 import io.balsa.protocol.ClientRequest;
 import io.balsa.protocol.Subscription.Deliver;
+import io.balsa.protocol.Subscription.Processed;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.protocol.reply.ClientReply;
 import io.balsa.protocol.reply.ClientReply.Reason;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,12 +21,32 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
- * The subscriptions of a client. Subscribes each {@link EntrySubscriber} at a server that answers, and uses the next
- * server for each new attempt.
+ * The subscriptions of a client. Each passes every entry to its consumer once and in order, and confirms it to the
+ * server when the consumer has processed it. When the server is silent or a delivery was lost, it subscribes again
+ * from the next index, at the next server that answers.
  */
 final class ClientSubscriptions {
+    /**
+     * How long to wait for a delivery before subscribing again. A server without new entries may be silent too;
+     * subscribing again does no harm.
+     */
+    static final Duration SILENCE = Duration.ofSeconds(2);
+
+    /** How long to ignore deliveries after a loss, so that those already sent can arrive. */
+    static final Duration PAUSE = Duration.ofMillis(50);
+
+    /**
+     * After so many empty deliveries in a row the client asks the other servers. A server that is cut off from the
+     * leader looks the same as one of an idle cluster.
+     */
+    private static final int MOST_EMPTY = 3;
+
     /**
      * How many times in a row all servers must reject a subscriber before it fails. A server that lags behind may have
      * the entry later.
@@ -35,92 +55,165 @@ final class ClientSubscriptions {
 
     private static final long STATUS_TIMEOUT = Duration.ofSeconds(2).toNanos();
 
+    /** Names of subscriber actors begin with this. They receive entries on the connection for large messages too. */
+    private static final String SUBSCRIBER = "feed-";
+
+    private final ActorContext<RaftClient.Command> context;
+    private final TimerScheduler<RaftClient.Command> timers;
     private final Endpoints endpoints;
     private final Client client;
-    private final Consumer<ActorRef<Deliver>> stop;
-    private final Map<ActorRef<Deliver>, SubscriptionState> subscriptions = new LinkedHashMap<>();
-    /**
-     * The last request number. It counts down from 0, while the numbers of other requests count up, so that they never
-     * collide.
-     */
+    private final AdminRequests adminRequests;
+    private final Map<ActorRef<Deliver>, State> subscriptions = new LinkedHashMap<>();
+
+    /** The last request number. It counts down from 0, and those of other requests count up, so they never collide. */
     private long requests;
 
+    private int spawned;
     private int turn;
 
-    /** The state of one subscription. */
-    private static final class SubscriptionState {
+    /** What happens to the subscription of this actor. */
+    sealed interface Event {
+        ActorRef<Deliver> subscriber();
+    }
+
+    private record Received(ActorRef<Deliver> subscriber, Delivered delivered, ActorRef<Processed> feed)
+            implements Event {}
+
+    private record Silent(ActorRef<Deliver> subscriber) implements Event {}
+
+    private record Ended(ActorRef<Deliver> subscriber, Outcome<Void> outcome) implements Event {}
+
+    private static final class State {
+        private final ActorRef<Deliver> subscriber;
+        private final RaftClient.SubscribeAsync wish;
         private final long deadline;
-        private final Consumer<? super Outcome<Void>> ended;
+        private CompletionStage<?> processed = CompletableFuture.completedFuture(null);
+        private Optional<Endpoint> server = Optional.empty();
+        private Optional<ActorRef<Processed>> feed = Optional.empty();
         private long next;
         private long request;
         private long appliedElsewhere;
-        private Optional<Endpoint> server = Optional.empty();
         private boolean begun;
-        private boolean waiting;
+        private boolean needsServer;
+        private boolean lost;
+        private int emptyInARow;
         private int refusals;
         private String problem = "";
 
-        SubscriptionState(long deadline, Consumer<? super Outcome<Void>> ended) {
+        State(ActorRef<Deliver> subscriber, RaftClient.SubscribeAsync wish, long deadline) {
+            this.subscriber = subscriber;
+            this.wish = wish;
             this.deadline = deadline;
-            this.ended = ended;
+            this.next = wish.from();
         }
     }
 
-    /**
-     * @param stop stops the actor of a subscription that has ended
-     */
-    ClientSubscriptions(Endpoints endpoints, Client client, Consumer<ActorRef<Deliver>> stop) {
+    ClientSubscriptions(
+            ActorContext<RaftClient.Command> context,
+            TimerScheduler<RaftClient.Command> timers,
+            Endpoints endpoints,
+            Client client,
+            AdminRequests adminRequests) {
+        this.context = context;
+        this.timers = timers;
         this.endpoints = endpoints;
         this.client = client;
-        this.stop = stop;
-    }
-
-    /** Returns a subscription whose entries are processed when its function returns. */
-    static RaftClient.SubscribeAsync withBlockingConsumer(RaftClient.Subscribe request, CompletionStage<?> cancelled) {
-        EntrySubscriber.EntryConsumer consumer = (entries, commitIndex) -> {
-            try {
-                request.subscriber().accept(new Delivered(entries, commitIndex));
-            } catch (Error fatal) {
-                throw new IllegalStateException(fatal); // Pekko would end the actor system, and a node with it
-            }
-            return CompletableFuture.completedFuture(null);
-        };
-        return new RaftClient.SubscribeAsync(request.from(), consumer, cancelled, request.ended());
+        this.adminRequests = adminRequests;
     }
 
     /**
      * @param deadline time by which a server must have started to deliver; later deliveries have no deadline
-     * @param ended called when there will be no more entries
      */
-    void add(ActorRef<Deliver> subscriber, long deadline, Consumer<? super Outcome<Void>> ended) {
-        subscriptions.put(subscriber, new SubscriptionState(deadline, ended));
+    void add(RaftClient.SubscribeAsync wish, long deadline) {
+        Consumer<Event> events = events();
+        ActorRef<Deliver> subscriber = context.spawn(decoding(events), SUBSCRIBER + ++spawned);
+        State state = new State(subscriber, wish, deadline);
+        subscriptions.put(subscriber, state);
+        context.watchWith(
+                subscriber,
+                new RaftClient.OfSubscription(
+                        new Ended(subscriber, new Outcome.Unavailable<>("a server has sent damaged entries"))));
+        wish.cancelled().thenRun(() -> events.accept(new Ended(subscriber, new Outcome.Done<>(null))));
+        resume(state);
     }
 
-    /** Handles a report of a subscriber: it has received its first delivery, needs a server, is idle or cancelled. */
-    void onReport(EntrySubscriber.Report report, AdminRequests adminRequests) {
-        SubscriptionState state = subscriptions.get(report.subscriber());
-        if (state != null && report instanceof EntrySubscriber.Resume resume) {
-            state.refusals = resume.next() == state.next ? state.refusals : 0;
-            state.next = resume.next();
-            state.waiting = true;
-            subscribe(adminRequests);
-        } else if (state != null && report instanceof EntrySubscriber.Idle idle) {
-            onIdle(idle, state, adminRequests);
-        } else if (state != null && report instanceof EntrySubscriber.Cancelled) {
-            state.server.ifPresent(server -> unsubscribe(server, report.subscriber(), adminRequests));
-            end(report.subscriber(), new Outcome.Done<>(null));
+    /** The actor that servers send entries to. It checks them, so that the client's thread need not. */
+    private static Behavior<Deliver> decoding(Consumer<Event> events) {
+        return Behaviors.receive((context, deliver) -> {
+            Delivered delivered = new Delivered(deliver.entries(), deliver.commitIndex());
+            events.accept(new Received(context.getSelf(), delivered, deliver.feed()));
+            return Behaviors.same();
+        });
+    }
+
+    /** Returns what sends events to the client, from any thread. */
+    private Consumer<Event> events() {
+        ActorRef<RaftClient.Command> self = context.getSelf();
+        return event -> self.tell(new RaftClient.OfSubscription(event));
+    }
+
+    void onEvent(Event event) {
+        State state = subscriptions.get(event.subscriber());
+        if (state != null && event instanceof Received received) {
+            onReceived(state, received);
+        } else if (state != null && event instanceof Ended ended) {
+            state.server.ifPresent(server -> unsubscribe(server, state));
+            end(state, ended.outcome());
+        } else if (state != null && !state.processed.toCompletableFuture().isDone()) {
+            expectWithin(state, SILENCE); // the server waits for the consumer; another would send a further window
         } else if (state != null) {
-            state.begun = true;
+            resume(state);
         }
     }
 
+    private void onReceived(State state, Received received) {
+        if (state.feed.isPresent() && !state.feed.get().equals(received.feed())) {
+            return; // from a previous server, which will end the subscription because nothing is confirmed
+        }
+        state.feed = Optional.of(received.feed());
+        state.begun = true;
+        Entries entries = received.delivered().entries();
+        if (!entries.isEmpty() && entries.first().index() > state.next) {
+            onLoss(state);
+            return;
+        }
+        consume(state, entries.from(state.next), received.delivered().commitIndex());
+        Processed confirmation = new Processed(state.next - 1, state.subscriber);
+        state.processed.thenRun(() -> received.feed().tell(confirmation));
+        expectWithin(state, SILENCE);
+        state.emptyInARow = entries.isEmpty() ? (state.emptyInARow + 1) % MOST_EMPTY : 0;
+        if (entries.isEmpty() && state.emptyInARow == 0) {
+            onIdle(state);
+        }
+    }
+
+    private void onLoss(State state) {
+        if (!state.lost) {
+            expectWithin(state, PAUSE);
+            state.lost = true;
+        }
+    }
+
+    private void consume(State state, Entries entries, long commitIndex) {
+        if (entries.isEmpty()) {
+            return;
+        }
+        Consumer<Event> events = events();
+        Ended thrown = new Ended(state.subscriber, new Outcome.Unavailable<>("the subscriber has thrown an exception"));
+        state.processed = state.wish.consumer().apply(new Delivered(entries, commitIndex));
+        state.processed.whenComplete(
+                (done, failure) -> Optional.ofNullable(failure).ifPresent(any -> events.accept(thrown)));
+        state.next = entries.last().index() + 1;
+        state.refusals = 0;
+    }
+
     /**
-     * Leaves a server that still lacks an entry which another one had at the last report. The subscriber then hears
-     * nothing, and asks for the next server.
+     * Leaves a server that still lacks an entry which another one had at the last call. The subscriber then hears
+     * nothing, and tries the next server.
      */
-    private void onIdle(EntrySubscriber.Idle idle, SubscriptionState state, AdminRequests adminRequests) {
-        if (state.appliedElsewhere >= idle.next()) {
-            state.server.ifPresent(server -> unsubscribe(server, idle.subscriber(), adminRequests));
+    private void onIdle(State state) {
+        if (state.appliedElsewhere >= state.next) {
+            state.server.ifPresent(server -> unsubscribe(server, state));
         }
         AdminRequests.Question<AdminReply.Status> question =
                 new AdminRequests.Question<>(AdminReply.Status.class, false, AdminRequest.GetStatus::new, outcome -> {
@@ -132,48 +225,62 @@ final class ClientSubscriptions {
         servers().forEach(server -> adminRequests.ask(server, adminRequests.nanos() + STATUS_TIMEOUT, question));
     }
 
+    private void resume(State state) {
+        state.feed = Optional.empty();
+        state.needsServer = true;
+        expectWithin(state, SILENCE);
+        subscribe();
+    }
+
+    private void expectWithin(State state, Duration time) {
+        state.lost = false;
+        timers.startSingleTimer(state, new RaftClient.OfSubscription(new Silent(state.subscriber)), time);
+    }
+
     /** Ends subscriptions that no server has started in time, and subscribes the others. */
-    void tick(AdminRequests adminRequests) {
+    void tick() {
         if (isIdle()) {
             return;
         }
-        List<ActorRef<Deliver>> late = subscriptions.keySet().stream()
-                .filter(subscriber -> isLate(subscriptions.get(subscriber), adminRequests.nanos()))
-                .toList();
-        late.forEach(subscriber -> end(subscriber, unserved(subscriptions.get(subscriber), adminRequests.nanos())));
-        subscribe(adminRequests);
+        long now = adminRequests.nanos();
+        List.copyOf(subscriptions.values()).stream()
+                .filter(state -> !state.begun && (state.deadline <= now || endpoints.areAllForeign()))
+                .forEach(state -> end(state, unserved(state, now)));
+        subscribe();
     }
 
-    /** Subscribes all that are waiting. If no server answers, asks all of them for the leader. */
-    void subscribe(AdminRequests adminRequests) {
+    /** Subscribes all that need a server. If none answers, asks all of them for the leader. */
+    void subscribe() {
+        List<State> unserved = subscriptions.values().stream()
+                .filter(state -> state.needsServer)
+                .toList();
+        if (unserved.isEmpty()) {
+            return;
+        }
         List<Endpoint> answering = endpoints.all().stream()
                 .filter(endpoint -> endpoint.answers(adminRequests.nanos())
                         && adminRequests.target().known())
                 .toList();
-        subscriptions.forEach((subscriber, state) -> {
-            if (state.waiting && !answering.isEmpty()) {
-                int place =
-                        state.server.map(last -> answering.indexOf(last) + 1).orElseGet(() -> turn++);
-                Endpoint endpoint = answering.get(Math.floorMod(place, answering.size()));
-                state.server
-                        .filter(last -> !last.equals(endpoint))
-                        .ifPresent(last -> unsubscribe(last, subscriber, adminRequests));
-                state.waiting = false;
-                state.server = Optional.of(endpoint);
-                state.request = --requests;
-                endpoint.send(
-                        new ClientRequest.Subscribe(adminRequests.target(), requests, client, state.next, subscriber),
-                        0);
-            }
-        });
-        boolean unserved = subscriptions.values().stream().anyMatch(state -> state.waiting);
-        if (answering.isEmpty() && unserved) {
+        if (answering.isEmpty()) {
             endpoints.all().forEach(adminRequests::askWhoLeads);
+        } else {
+            unserved.forEach(state -> subscribe(state, answering));
         }
     }
 
-    private void unsubscribe(Endpoint server, ActorRef<Deliver> subscriber, AdminRequests adminRequests) {
-        server.send(new ClientRequest.Subscribe(adminRequests.target(), --requests, client, 0, subscriber), 0);
+    private void subscribe(State state, List<Endpoint> answering) {
+        int place = state.server.map(last -> answering.indexOf(last) + 1).orElseGet(() -> turn++);
+        Endpoint endpoint = answering.get(Math.floorMod(place, answering.size()));
+        state.server.filter(last -> !last.equals(endpoint)).ifPresent(last -> unsubscribe(last, state));
+        state.needsServer = false;
+        state.server = Optional.of(endpoint);
+        state.request = --requests;
+        endpoint.send(
+                new ClientRequest.Subscribe(adminRequests.target(), requests, client, state.next, state.subscriber), 0);
+    }
+
+    private void unsubscribe(Endpoint server, State state) {
+        server.send(new ClientRequest.Subscribe(adminRequests.target(), --requests, client, 0, state.subscriber), 0);
     }
 
     /** Returns the addresses of all servers that may deliver entries. */
@@ -184,51 +291,50 @@ final class ClientSubscriptions {
     /** Returns whether all subscriptions are running. */
     boolean isIdle() {
         return subscriptions.isEmpty()
-                || subscriptions.values().stream().allMatch(state -> state.begun && !state.waiting);
+                || subscriptions.values().stream().allMatch(state -> state.begun && !state.needsServer);
     }
 
     /** Handles a rejection: the subscription fails, or is tried again at another server. */
-    void onReply(ClientReply reply, AdminRequests adminRequests) {
-        List<ActorRef<Deliver>> over = new ArrayList<>();
-        subscriptions.forEach((subscriber, state) -> {
-            boolean turnedAway = state.request == reply.request() && reply instanceof ClientReply.Rejected;
-            if (turnedAway && isOver(state, ((ClientReply.Rejected) reply).reason())) {
-                over.add(subscriber);
+    void onReply(ClientReply reply) {
+        if (reply instanceof ClientReply.Rejected rejected) {
+            subscriptions.values().stream()
+                    .filter(state -> state.request == reply.request())
+                    .findFirst()
+                    .ifPresent(state -> onRejected(state, rejected.reason()));
+        }
+        subscribe();
+    }
+
+    /** A rejected subscription is tried again at once if other servers have not been asked yet. */
+    private void onRejected(State state, Reason reason) {
+        state.problem =
+                state.server.map(server -> "; " + server + " answers " + reason).orElse("");
+        if (reason == Reason.FOREIGN) {
+            state.server.ifPresent(server -> server.foreign(true));
+            state.needsServer = true;
+        } else if (reason == Reason.OUT_OF_RANGE) {
+            int servers = endpoints.all().size();
+            state.needsServer = ++state.refusals % servers != 0;
+            if (state.refusals >= ROUNDS * servers) {
+                end(state, outOfRange());
             }
-        });
-        over.forEach(subscriber -> end(subscriber, outOfRange()));
-        subscribe(adminRequests);
-    }
-
-    /**
-     * Handles the end of a subscriber actor. If this client has not stopped it, the user's function has thrown an
-     * exception.
-     */
-    void onEnded(ActorRef<?> subscriber) {
-        SubscriptionState state = subscriptions.remove(subscriber);
-        if (state != null) {
-            state.ended.accept(new Outcome.Unavailable<>("the subscriber has thrown an exception"));
         }
     }
 
-    /** Ends all subscriptions. */
+    /** Ends all subscriptions, when the client has stopped together with its actors and timers. */
     void close() {
-        for (ActorRef<Deliver> subscriber : List.copyOf(subscriptions.keySet())) {
-            end(subscriber, new Outcome.Done<>(null));
-        }
+        subscriptions.values().forEach(state -> state.wish.ended().accept(new Outcome.Done<>(null)));
+        subscriptions.clear();
     }
 
-    private void end(ActorRef<Deliver> subscriber, Outcome<Void> outcome) {
-        SubscriptionState state = subscriptions.remove(subscriber);
-        stop.accept(subscriber);
-        state.ended.accept(outcome);
+    private void end(State state, Outcome<Void> outcome) {
+        subscriptions.remove(state.subscriber);
+        timers.cancel(state);
+        context.stop(state.subscriber);
+        state.wish.ended().accept(outcome);
     }
 
-    private boolean isLate(SubscriptionState state, long now) {
-        return !state.begun && (state.deadline <= now || endpoints.areAllForeign());
-    }
-
-    private Outcome<Void> unserved(SubscriptionState state, long now) {
+    private Outcome<Void> unserved(State state, long now) {
         if (state.refusals > 0) {
             return outOfRange();
         }
@@ -241,25 +347,5 @@ final class ClientSubscriptions {
     private static Outcome<Void> outOfRange() {
         return new Outcome.Refused<>(
                 Outcome.Refusal.OUT_OF_RANGE, "no server has the entry at this index, or the one before it");
-    }
-
-    /**
-     * Returns whether a rejected subscription fails. Otherwise it is tried again, at once if other servers have not
-     * been asked yet.
-     */
-    private boolean isOver(SubscriptionState state, Reason reason) {
-        state.problem =
-                state.server.map(server -> "; " + server + " answers " + reason).orElse("");
-        if (reason == Reason.FOREIGN) {
-            state.server.ifPresent(server -> server.foreign(true));
-            state.waiting = true;
-        }
-        if (reason != Reason.OUT_OF_RANGE) {
-            return false;
-        }
-        state.refusals++;
-        int servers = endpoints.all().size();
-        state.waiting = state.refusals % servers != 0;
-        return state.refusals >= ROUNDS * servers;
     }
 }

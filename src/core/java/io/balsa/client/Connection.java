@@ -1,11 +1,14 @@
 package io.balsa.client;
 
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import io.balsa.Applied;
 import io.balsa.Consistency;
+import io.balsa.LowLevel;
 import io.balsa.client.delivery.Freshness;
 import io.balsa.client.delivery.Outcome;
 import io.balsa.config.ClassPath;
+import io.balsa.config.ClientConfig;
 import io.balsa.config.ClientSettings;
 import io.balsa.config.PeerAddress;
 import io.balsa.config.PekkoSettings;
@@ -16,7 +19,9 @@ import io.balsa.protocol.reply.AdminReply;
 import io.balsa.protocol.reply.ClientReply;
 import io.balsa.threads.OwnThreads;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -30,16 +35,13 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * A client for programs without actors. It starts an actor system with one {@link RaftClient}, or uses an existing
- * client.
+ * The client of a cluster whose nodes run in other processes. One connection serves all threads of a program.
  *
- * <p>Every request ends within {@code raft.client.timeout}, with a value or with one of {@link RefusedException},
- * {@link UnavailableException} and {@link OutcomeUnknownException}. Its stage then completes on one thread, in the
- * order of the answers. A callback that blocks there delays the later stages for a second, and never the renewal of a
- * lock. One that waits for a later stage gets an {@link IllegalStateException}. All methods may be called from any
- * thread, also in a shutdown hook.
+ * <p>It connects to a node when it has its first request. Nodes connect back to send their answers. They use the
+ * address of this machine on the route to them, or {@code pekko.remote.artery.canonical.hostname}, and a free port.
+ * Behind a router that translates addresses (NAT) only the second can work, or HTTP.
  */
-public final class Connection implements ConnectionSource, AutoCloseable {
+public final class Connection implements BalsaClient, AutoCloseable {
     private static final Duration CALLBACKS_TIMEOUT = Duration.ofSeconds(2);
 
     private final RequestQueue requestQueue;
@@ -47,8 +49,8 @@ public final class Connection implements ConnectionSource, AutoCloseable {
     private final ActorRef<RaftClient.Command> client;
     private final Optional<ActorSystem<RaftClient.Command>> system;
 
-    /** Present in a connection from {@link #share}; completes when that is closed. */
-    private final Optional<CompletableFuture<Void>> shareClosed;
+    /** Present in a connection from {@link #share}: what ends when that is closed. */
+    private final Optional<PendingFutures> shared;
 
     /** Empty when stages complete on the client's own thread. */
     private final Optional<CallbackThread> callbacks;
@@ -61,32 +63,55 @@ public final class Connection implements ConnectionSource, AutoCloseable {
             PendingFutures futures,
             ActorRef<RaftClient.Command> client,
             Optional<ActorSystem<RaftClient.Command>> system,
-            Optional<CompletableFuture<Void>> shareClosed,
+            Optional<PendingFutures> shared,
             Optional<CallbackThread> callbacks) {
         this.requestQueue = requestQueue;
         this.futures = futures;
         this.client = client;
         this.system = system;
-        this.shareClosed = shareClosed;
+        this.shared = shared;
         this.callbacks = callbacks;
         this.direct = callbacks.isEmpty()
                 ? this
-                : new Connection(requestQueue, futures, client, system, shareClosed, Optional.empty());
+                : new Connection(requestQueue, futures, client, system, shared, Optional.empty());
     }
 
     /**
-     * Starts a client. It connects to a server only when it has a request.
+     * Opens a connection with the default settings, to whichever cluster these nodes belong to.
      *
-     * <p>Servers connect to the client to send answers. They use the address of this machine on the route to them, or
-     * {@code pekko.remote.artery.canonical.hostname}, and a free port. Behind a router that translates addresses (NAT)
-     * only the second can work, or HTTP.
+     * @param nodes {@code host:port} of at least one node, as in {@code raft.peers}
+     * @throws IllegalArgumentException when there is none, or one is not such an address
+     */
+    public static Connection open(String... nodes) {
+        if (nodes.length == 0) {
+            throw new IllegalArgumentException("no node is given: name at least one, such as \"127.0.0.1:7051\"");
+        }
+        return open(List.of(nodes), new Target("", ""), ConfigFactory.empty());
+    }
+
+    /**
+     * Opens a connection to the cluster that a configuration describes. That of any node will do.
      *
-     * @throws IllegalArgumentException when an endpoint is not such an address
+     * @param config has at least {@code raft.cluster-id} and {@code raft.peers}; {@code raft.client} and {@code
+     *     raft.tls} have the settings of the client
      * @throws io.balsa.config.BadConfigException naming every problem at once
-     * @param endpoints addresses of servers, {@code pekko://raft@host:port/user/raft}; one that answers is enough
-     * @param target the cluster and group that must answer; an empty name is taken from the first server that answers
+     */
+    public static Connection open(Config config) {
+        ClientConfig client = ClientConfig.ofApplication(config);
+        Target target = new Target(client.clusterId(), client.group());
+        return open(List.copyOf(client.members().values()), target, client.config());
+    }
+
+    /**
+     * Opens a connection from its parts.
+     *
+     * @throws IllegalArgumentException when an endpoint is not the address of a node
+     * @throws io.balsa.config.BadConfigException naming every problem at once
+     * @param endpoints addresses of nodes; one that answers is enough
+     * @param target the cluster and group that must answer; an empty name is taken from the first node that answers
      * @param configuration {@code raft.client} has the settings of the client; defaults are added
      */
+    @LowLevel
     public static Connection open(List<String> endpoints, Target target, Config configuration) {
         Config config = ClassPath.withDefaults(configuration);
         endpoints.forEach(PeerAddress::parse);
@@ -102,14 +127,7 @@ public final class Connection implements ConnectionSource, AutoCloseable {
         return connection;
     }
 
-    /**
-     * Uses a client that the caller has started. The caller must stop it and close this connection. Its stages complete
-     * on the client's thread, so their callbacks must not block.
-     *
-     * @param requestQueue the queue of that client
-     */
-    @InternalApi
-    public static Connection over(ActorRef<RaftClient.Command> client, RequestQueue requestQueue) {
+    static Connection over(ActorRef<RaftClient.Command> client, RequestQueue requestQueue) {
         return new Connection(
                 requestQueue, new PendingFutures(), client, Optional.empty(), Optional.empty(), Optional.empty());
     }
@@ -122,7 +140,7 @@ public final class Connection implements ConnectionSource, AutoCloseable {
 
     private Connection forProgram(Optional<ActorSystem<RaftClient.Command>> own) {
         CallbackThread thread = new CallbackThread(requestQueue.settings().maxPendingBytes());
-        return new Connection(requestQueue, futures, client, own, shareClosed, Optional.of(thread));
+        return new Connection(requestQueue, futures, client, own, shared, Optional.of(thread));
     }
 
     /**
@@ -141,7 +159,7 @@ public final class Connection implements ConnectionSource, AutoCloseable {
     @InternalApi
     public Connection share() {
         return new Connection(
-                requestQueue, futures, client, Optional.empty(), Optional.of(new CompletableFuture<>()), callbacks);
+                requestQueue, futures, client, Optional.empty(), Optional.of(new PendingFutures()), callbacks);
     }
 
     /**
@@ -171,7 +189,7 @@ public final class Connection implements ConnectionSource, AutoCloseable {
         return callbacks.filter(CallbackThread::isCurrentThread).isPresent();
     }
 
-    /** Applies a command exactly once, in a session that this connection opens and keeps. */
+    @Override
     public CompletionStage<Applied> submit(byte[] command) {
         return request(() -> requestQueue.submit(command));
     }
@@ -183,52 +201,43 @@ public final class Connection implements ConnectionSource, AutoCloseable {
      * @param session from {@link #openSession}
      * @param sequence from 1 on
      */
+    @LowLevel
     public CompletionStage<Applied> submit(long session, long sequence, byte[] command) {
         Objects.requireNonNull(command, "command");
         return change(answer -> new RaftClient.SubmitAs(session, sequence, command, answer));
     }
 
-    /**
-     * Queries the state machine.
-     *
-     * @return the answer, and the last index that was applied to the queried state
-     */
+    @Override
     public CompletionStage<Applied> read(byte[] query, Consistency consistency) {
         return request(() -> requestQueue.read(query, consistency));
     }
 
-    /** The same with options that {@link Consistency} does not have. */
+    @Override
+    public CompletionStage<Applied> read(byte[] query, Duration maxAge) {
+        return read(query, Freshness.within(maxAge));
+    }
+
+    /** Queries the state machine, with options that {@link Consistency} does not have. */
+    @LowLevel
     public CompletionStage<Applied> read(byte[] query, Freshness freshness) {
         return request(() -> requestQueue.read(query, freshness));
     }
 
-    /** Queries the state machine. */
-    public CompletionStage<byte[]> query(byte[] query, Consistency consistency) {
-        return request(() -> requestQueue.query(query, consistency));
-    }
-
-    /** Queries the state machine, with options that {@link Consistency} does not have. */
-    public CompletionStage<byte[]> query(byte[] query, Freshness freshness) {
-        return request(() -> requestQueue.query(query, freshness));
-    }
-
-    /**
-     * Queries the state machine, and waits until the state has changed in the way that the query names. This needs a
-     * {@link io.balsa.machine.Watchable} machine; others answer at once. So does a leader with {@code
-     * raft.max-pending-reads} such queries, so pause before you repeat a query that was answered too early.
-     *
-     * @param wait how long to wait for the change, at most five minutes; after that the query is answered without it
-     * @return the answer, and the last index that was applied to the queried state
-     */
+    @Override
     public CompletionStage<Applied> await(byte[] query, Duration wait) {
         Objects.requireNonNull(query, "query");
         Objects.requireNonNull(wait, "wait");
         return inquire(answer -> new RaftClient.Await(query, wait, answer));
     }
 
-    /** Returns the client of one of several state machines; see {@link io.balsa.machine.NamedMachines}. */
+    @Override
+    public LogSubscription subscribe(long from) {
+        return LogSubscription.open(this, from, Optional.empty());
+    }
+
+    @Override
     public MachineClient machine(String name) {
-        return new MachineClient(this, name);
+        return new MachineClient(this, name, Optional.empty());
     }
 
     @Override
@@ -237,6 +246,7 @@ public final class Connection implements ConnectionSource, AutoCloseable {
     }
 
     /** Opens a session for {@link #submit(long, long, byte[])}. */
+    @LowLevel
     public CompletionStage<Long> openSession() {
         return inquire(RaftClient.OpenSession::new);
     }
@@ -249,6 +259,7 @@ public final class Connection implements ConnectionSource, AutoCloseable {
      * @return the session, and how long it lives. Fails with a {@link RefusedException} while a node of the cluster is
      *     too old
      */
+    @LowLevel
     public CompletionStage<ClientReply.SessionOpened> openSession(Duration timeToLive) {
         return request(() -> this.<ClientReply.SessionOpened>ask(answer -> new RaftClient.OpenKept(timeToLive, answer))
                 .thenApply(opened -> {
@@ -261,73 +272,10 @@ public final class Connection implements ConnectionSource, AutoCloseable {
     }
 
     /** Closes a session. Succeeds also when there is no such session. */
+    @LowLevel
     public CompletionStage<Void> closeSession(long session) {
         return this.<Long>change(answer -> new RaftClient.CloseSession(session, answer))
                 .thenAccept(closed -> {});
-    }
-
-    /** Returns the status of one server, and its view of the cluster. */
-    public CompletionStage<AdminReply.Status> status(String endpoint) {
-        PeerAddress.parse(endpoint);
-        return inquire(answer -> new RaftClient.AskStatus(endpoint, answer));
-    }
-
-    /** Returns the state of the machine that a server runs on, and the peers whose messages it rejects. */
-    public CompletionStage<AdminReply.Condition> condition(String endpoint) {
-        PeerAddress.parse(endpoint);
-        return ask(endpoint, AdminRequest.GetCondition::new, AdminReply.Condition.class);
-    }
-
-    /**
-     * Returns a page of one server's log, including entries that are not committed. It may end before {@code to};
-     * request the next page from the index after its last entry.
-     *
-     * @param from index of the first entry, from 1 on
-     * @param to index of the last entry
-     */
-    public CompletionStage<AdminReply.LogPage> log(String endpoint, long from, long to) {
-        PeerAddress.parse(endpoint);
-        return inquire(answer -> new RaftClient.AskLog(endpoint, from, to, answer));
-    }
-
-    /**
-     * Asks the leader to transfer leadership to another voter (thesis §3.10).
-     *
-     * @param to the next leader; if empty, the leader chooses the best target
-     * @return the server's answer. The {@link #status} of the servers shows which one leads after that
-     */
-    public CompletionStage<AdminReply.Transferred> transfer(String endpoint, Optional<String> to) {
-        PeerAddress.parse(endpoint);
-        return change(answer -> new RaftClient.AskTransfer(endpoint, to, answer));
-    }
-
-    /**
-     * Asks one server to take a snapshot of its own state now (§7).
-     *
-     * @return the last entry in its newest snapshot, or the reason why there is none
-     */
-    public CompletionStage<AdminReply.SnapshotTaken> snapshot(String endpoint) {
-        PeerAddress.parse(endpoint);
-        return ask(endpoint, AdminRequest.TriggerSnapshot::new, AdminReply.SnapshotTaken.class);
-    }
-
-    /** Returns the snapshots of one server. */
-    public CompletionStage<AdminReply.Snapshots> snapshots(String endpoint) {
-        PeerAddress.parse(endpoint);
-        return ask(endpoint, AdminRequest.ListSnapshots::new, AdminReply.Snapshots.class);
-    }
-
-    /**
-     * Asks the leader to change the members of the cluster (§6).
-     *
-     * @return the server's answer, when the new configuration is committed or the change is refused
-     */
-    public CompletionStage<AdminReply.MembersChanged> changeMembers(String endpoint, AdminRequest.Members members) {
-        PeerAddress.parse(endpoint);
-        RaftClient.AskServer.Question question =
-                (target, request, replyTo) -> new AdminRequest.ChangeMembers(target, request, replyTo, members);
-        return this.<AdminReply>change(answer -> new RaftClient.AskServer(endpoint, question, answer))
-                .thenApply(AdminReply.MembersChanged.class::cast);
     }
 
     /**
@@ -338,22 +286,24 @@ public final class Connection implements ConnectionSource, AutoCloseable {
      * @return a stage that fails when no server has the next entries any more, and completes when the connection is
      *     closed
      */
+    @LowLevel
     public CompletionStage<Void> subscribe(long from, Consumer<Delivered> subscriber) {
         Objects.requireNonNull(subscriber, "subscriber");
-        return inquire(ended -> ClientSubscriptions.withBlockingConsumer(
-                new RaftClient.Subscribe(from, subscriber, ended), shareClosed.orElseGet(CompletableFuture::new)));
+        CompletableFuture<String> closed = new CompletableFuture<>();
+        shared.ifPresent(share -> share.addListener(closed::complete));
+        return inquire(ended -> BlockingSubscriber.of(new RaftClient.Subscribe(from, subscriber, ended), closed));
     }
 
     /**
      * Closes the client. Waits up to half a second for outstanding answers, after which those requests fail.
-     * Subscriptions complete, and the session is closed. Then waits up to five seconds for the client's threads, and
+     * Subscriptions end, and the session is closed. Then waits up to five seconds for the client's threads, and
      * two for the last callbacks. If the caller has started the client, it keeps running, and requests without an
      * answer fail at once.
      */
     @Override
     public void close() {
-        if (shareClosed.isPresent()) {
-            shareClosed.get().complete(null);
+        if (shared.isPresent()) {
+            shared.get().close(requestQueue.closedReason());
             return;
         }
         system.ifPresent(ClientSystem::stop);
@@ -382,8 +332,7 @@ public final class Connection implements ConnectionSource, AutoCloseable {
 
     /** Returns whether this client was closed or has failed, so that it will never answer again. */
     public boolean isClosed() {
-        return futures.isClosed()
-                || shareClosed.filter(CompletableFuture::isDone).isPresent();
+        return futures.isClosed() || lifetime().isClosed();
     }
 
     /** Returns how long, by the clock of this machine, a session with this time to live certainly stays open. */
@@ -397,12 +346,78 @@ public final class Connection implements ConnectionSource, AutoCloseable {
         return requestQueue.settings().timeout();
     }
 
+    /** @deprecated use {@link #read(byte[], Consistency)}, and take {@link Applied#reply} */
+    @Deprecated
+    public CompletionStage<byte[]> query(byte[] query, Consistency consistency) {
+        return read(query, consistency).thenApply(Applied::reply);
+    }
+
+    /** @deprecated use {@link #read(byte[], Freshness)}, and take {@link Applied#reply} */
+    @Deprecated
+    public CompletionStage<byte[]> query(byte[] query, Freshness freshness) {
+        return read(query, freshness).thenApply(Applied::reply);
+    }
+
+    /** @deprecated use {@link Admin#status}, or {@link NodeAdmin#status} */
+    @Deprecated
+    public CompletionStage<AdminReply.Status> status(String endpoint) {
+        return admin().nodes().status(endpoint);
+    }
+
+    /** @deprecated use {@link NodeAdmin#condition} of {@code admin().nodes()} */
+    @Deprecated
+    public CompletionStage<AdminReply.Condition> condition(String endpoint) {
+        return admin().nodes().condition(endpoint);
+    }
+
+    /** @deprecated use {@link NodeAdmin#log} of {@code admin().nodes()} */
+    @Deprecated
+    public CompletionStage<AdminReply.LogPage> log(String endpoint, long from, long to) {
+        return admin().nodes().log(endpoint, from, to);
+    }
+
+    /** @deprecated use {@link Admin#transferLeadership}, or {@link NodeAdmin#transfer} */
+    @Deprecated
+    public CompletionStage<AdminReply.Transferred> transfer(String endpoint, Optional<String> to) {
+        return admin().nodes().transfer(endpoint, to);
+    }
+
+    /** @deprecated use {@link Admin#snapshot}, or {@link NodeAdmin#snapshot} */
+    @Deprecated
+    public CompletionStage<AdminReply.SnapshotTaken> snapshot(String endpoint) {
+        return admin().nodes().snapshot(endpoint);
+    }
+
+    /** @deprecated use {@link NodeAdmin#snapshots} of {@code admin().nodes()} */
+    @Deprecated
+    public CompletionStage<AdminReply.Snapshots> snapshots(String endpoint) {
+        return admin().nodes().snapshots(endpoint);
+    }
+
+    /** @deprecated use {@link Admin#add} and its neighbours, or {@link NodeAdmin#changeMembers} */
+    @Deprecated
+    public CompletionStage<AdminReply.MembersChanged> changeMembers(String endpoint, AdminRequest.Members members) {
+        return admin().nodes().changeMembers(endpoint, members);
+    }
+
     ActorRef<RaftClient.Command> client() {
         return client;
     }
 
     PendingFutures pending() {
         return futures;
+    }
+
+    /** Returns what {@link #close} of this connection closes. */
+    PendingFutures lifetime() {
+        return shared.orElse(futures);
+    }
+
+    /** Asks the nodes that the client knows for their status, and those that their answers name. */
+    CompletionStage<Collection<AdminReply.Status>> survey(Survey.Timeouts timeouts) {
+        return this.<List<String>>ask(RaftClient.ListServers::new)
+                .thenCompose(servers -> Survey.take(new ConnectionNodeAdmin(direct)::status, servers, timeouts))
+                .thenApply(Map::values);
     }
 
     /**
@@ -437,19 +452,13 @@ public final class Connection implements ConnectionSource, AutoCloseable {
                         + " start and upgrade all nodes, and remove raft.format-level from their configuration");
     }
 
-    private <T extends AdminReply> CompletionStage<T> ask(
-            String endpoint, RaftClient.AskServer.Question question, Class<T> kind) {
-        return this.<AdminReply>inquire(answer -> new RaftClient.AskServer(endpoint, question, answer))
-                .thenApply(kind::cast);
-    }
-
     /** Sends a request of the program that changes nothing that the program could notice. */
-    private <T> CompletionStage<T> inquire(Function<OutcomeFuture<T>, RaftClient.Command> command) {
+    <T> CompletionStage<T> inquire(Function<OutcomeFuture<T>, RaftClient.Command> command) {
         return request(() -> ask(command));
     }
 
     /** Sends a request of the program that the client may still carry out when this connection is closed. */
-    private <T> CompletionStage<T> change(Function<OutcomeFuture<T>, RaftClient.Command> command) {
+    <T> CompletionStage<T> change(Function<OutcomeFuture<T>, RaftClient.Command> command) {
         return request(() -> ask(command, Outcome.Unknown::new));
     }
 
@@ -460,7 +469,7 @@ public final class Connection implements ConnectionSource, AutoCloseable {
 
     private <T> CompletionStage<T> ask(
             Function<OutcomeFuture<T>, RaftClient.Command> command, Function<String, Outcome<T>> cutOff) {
-        if (isClosed() && shareClosed.isPresent()) {
+        if (isClosed() && shared.isPresent()) {
             return CompletableFuture.failedFuture(new UnavailableException(requestQueue.closedReason()));
         }
         return futures.open(future -> client.tell(command.apply(future)), cutOff);

@@ -1,8 +1,11 @@
 package io.balsa.client;
 
-/** Something that has a client of a cluster: {@link io.balsa.Raft}, or a {@link Connection} itself. */
+import io.balsa.LowLevel;
+
+/** Something that has a connection to a cluster: every {@link BalsaClient}, and the Pekko extension. */
 @FunctionalInterface
+@LowLevel
 public interface ConnectionSource {
-    /** Returns the client. Its owner closes it. */
+    /** Returns the connection. Its owner closes it. */
     Connection connection();
 }

@@ -2,7 +2,7 @@ package io.balsa.client;
 
 import io.balsa.Applied;
 import io.balsa.client.delivery.Outcome;
-import io.balsa.protocol.MachineAddress;
+import io.balsa.model.MachineAddress;
 import io.balsa.protocol.reply.ClientReply.SessionOpened;
 import io.balsa.threads.OwnThreads;
 import io.balsa.threads.Waits;
@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -118,6 +119,10 @@ public final class KeptSession implements AutoCloseable {
             ConnectionSource cluster, Duration timeToLive, Duration interval, Timers timers) {
         if (timeToLive.compareTo(Duration.ofSeconds(1)) < 0) {
             throw new IllegalArgumentException("a time to live of " + timeToLive + " is less than a second");
+        }
+        if (cluster instanceof MachineClient) {
+            throw new IllegalArgumentException(
+                    "a session belongs to the whole cluster: open it there, and call its machine(name)");
         }
         Connection connection = cluster.connection();
         long openedAt = timers.nanos();
@@ -235,14 +240,15 @@ public final class KeptSession implements AutoCloseable {
         return future;
     }
 
-    /** The same for one of several machines; see {@link io.balsa.machine.NamedMachines}. */
+    /** Returns the client of one of several machines, whose {@code submit} is that of this session. */
+    public BalsaClient machine(String name) {
+        return new MachineClient(connection, name, Optional.of(this));
+    }
+
+    /** @deprecated use {@code machine(machine).submit(command)} */
+    @Deprecated
     public CompletionStage<Applied> submit(String machine, byte[] command) {
-        return submit(MachineAddress.put(machine, command)).thenApply(applied -> {
-            if (MachineAddress.isUnknown(applied.reply())) {
-                throw MachineClient.unknown(machine);
-            }
-            return applied;
-        });
+        return machine(machine).submit(command);
     }
 
     /**

@@ -1,8 +1,8 @@
 package io.balsa.client;
 
 /**
- * The next entries of a stream are not in the log: a snapshot has replaced them, or the cluster was restored or set up
- * anew and has a shorter log than the stream has read.
+ * The next entries of a subscription are not in the log: a snapshot has replaced them, or the cluster was restored or
+ * set up anew and has a shorter log than the subscription has read.
  */
 public final class LogGapException extends RuntimeException {
     private static final long serialVersionUID = 1;
@@ -33,7 +33,7 @@ public final class LogGapException extends RuntimeException {
                         + " set up anew: query the present state, and go on after the index of that answer");
     }
 
-    /** Returns the index of the entry that the stream needed next. */
+    /** Returns the index of the entry that the subscription needed next. */
     public long firstMissing() {
         return firstMissing;
     }

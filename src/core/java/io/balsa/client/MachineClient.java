@@ -2,68 +2,94 @@ package io.balsa.client;
 
 import io.balsa.Applied;
 import io.balsa.Consistency;
+import io.balsa.LowLevel;
 import io.balsa.client.delivery.Outcome;
-import io.balsa.protocol.MachineAddress;
+import io.balsa.model.MachineAddress;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
-/**
- * The client of one of several state machines in a group; see {@link io.balsa.machine.NamedMachines}. Its stages fail
- * as those of a {@link Connection} do, and with a {@link RefusedException} when the nodes have no machine of this name
- * or some of them are too old to have named machines.
- */
-public final class MachineClient {
+/** What {@link BalsaClient#machine} returns: the client of one of several state machines. */
+@LowLevel
+public final class MachineClient implements BalsaClient {
     private final Connection connection;
     private final String name;
 
-    MachineClient(Connection connection, String name) {
+    /** The session of the commands; empty for the one that the connection keeps. */
+    private final Optional<KeptSession> session;
+
+    MachineClient(Connection connection, String name, Optional<KeptSession> session) {
         this.connection = connection;
         this.name = MachineAddress.check(name);
+        this.session = session;
     }
 
-    /** Applies a command exactly once. */
+    @Override
     public CompletionStage<Applied> submit(byte[] command) {
-        return request(
-                direct -> direct.submit(MachineAddress.put(name, command)).thenApply(this::known));
+        byte[] addressed = MachineAddress.put(name, command);
+        // A cluster that has opened a kept session knows named machines.
+        return session.map(kept -> kept.submit(addressed).thenApply(this::known))
+                .orElseGet(() -> request(direct -> direct.submit(addressed)));
     }
 
     /**
      * Applies a command at most once for this session and sequence; see {@link Connection#submit(long, long, byte[])}.
      */
     public CompletionStage<Applied> submit(long session, long sequence, byte[] command) {
-        return request(direct -> direct.submit(session, sequence, MachineAddress.put(name, command))
-                .thenApply(this::known));
+        return request(direct -> direct.submit(session, sequence, MachineAddress.put(name, command)));
     }
 
-    /** Queries the machine. */
+    @Override
+    public CompletionStage<Applied> read(byte[] query, Consistency consistency) {
+        return request(direct -> direct.read(MachineAddress.put(name, query), consistency));
+    }
+
+    @Override
+    public CompletionStage<Applied> read(byte[] query, Duration maxAge) {
+        return request(direct -> direct.read(MachineAddress.put(name, query), maxAge));
+    }
+
+    /** @deprecated use {@link #read(byte[], Consistency)}, and take {@link Applied#reply} */
+    @Deprecated
     public CompletionStage<byte[]> query(byte[] query, Consistency consistency) {
-        return request(direct -> direct.query(MachineAddress.put(name, query), consistency)
-                .thenApply(answer -> known(new Applied(0, answer)).reply()));
+        return read(query, consistency).thenApply(Applied::reply);
     }
 
-    /** Queries the machine, and waits for the change that the query names; see {@link Connection#await}. */
+    @Override
     public CompletionStage<Applied> await(byte[] query, Duration wait) {
-        return request(
-                direct -> direct.await(MachineAddress.put(name, query), wait).thenApply(this::known));
+        return request(direct -> direct.await(MachineAddress.put(name, query), wait));
     }
 
-    private <T> CompletionStage<T> request(Function<Connection, CompletionStage<T>> request) {
+    @Override
+    public LogSubscription subscribe(long from) {
+        return LogSubscription.open(connection, from, Optional.of(name));
+    }
+
+    @Override
+    public MachineClient machine(String other) {
+        return new MachineClient(connection, other, session);
+    }
+
+    @Override
+    public Connection connection() {
+        return connection;
+    }
+
+    private CompletionStage<Applied> request(Function<Connection, CompletionStage<Applied>> request) {
         Connection direct = connection.direct();
-        return connection.request(() -> direct.requireNamedMachines().thenCompose(supported -> request.apply(direct)));
+        return connection.request(() -> direct.requireNamedMachines()
+                .thenCompose(supported -> request.apply(direct))
+                .thenApply(this::known));
     }
 
     private Applied known(Applied answer) {
         if (MachineAddress.isUnknown(answer.reply())) {
-            throw unknown(name);
+            throw new RefusedException(
+                    Outcome.Refusal.UNSUPPORTED,
+                    "the nodes have no state machine called \"" + name
+                            + "\"; NamedMachines adds it where they are started");
         }
         return answer;
-    }
-
-    static RefusedException unknown(String name) {
-        return new RefusedException(
-                Outcome.Refusal.UNSUPPORTED,
-                "the nodes have no state machine called \"" + name
-                        + "\"; NamedMachines adds it where they are started");
     }
 }

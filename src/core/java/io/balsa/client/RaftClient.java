@@ -9,13 +9,10 @@ import io.balsa.client.delivery.RequestDispatcher;
 import io.balsa.client.delivery.SingleRequest;
 import io.balsa.client.link.Dialer;
 import io.balsa.client.link.Endpoints;
-import io.balsa.client.link.EntrySubscriber;
-import io.balsa.client.link.EntrySubscriber.EntryConsumer;
 import io.balsa.client.link.RemoteDialer;
 import io.balsa.config.ClientSettings;
 import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.Client;
-import io.balsa.protocol.Subscription.Deliver;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.protocol.reply.ClientReply;
@@ -27,12 +24,11 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.PostStop;
-import org.apache.pekko.actor.typed.Terminated;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -58,18 +54,13 @@ public final class RaftClient extends AbstractBehavior<RaftClient.Command> {
 
     private static final String BULK = "bulk";
 
-    /** Names of subscriber actors begin with this. They receive entries on the connection for large messages too. */
-    private static final String SUBSCRIBER = "feed-";
-
     private final TimerScheduler<Command> timers;
     private final RequestQueue requestQueue;
     private final RequestDispatcher dispatcher;
     private final AdminRequests adminRequests;
     private final ClientSubscriptions subscriptions;
-    private final ActorRef<EntrySubscriber.Report> reports;
     private final SendSignal sendSignal;
     private Optional<Leave> pendingClose = Optional.empty();
-    private int subscriberCount;
     private boolean ticking;
 
     /** Requests to the client. */
@@ -162,9 +153,16 @@ public final class RaftClient extends AbstractBehavior<RaftClient.Command> {
     public record Subscribe(long from, Consumer<Delivered> subscriber, Consumer<? super Outcome<Void>> ended)
             implements Command {}
 
-    /** Subscribes a consumer that need not block, until {@code cancelled} completes. */
+    /**
+     * Subscribes until {@code cancelled} completes.
+     *
+     * @param consumer must not block; its stage completes when these entries and all before them are processed
+     */
     record SubscribeAsync(
-            long from, EntryConsumer consumer, CompletionStage<?> cancelled, Consumer<? super Outcome<Void>> ended)
+            long from,
+            Function<Delivered, CompletionStage<?>> consumer,
+            CompletionStage<?> cancelled,
+            Consumer<? super Outcome<Void>> ended)
             implements Command {}
 
     record ListServers(Consumer<? super Outcome<List<String>>> answer) implements Command {}
@@ -178,7 +176,7 @@ public final class RaftClient extends AbstractBehavior<RaftClient.Command> {
 
     private record AdminReplied(AdminReply reply) implements Command {}
 
-    private record Reported(EntrySubscriber.Report report) implements Command {}
+    record OfSubscription(ClientSubscriptions.Event event) implements Command {}
 
     /**
      * The cluster, settings and dependencies of a client.
@@ -223,8 +221,7 @@ public final class RaftClient extends AbstractBehavior<RaftClient.Command> {
         AdminRequests.Inbound inbound =
                 new AdminRequests.Inbound(context.messageAdapter(AdminReply.class, AdminReplied::new), bulk.narrow());
         this.adminRequests = new AdminRequests(setup, endpoints, inbound);
-        this.subscriptions = new ClientSubscriptions(endpoints, client, context::stop);
-        this.reports = context.messageAdapter(EntrySubscriber.Report.class, Reported::new);
+        this.subscriptions = new ClientSubscriptions(context, timers, endpoints, client, adminRequests);
         this.dispatcher = new RequestDispatcher(
                 endpoints, new InFlightRequests(client, setup.numbers()), setup.settings(), requestQueue::release);
     }
@@ -271,8 +268,7 @@ public final class RaftClient extends AbstractBehavior<RaftClient.Command> {
                 .onMessage(Subscribe.class, this::onSubscribe)
                 .onMessage(SubscribeAsync.class, this::onSubscribeAsync)
                 .onMessage(ListServers.class, this::onListServers)
-                .onMessage(Reported.class, this::onReported)
-                .onSignal(Terminated.class, this::onSubscriberEnded)
+                .onMessage(OfSubscription.class, this::onSubscriptionEvent)
                 .onSignal(PostStop.class, this::onStop)
                 .build();
     }
@@ -352,7 +348,7 @@ public final class RaftClient extends AbstractBehavior<RaftClient.Command> {
     private Behavior<Command> onReplied(Replied replied) {
         ClientReply reply = replied.reply();
         if (reply.request() < 0) {
-            subscriptions.onReply(reply, adminRequests);
+            subscriptions.onReply(reply);
         } else {
             dispatcher.onReply(reply, adminRequests.nanos());
         }
@@ -407,21 +403,18 @@ public final class RaftClient extends AbstractBehavior<RaftClient.Command> {
 
     private Behavior<Command> onAdminReplied(AdminReplied replied) {
         adminRequests.onReply(replied.reply());
-        subscriptions.subscribe(adminRequests);
+        subscriptions.subscribe();
         return sendPending();
     }
 
     private Behavior<Command> onSubscribe(Subscribe request) {
-        return onSubscribeAsync(ClientSubscriptions.withBlockingConsumer(request, new CompletableFuture<>()));
+        return onSubscribeAsync(BlockingSubscriber.of(request, new CompletableFuture<>()));
     }
 
     private Behavior<Command> onSubscribeAsync(SubscribeAsync request) {
-        Behavior<Deliver> behavior = EntrySubscriber.create(request.from(), request.consumer(), reports);
-        ActorRef<Deliver> subscriber =
-                getContext().spawn(behavior, SUBSCRIBER + ++subscriberCount, DispatcherSelector.blocking());
-        getContext().watch(subscriber);
-        subscriptions.add(subscriber, requestQueue.deadline(), guarded(request.ended()));
-        request.cancelled().thenRun(() -> reports.tell(new EntrySubscriber.Cancelled(subscriber)));
+        subscriptions.add(
+                new SubscribeAsync(request.from(), request.consumer(), request.cancelled(), guarded(request.ended())),
+                requestQueue.deadline());
         return sendPending();
     }
 
@@ -430,8 +423,8 @@ public final class RaftClient extends AbstractBehavior<RaftClient.Command> {
         return this;
     }
 
-    private Behavior<Command> onReported(Reported reported) {
-        subscriptions.onReport(reported.report(), adminRequests);
+    private Behavior<Command> onSubscriptionEvent(OfSubscription message) {
+        subscriptions.onEvent(message.event());
         return sendPending();
     }
 
@@ -439,13 +432,8 @@ public final class RaftClient extends AbstractBehavior<RaftClient.Command> {
         ticking = false;
         adminRequests.tick();
         dispatcher.tick(adminRequests);
-        subscriptions.tick(adminRequests);
+        subscriptions.tick();
         return sendPending();
-    }
-
-    private Behavior<Command> onSubscriberEnded(Terminated ended) {
-        subscriptions.onEnded(ended.getRef());
-        return this;
     }
 
     private Behavior<Command> onStop(PostStop signal) {

@@ -17,6 +17,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
@@ -53,23 +54,21 @@ public final class RequestQueue {
         return future;
     }
 
-    /** Queries the state machine; see {@link Connection#query}. */
-    public CompletionStage<byte[]> query(byte[] query, Consistency consistency) {
-        return query(query, freshnessOf(consistency));
-    }
-
-    /** Queries the state machine; see {@link Connection#query}. */
-    public CompletionStage<byte[]> query(byte[] query, Freshness freshness) {
-        return read(query, freshness).thenApply(Applied::reply);
+    /**
+     * Returns a connection over the client that has this queue. The caller must stop that client and close the
+     * connection. Its stages complete on the client's thread, so their callbacks must not block.
+     */
+    public Connection connection(ActorRef<RaftClient.Command> client) {
+        return Connection.over(client, this);
     }
 
     /** Queries the state machine; see {@link Connection#read}. */
-    CompletionStage<Applied> read(byte[] query, Consistency consistency) {
+    public CompletionStage<Applied> read(byte[] query, Consistency consistency) {
         return read(query, freshnessOf(consistency));
     }
 
     /** Queries the state machine; see {@link Connection#read}. */
-    CompletionStage<Applied> read(byte[] query, Freshness freshness) {
+    public CompletionStage<Applied> read(byte[] query, Freshness freshness) {
         OutcomeFuture<Applied> future = new OutcomeFuture<>();
         query(query, freshness, future);
         return future;

@@ -2,7 +2,7 @@ package io.balsa.coordination;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.balsa.Consistency;
+import io.balsa.Applied;
 import io.balsa.client.MachineClient;
 import io.balsa.lock.LockFormatException;
 import io.balsa.lock.LockQuery;
@@ -73,7 +73,7 @@ public final class Election {
     private Operation<Optional<Leader>> asking() {
         byte[] query = new LockQuery.Get(name, 0).encode();
         MachineClient locks = context.connection().machine(CoordinationMachines.LOCKS);
-        return context.reading(() -> locks.query(query, Consistency.LINEARIZABLE))
+        return context.reading(() -> locks.read(query).thenApply(Applied::reply))
                 .map(Election::leaderIn);
     }
 

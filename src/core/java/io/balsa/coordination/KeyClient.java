@@ -3,7 +3,6 @@ package io.balsa.coordination;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.balsa.Applied;
-import io.balsa.Consistency;
 import io.balsa.client.KeptSession;
 import io.balsa.client.MachineClient;
 import io.balsa.kv.KvCommand;
@@ -44,7 +43,7 @@ final class KeyClient {
     }
 
     static CompletionStage<Applied> submit(KeptSession session, KvCommand command) {
-        return session.submit(CoordinationMachines.KEYS, command.encode());
+        return session.machine(CoordinationMachines.KEYS).submit(command.encode());
     }
 
     Operation<KvReply> query(KvQuery query) {
@@ -52,7 +51,7 @@ final class KeyClient {
     }
 
     CompletionStage<KvReply> ask(KvQuery query) {
-        return keys.query(query.encode(), Consistency.LINEARIZABLE).thenApply(KeyClient::checked);
+        return keys.read(query.encode()).thenApply(Applied::reply).thenApply(KeyClient::checked);
     }
 
     /** Asks, and waits for a change. The answer has the last index that was applied to the queried state. */

@@ -13,8 +13,8 @@ import java.util.concurrent.CompletionStage;
 record OwnClaim(KeptSession session, Wanted wanted, long owner) {
     /** Asks for the permits, until the cluster answers or the session is lost. */
     CompletionStage<LockReply> acquire(boolean waits) {
-        return session.submit(
-                        CoordinationMachines.LOCKS, wanted.by(owner, waits).encode())
+        return session.machine(CoordinationMachines.LOCKS)
+                .submit(wanted.by(owner, waits).encode())
                 .thenApply(OwnClaim::decode);
     }
 
@@ -24,7 +24,8 @@ record OwnClaim(KeptSession session, Wanted wanted, long owner) {
      * claim has this owner.
      */
     CompletionStage<Applied> release() {
-        return session.submit(CoordinationMachines.LOCKS, new LockCommand.Release(wanted.name(), owner).encode())
+        return session.machine(CoordinationMachines.LOCKS)
+                .submit(new LockCommand.Release(wanted.name(), owner).encode())
                 .exceptionallyCompose(failure -> failure.getCause() instanceof OutcomeUnknownException
                         ? release()
                         : CompletableFuture.failedFuture(failure));

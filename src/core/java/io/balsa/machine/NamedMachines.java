@@ -1,7 +1,7 @@
 package io.balsa.machine;
 
 import io.balsa.model.FormatLevel;
-import io.balsa.protocol.MachineAddress;
+import io.balsa.model.MachineAddress;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

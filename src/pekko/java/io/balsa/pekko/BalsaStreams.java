@@ -1,10 +1,11 @@
 package io.balsa.pekko;
 
 import io.balsa.Applied;
+import io.balsa.client.BalsaClient;
 import io.balsa.client.ConnectionSource;
-import io.balsa.client.EntryReader;
-import io.balsa.model.Entries;
+import io.balsa.client.LogSubscription;
 import io.balsa.model.LogEntry;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -19,22 +20,15 @@ import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 
 /**
- * A source, flows and a sink for Pekko Streams. The cluster is a {@link Balsa}, a {@link io.balsa.Raft} or a {@link
- * io.balsa.client.Connection}. In Scala, add {@code .asScala}.
+ * A source, flows and a sink for Pekko Streams. The cluster is a {@link Balsa} or any {@link BalsaClient}, also that of
+ * a named machine. In Scala, add {@code .asScala}.
  */
 public final class BalsaStreams {
     private BalsaStreams() {}
 
     /**
-     * Returns the committed entries, each once and in order. The source goes on when leaders change or nodes fail, and
-     * never completes. It reads at most {@code raft.subscription.window} ahead of the demand.
-     *
-     * <p>These are the entries of the log, not their effects. A command that a client has repeated may stand in two
-     * entries although it was applied once, and a command of an expired session was not applied at all.
-     *
-     * <p>The source fails with a {@link io.balsa.client.LogGapException} when a snapshot has replaced the next entry,
-     * and with an {@link io.balsa.client.UnavailableException} when no node answers at its start or the client is
-     * closed.
+     * Returns the entries of a {@link LogSubscription}. The source never completes, and fails as {@link
+     * LogSubscription#next} does.
      *
      * @param from index of the first entry, from 1 on; the source waits for one that is not committed yet
      */
@@ -42,7 +36,7 @@ public final class BalsaStreams {
         checkIndex(from);
         // Whatever the stream around it does: a restart would repeat entries, and resuming would hide a gap.
         return Source.unfoldResourceAsync(
-                        () -> CompletableFuture.completedFuture(EntryReader.open(cluster, from)),
+                        () -> CompletableFuture.completedFuture(client(cluster).subscribe(from)),
                         BalsaStreams::read,
                         BalsaStreams::close)
                 .addAttributes(ActorAttributes.withSupervisionStrategy(Supervision.getStoppingDecider()))
@@ -51,19 +45,19 @@ public final class BalsaStreams {
 
     /**
      * Applies each command exactly once, and emits the results in the order of the commands. A command that fails as
-     * those of {@link io.balsa.Raft} do fails the stream, unless its supervision strategy resumes.
+     * those of {@link BalsaClient} do fails the stream, unless its supervision strategy resumes.
      *
      * @param maxInFlight how many commands may wait for their answer, at least 1. With more than 1, a lost message or a
      *     change of the leader can change the order in which they are applied
      */
     public static Flow<byte[], Applied, NotUsed> flow(ConnectionSource cluster, int maxInFlight) {
-        return Flow.<byte[]>create().mapAsync(checkInFlight(maxInFlight), cluster.connection()::submit);
+        return Flow.<byte[]>create().mapAsync(checkInFlight(maxInFlight), client(cluster)::submit);
     }
 
     /** The same as {@link #flow}, with a context for each command, such as an offset to commit. */
     public static <C> FlowWithContext<byte[], C, Applied, C, NotUsed> flowWithContext(
             ConnectionSource cluster, int maxInFlight) {
-        return FlowWithContext.<byte[], C>create().mapAsync(checkInFlight(maxInFlight), cluster.connection()::submit);
+        return FlowWithContext.<byte[], C>create().mapAsync(checkInFlight(maxInFlight), client(cluster)::submit);
     }
 
     /**
@@ -73,17 +67,21 @@ public final class BalsaStreams {
         return flow(cluster, maxInFlight).toMat(Sink.ignore(), Keep.right());
     }
 
+    private static BalsaClient client(ConnectionSource cluster) {
+        return cluster instanceof BalsaClient client ? client : cluster.connection();
+    }
+
     /** Passes a failure on as it is: {@code thenApply} would wrap it, and {@code recover} would not match it. */
-    private static CompletionStage<Optional<Entries>> read(EntryReader reader) {
-        CompletableFuture<Optional<Entries>> next = new CompletableFuture<>();
-        reader.read()
+    private static CompletionStage<Optional<List<LogEntry>>> read(LogSubscription log) {
+        CompletableFuture<Optional<List<LogEntry>>> next = new CompletableFuture<>();
+        log.next()
                 .handle((entries, failure) ->
                         failure == null ? next.complete(Optional.of(entries)) : next.completeExceptionally(failure));
         return next;
     }
 
-    private static CompletionStage<Done> close(EntryReader reader) {
-        reader.close();
+    private static CompletionStage<Done> close(LogSubscription log) {
+        log.close();
         return CompletableFuture.completedFuture(Done.done());
     }
 

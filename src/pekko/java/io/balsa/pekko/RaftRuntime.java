@@ -8,10 +8,8 @@ import io.balsa.config.BadConfigException;
 import io.balsa.config.ClassPath;
 import io.balsa.config.ClientConfig;
 import io.balsa.machine.StateMachine;
-import io.balsa.protocol.Target;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -94,9 +92,7 @@ final class RaftRuntime {
         LOG.info(
                 "raft.node-id is not set, so this process is only a client of {}",
                 client.members().keySet());
-        Target target = new Target(client.clusterId(), client.group());
-        List<String> nodes = List.copyOf(client.members().values());
-        return new RaftRuntime(settings, Optional.empty(), Connection.open(nodes, target, client.config()));
+        return new RaftRuntime(settings, Optional.empty(), Connection.open(client.config()));
     }
 
     private static StateMachine createMachine(ExtendedActorSystem system, Config settings) {

@@ -1,8 +1,7 @@
 package io.balsa.pekko;
 
 import io.balsa.client.Connection;
-import io.balsa.client.EntryReader;
-import io.balsa.model.Entries;
+import io.balsa.client.LogSubscription;
 import io.balsa.pekko.BalsaMessages.Committed;
 import io.balsa.pekko.BalsaMessages.Subscribe;
 import org.apache.pekko.Done;
@@ -18,13 +17,13 @@ import org.apache.pekko.pattern.StatusReply;
 
 /** Sends committed entries to one subscriber, and waits for its {@link Done} after each block. */
 final class SubscriptionActor extends AbstractBehavior<Object> {
-    private final EntryReader reader;
+    private final LogSubscription log;
     private final ActorRef<StatusReply<Committed>> subscriber;
     private boolean reading;
 
     private SubscriptionActor(ActorContext<Object> context, Connection connection, Subscribe request) {
         super(context);
-        this.reader = EntryReader.open(connection, request.from());
+        this.log = connection.subscribe(request.from());
         this.subscriber = request.subscriber();
         context.watch(subscriber);
     }
@@ -37,7 +36,7 @@ final class SubscriptionActor extends AbstractBehavior<Object> {
     public Receive<Object> createReceive() {
         return newReceiveBuilder()
                 .onMessage(Done.class, done -> read())
-                .onMessage(Entries.class, this::onEntries)
+                .onMessage(Committed.class, this::onEntries)
                 .onMessage(Throwable.class, this::onFailure)
                 .onSignal(Terminated.class, ended -> Behaviors.stopped())
                 .onSignal(PostStop.class, this::onStop)
@@ -47,15 +46,17 @@ final class SubscriptionActor extends AbstractBehavior<Object> {
     private Behavior<Object> read() {
         if (!reading) {
             reading = true;
-            getContext().pipeToSelf(reader.read(), (entries, failure) -> failure == null ? entries : failure);
+            ActorRef<Done> next = getContext().getSelf().narrow();
+            getContext()
+                    .pipeToSelf(
+                            log.next(), (entries, failure) -> failure == null ? new Committed(entries, next) : failure);
         }
         return this;
     }
 
-    private Behavior<Object> onEntries(Entries entries) {
+    private Behavior<Object> onEntries(Committed entries) {
         reading = false;
-        subscriber.tell(StatusReply.success(
-                new Committed(entries.toList(), getContext().getSelf().narrow())));
+        subscriber.tell(StatusReply.success(entries));
         return this;
     }
 
@@ -65,7 +66,7 @@ final class SubscriptionActor extends AbstractBehavior<Object> {
     }
 
     private Behavior<Object> onStop(PostStop signal) {
-        reader.close();
+        log.close();
         return this;
     }
 }

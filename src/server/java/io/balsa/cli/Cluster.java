@@ -2,16 +2,10 @@ package io.balsa.cli;
 
 import io.balsa.Applied;
 import io.balsa.client.Delivered;
+import io.balsa.client.NodeAdmin;
 import io.balsa.client.delivery.Freshness;
 import io.balsa.coordination.Coordination;
-import io.balsa.protocol.AdminRequest.Members;
-import io.balsa.protocol.reply.AdminReply.LogPage;
-import io.balsa.protocol.reply.AdminReply.MembersChanged;
-import io.balsa.protocol.reply.AdminReply.SnapshotTaken;
-import io.balsa.protocol.reply.AdminReply.Snapshots;
-import io.balsa.protocol.reply.AdminReply.Transferred;
 import io.balsa.show.ClusterView;
-import io.balsa.show.diagnosis.DiagnosisCollector;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -21,7 +15,7 @@ import java.util.function.Consumer;
  * The requests that verbs send to a cluster. Stages fail with the exceptions of {@link io.balsa.client}, and complete
  * within the timeout of the command line.
  */
-interface Cluster extends DiagnosisCollector.Questions, AutoCloseable {
+interface Cluster extends AutoCloseable {
     /** Submits a command, which is applied exactly once. */
     CompletionStage<Applied> submit(byte[] command);
 
@@ -55,20 +49,8 @@ interface Cluster extends DiagnosisCollector.Questions, AutoCloseable {
      */
     ClusterView view();
 
-    /** Returns a page of one member's log; it may end before {@code to}. */
-    CompletionStage<LogPage> log(String address, long from, long to);
-
-    /** Asks the member at this address to transfer its leadership to {@code to}, or to any voter when that is empty. */
-    CompletionStage<Transferred> transfer(String address, Optional<String> to);
-
-    /** Asks the member at this address to take a snapshot of its state. */
-    CompletionStage<SnapshotTaken> snapshot(String address);
-
-    /** Returns the snapshots of the member at this address. */
-    CompletionStage<Snapshots> snapshots(String address);
-
-    /** Asks the member at this address, which must lead, to change the members of the cluster. */
-    CompletionStage<MembersChanged> changeMembers(String address, Members members);
+    /** Returns the requests to single members. */
+    NodeAdmin nodes();
 
     /** Passes committed entries to the subscriber as they arrive; completes when this cluster is closed. */
     CompletionStage<Void> subscribe(long from, Consumer<Delivered> subscriber);

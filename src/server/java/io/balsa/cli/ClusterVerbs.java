@@ -1,6 +1,7 @@
 package io.balsa.cli;
 
 import io.balsa.cli.show.Durations;
+import io.balsa.client.NodeAdmin;
 import io.balsa.measure.ProgramInfo;
 import io.balsa.protocol.reply.AdminReply.Status;
 import io.balsa.protocol.reply.AdminReply.Transferred.Refusal;
@@ -116,8 +117,11 @@ final class ClusterVerbs {
 
         @Override
         void run(ClientMain client) {
-            DiagnosisCollector diagnosisCollector =
-                    new DiagnosisCollector(client.cluster(), TIMEOUT, ProgramInfo::wallClockMillis);
+            NodeAdmin nodes = client.cluster().nodes();
+            DiagnosisCollector diagnosisCollector = new DiagnosisCollector(
+                    new DiagnosisCollector.Questions(nodes::status, nodes::condition),
+                    TIMEOUT,
+                    ProgramInfo::wallClockMillis);
             Diagnosis diagnosis = await(diagnosisCollector.examine(
                             client.addresses().addresses(), new Thresholds(lag, sync, drift)))
                     .without(except);
@@ -196,7 +200,7 @@ final class ClusterVerbs {
         Status leader = view.leading().orElseThrow(() -> noLeader(view));
         String address = view.leaderAddress().orElseThrow(() -> noLeader(view));
         Optional<Refusal> refusal =
-                Verb.await(client.cluster().transfer(address, target)).refusal();
+                Verb.await(client.cluster().nodes().transfer(address, target)).refusal();
         // The client may have repeated the request after the leader had stepped down. The next leader shows the
         // outcome.
         refusal.filter(why -> why != Refusal.NOT_LEADER).ifPresent(why -> {

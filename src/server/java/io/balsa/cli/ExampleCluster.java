@@ -85,6 +85,8 @@ public final class ExampleCluster {
     private static Optional<String> clusterAt(String address, Connection connection) {
         try {
             return Optional.of(connection
+                    .admin()
+                    .nodes()
                     .status(address)
                     .toCompletableFuture()
                     .get(STATUS_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)

@@ -11,7 +11,7 @@ import io.balsa.lock.LockCommand;
 import io.balsa.lock.LockFormatException;
 import io.balsa.lock.LockQuery;
 import io.balsa.lock.LockState;
-import io.balsa.protocol.MachineAddress;
+import io.balsa.model.MachineAddress;
 import io.balsa.show.LockList;
 import java.time.Duration;
 import java.util.ArrayList;

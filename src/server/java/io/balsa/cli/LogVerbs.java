@@ -8,8 +8,8 @@ import io.balsa.coordination.CoordinationMachines;
 import io.balsa.kv.KvCommand;
 import io.balsa.kv.MalformedException;
 import io.balsa.model.LogEntry;
+import io.balsa.model.MachineAddress;
 import io.balsa.model.Payload;
-import io.balsa.protocol.MachineAddress;
 import io.balsa.protocol.reply.AdminReply.LogPage;
 import io.balsa.protocol.reply.AdminReply.SnapshotInfo;
 import io.balsa.protocol.reply.AdminReply.SnapshotTaken;
@@ -170,7 +170,7 @@ final class LogVerbs {
         void run(ClientMain client) {
             Map<String, CompletionStage<SnapshotTaken>> asked = new LinkedHashMap<>();
             for (ClusterView.Node member : answering(client.cluster().view(), node)) {
-                asked.put(member.id(), client.cluster().snapshot(member.address()));
+                asked.put(member.id(), client.cluster().nodes().snapshot(member.address()));
             }
             Table table = new Table("NODE", "INDEX", "TERM");
             List<Map<String, Object>> taken = new ArrayList<>();
@@ -200,7 +200,7 @@ final class LogVerbs {
             Table table = new Table("NODE", "INDEX", "TERM", "BYTES", "LOG FROM");
             List<Map<String, Object>> all = new ArrayList<>();
             for (ClusterView.Node member : answering(client.cluster().view(), node)) {
-                Snapshots found = await(client.cluster().snapshots(member.address()));
+                Snapshots found = await(client.cluster().nodes().snapshots(member.address()));
                 for (SnapshotInfo one : found.snapshots()) {
                     table.row(member.id(), one.last().index(), one.last().term(), one.bytes(), found.firstIndex());
                     all.add(fields(member.id(), one, found.firstIndex()));
@@ -224,7 +224,7 @@ final class LogVerbs {
         @Override
         void run(ClientMain client) {
             ClusterView.Node source = source(client.cluster().view(), node);
-            Snapshots found = await(client.cluster().snapshots(source.address()));
+            Snapshots found = await(client.cluster().nodes().snapshots(source.address()));
             SnapshotInfo snapshot = found.snapshots().stream()
                     .filter(one -> index.isEmpty() || index.get() == one.last().index())
                     .findFirst()
@@ -309,14 +309,14 @@ final class LogVerbs {
     private static void show(ClientMain client, Range wanted, Optional<String> node) {
         Cluster cluster = client.cluster();
         ClusterView.Node source = source(cluster.view(), node);
-        LogPage extent = Verb.await(cluster.log(source.address(), 1, 1));
+        LogPage extent = Verb.await(cluster.nodes().log(source.address(), 1, 1));
         requireKept(source.id(), wanted, extent.firstIndex());
         Range range = wanted.within(extent.firstIndex(), extent.lastIndex());
         LogListing listing = new LogListing(client.format());
         client.output().print(listing.begin(extent(source.id(), extent)));
         long next = range.from();
         while (next <= range.to()) {
-            LogPage page = Verb.await(cluster.log(source.address(), next, range.to()));
+            LogPage page = Verb.await(cluster.nodes().log(source.address(), next, range.to()));
             if (page.entries().isEmpty()) {
                 break;
             }

@@ -60,7 +60,7 @@ final class MemberVerbs {
 
         private static MembersChanged await(ClientMain client, String address, Members members) {
             try {
-                return await(client.cluster().changeMembers(address, members));
+                return await(client.cluster().nodes().changeMembers(address, members));
             } catch (Failure failure) {
                 throw failure.exitCode() == ClientExitCode.UNAVAILABLE ? RefusedChange.unanswered(members) : failure;
             }

@@ -60,7 +60,7 @@ final class PredecessorVerbs {
 
         private static void showLast(ClientMain client, long count) {
             ClusterView.Node source = LogVerbs.source(client.cluster().view(), Optional.empty());
-            LogPage extent = await(client.cluster().log(source.address(), 1, 1));
+            LogPage extent = await(client.cluster().nodes().log(source.address(), 1, 1));
             LogListing listing = new LogListing(client.format());
             client.output().print(listing.begin(LogVerbs.extent(source.id(), extent)));
             long first = Math.max(extent.firstIndex(), extent.lastIndex() - count + 1);
@@ -76,7 +76,7 @@ final class PredecessorVerbs {
             List<EntryLine> lines = new ArrayList<>();
             long next = from;
             while (next <= to) {
-                LogPage page = await(client.cluster().log(address, next, to));
+                LogPage page = await(client.cluster().nodes().log(address, next, to));
                 if (page.entries().isEmpty()) {
                     break;
                 }

@@ -4,27 +4,21 @@ import com.typesafe.config.Config;
 import io.balsa.Applied;
 import io.balsa.client.Connection;
 import io.balsa.client.Delivered;
+import io.balsa.client.NodeAdmin;
 import io.balsa.client.RefusedException;
+import io.balsa.client.Survey;
 import io.balsa.client.delivery.Freshness;
 import io.balsa.config.HttpSettings;
 import io.balsa.config.NetworkSettings;
 import io.balsa.config.PeerAddress;
 import io.balsa.config.host.Addresses;
 import io.balsa.coordination.Coordination;
-import io.balsa.protocol.AdminRequest.Members;
-import io.balsa.protocol.reply.AdminReply.Condition;
-import io.balsa.protocol.reply.AdminReply.LogPage;
-import io.balsa.protocol.reply.AdminReply.MembersChanged;
-import io.balsa.protocol.reply.AdminReply.SnapshotTaken;
-import io.balsa.protocol.reply.AdminReply.Snapshots;
-import io.balsa.protocol.reply.AdminReply.Status;
-import io.balsa.protocol.reply.AdminReply.Transferred;
 import io.balsa.show.ClusterView;
-import io.balsa.show.Survey;
 import io.balsa.threads.TimerThread;
 import io.balsa.tls.TlsProbe;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -58,7 +52,7 @@ final class RemoteCluster implements Cluster {
 
     @Override
     public CompletionStage<byte[]> query(byte[] query, Freshness freshness) {
-        return connection().query(query, freshness);
+        return connection().read(query, freshness).thenApply(Applied::reply);
     }
 
     @Override
@@ -83,42 +77,13 @@ final class RemoteCluster implements Cluster {
 
     @Override
     public ClusterView view() {
-        return Verb.await(Survey.take(connection()::status, clusterAddresses.addresses(), TIMEOUTS));
+        Map<String, String> members = clusterAddresses.addresses();
+        return ClusterView.of(members, Verb.await(Survey.take(nodes()::status, members.values(), TIMEOUTS)));
     }
 
     @Override
-    public CompletionStage<Status> status(String address) {
-        return connection().status(address);
-    }
-
-    @Override
-    public CompletionStage<Condition> condition(String address) {
-        return connection().condition(address);
-    }
-
-    @Override
-    public CompletionStage<LogPage> log(String address, long from, long to) {
-        return connection().log(address, from, to);
-    }
-
-    @Override
-    public CompletionStage<Transferred> transfer(String address, Optional<String> to) {
-        return connection().transfer(address, to);
-    }
-
-    @Override
-    public CompletionStage<SnapshotTaken> snapshot(String address) {
-        return connection().snapshot(address);
-    }
-
-    @Override
-    public CompletionStage<Snapshots> snapshots(String address) {
-        return connection().snapshots(address);
-    }
-
-    @Override
-    public CompletionStage<MembersChanged> changeMembers(String address, Members members) {
-        return connection().changeMembers(address, members);
+    public NodeAdmin nodes() {
+        return connection().admin().nodes();
     }
 
     @Override
@@ -143,7 +108,7 @@ final class RemoteCluster implements Cluster {
     private boolean anyMemberAnswers() {
         CompletableFuture<Boolean> answer = new CompletableFuture<>();
         for (String address : clusterAddresses.addresses().values()) {
-            status(address).whenComplete((status, failure) -> {
+            nodes().status(address).whenComplete((status, failure) -> {
                 if (failure == null || failure instanceof RefusedException) {
                     answer.complete(true);
                 }

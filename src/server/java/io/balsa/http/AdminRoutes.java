@@ -81,8 +81,8 @@ final class AdminRoutes {
 
     private CompletionStage<HttpResponse> change(Members members) {
         return gateway.view()
-                .thenCompose(view -> unavailableIsUnknown(
-                        gateway.changeMembers(view.leaderAddress().orElseThrow(ClusterRoutes.noLeader(view)), members)))
+                .thenCompose(view -> unavailableIsUnknown(gateway.ask(nodes ->
+                        nodes.changeMembers(view.leaderAddress().orElseThrow(ClusterRoutes.noLeader(view)), members))))
                 .thenCompose(answer -> {
                     answer.refusal().ifPresent(why -> {
                         throw answer.reason()
@@ -157,7 +157,7 @@ final class AdminRoutes {
         String address = view.leaderAddress().orElseThrow(ClusterRoutes.noLeader(view));
         boolean leadsAlready = target.equals(Optional.of(leader.node()));
         long end = System.nanoTime() + timeout.toNanos();
-        return unavailableIsUnknown(gateway.transfer(address, target))
+        return unavailableIsUnknown(gateway.ask(nodes -> nodes.transfer(address, target)))
                 .thenCompose(answer -> {
                     // The client may have repeated the request after the leader had stepped down. The next leader shows
                     // the outcome.
@@ -219,7 +219,8 @@ final class AdminRoutes {
                             .toList());
             CompletionStage<List<Map<String, Object>>> all = CompletableFuture.completedFuture(new ArrayList<>());
             for (ClusterView.Node member : members) {
-                CompletionStage<SnapshotTaken> taken = unavailableIsUnknown(gateway.snapshot(member.address()));
+                CompletionStage<SnapshotTaken> taken =
+                        unavailableIsUnknown(gateway.ask(nodes -> nodes.snapshot(member.address())));
                 all = all.thenCombine(taken, (list, one) -> {
                     list.add(fields(member.id(), one, members.size() > 1));
                     return list;

@@ -85,7 +85,8 @@ final class ClusterRoutes {
             ClusterView.Node source = source(view, routed.query("node"));
             long last = source.status().orElseThrow().last().index();
             long first = from == 0 ? Math.max(1, last - limit + 1) : from;
-            return gateway.log(source.address(), first, first + Math.min(limit - 1, Long.MAX_VALUE - first))
+            return gateway.ask(nodes ->
+                            nodes.log(source.address(), first, first + Math.min(limit - 1, Long.MAX_VALUE - first)))
                     .thenApply(page -> Responses.json(json(source.id(), requireKept(page, from, limit), false)));
         });
     }

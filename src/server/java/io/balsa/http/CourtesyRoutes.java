@@ -73,11 +73,11 @@ final class CourtesyRoutes {
         long count = wanted == 0 ? MAX_ENTRIES : Math.min(MAX_ENTRIES, Math.abs(wanted));
         return gateway.view().thenCompose(view -> {
             ClusterView.Node source = ClusterRoutes.source(view, Optional.empty());
-            return gateway.log(source.address(), 1, 1).thenCompose(extent -> {
+            return gateway.ask(nodes -> nodes.log(source.address(), 1, 1)).thenCompose(extent -> {
                 long first = wanted < 0
                         ? Math.max(extent.firstIndex(), extent.lastIndex() - count + 1)
                         : extent.firstIndex();
-                return gateway.log(source.address(), first, first + count - 1)
+                return gateway.ask(nodes -> nodes.log(source.address(), first, first + count - 1))
                         .thenApply(page -> Responses.json(ClusterRoutes.json(source.id(), page, wanted < 0)));
             });
         });

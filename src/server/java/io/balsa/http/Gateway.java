@@ -4,24 +4,20 @@ import io.balsa.Applied;
 import io.balsa.Consistency;
 import io.balsa.client.Connection;
 import io.balsa.client.MachineClient;
+import io.balsa.client.NodeAdmin;
+import io.balsa.client.Survey;
 import io.balsa.client.delivery.Freshness;
 import io.balsa.config.ClientSettings;
 import io.balsa.config.NodeConfig;
 import io.balsa.config.Settings;
 import io.balsa.coordination.CoordinationMachines;
 import io.balsa.kv.KvCommand;
+import io.balsa.model.MachineAddress;
 import io.balsa.model.NodeId;
-import io.balsa.protocol.AdminRequest.Members;
-import io.balsa.protocol.MachineAddress;
-import io.balsa.protocol.reply.AdminReply.LogPage;
-import io.balsa.protocol.reply.AdminReply.MembersChanged;
 import io.balsa.protocol.reply.AdminReply.Peer;
-import io.balsa.protocol.reply.AdminReply.SnapshotTaken;
 import io.balsa.protocol.reply.AdminReply.Status;
-import io.balsa.protocol.reply.AdminReply.Transferred;
 import io.balsa.protocol.reply.ClientReply.SessionOpened;
 import io.balsa.show.ClusterView;
-import io.balsa.show.Survey;
 import io.balsa.threads.TimerThread;
 import java.time.Duration;
 import java.util.Map;
@@ -31,6 +27,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
@@ -85,7 +82,7 @@ final class Gateway {
 
     /** Queries one of the {@link CoordinationMachines}. */
     CompletionStage<byte[]> query(String machine, byte[] query, Consistency consistency) {
-        return supported(connection.machine(machine).query(query, consistency));
+        return supported(connection.machine(machine).read(query, consistency).thenApply(Applied::reply));
     }
 
     /** Queries one of the {@link CoordinationMachines}, and waits for the change that the query names. */
@@ -134,7 +131,7 @@ final class Gateway {
 
     /** Returns the status of this node. */
     CompletionStage<Status> self() {
-        return offClientThread(connection.status(settings.address()));
+        return ask(nodes -> nodes.status(settings.address()));
     }
 
     /** Returns the addresses of all members by their ids, as far as this node knows them. */
@@ -149,24 +146,13 @@ final class Gateway {
         CompletableFuture<Map<String, String>> known =
                 members().exceptionally(silent -> members).toCompletableFuture();
         return TimerThread.completeAfter(known, members, TIMEOUTS.all())
-                .thenCompose(now -> offClientThread(Survey.take(connection::status, new TreeMap<>(now), TIMEOUTS)));
+                .thenCompose(now -> ask(nodes -> Survey.take(nodes::status, new TreeMap<>(now).values(), TIMEOUTS))
+                        .thenApply(answers -> ClusterView.of(new TreeMap<>(now), answers)));
     }
 
-    /** Returns a page of the log of the member at this address. */
-    CompletionStage<LogPage> log(String address, long from, long to) {
-        return offClientThread(connection.log(address, from, to));
-    }
-
-    CompletionStage<Transferred> transfer(String address, Optional<String> to) {
-        return offClientThread(connection.transfer(address, to));
-    }
-
-    CompletionStage<SnapshotTaken> snapshot(String address) {
-        return offClientThread(connection.snapshot(address));
-    }
-
-    CompletionStage<MembersChanged> changeMembers(String address, Members change) {
-        return offClientThread(connection.changeMembers(address, change));
+    /** Sends a request to a single node. */
+    <T> CompletionStage<T> ask(Function<NodeAdmin, CompletionStage<T>> request) {
+        return offClientThread(request.apply(connection.admin().nodes()));
     }
 
     private static <T> CompletionStage<T> repeatable(CompletionStage<T> stage) {

@@ -119,8 +119,7 @@ public final class HttpServer {
     public static Behavior<?> create(Setup setup, ActorRef<RaftMessage> server) {
         return Behaviors.<Event>setup(context -> {
             RequestQueue requestQueue = new RequestQueue(setup.config().client(), System::nanoTime);
-            Connection connection =
-                    Connection.over(client(context, setup.config(), server, requestQueue), requestQueue);
+            Connection connection = requestQueue.connection(client(context, setup.config(), server, requestQueue));
             Gateway gateway = gateway(context, setup, connection, requestQueue);
             HttpAddresses httpAddresses = new HttpAddresses(setup.config(), gateway::members);
             HttpSettings http = setup.config().http();

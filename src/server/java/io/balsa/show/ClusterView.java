@@ -1,5 +1,6 @@
 package io.balsa.show;
 
+import io.balsa.client.Survey;
 import io.balsa.model.FormatLevel;
 import io.balsa.protocol.reply.AdminReply.FormatLevels;
 import io.balsa.protocol.reply.AdminReply.Peer;
@@ -112,7 +113,7 @@ public record ClusterView(
      * @param answers at least one, by the address that gave it
      */
     public static ClusterView of(Map<String, String> asked, Map<String, Status> answers) {
-        Status newest = newest(answers.values());
+        Status newest = Survey.newest(answers.values());
         Optional<Status> leading = leading(answers.values());
         NavigableMap<String, String> addresses = addresses(asked, answers);
         NavigableMap<String, Node> nodes = new TreeMap<>();
@@ -224,19 +225,10 @@ public record ClusterView(
         return cells.toArray();
     }
 
-    /** Returns the status with the newest term. Prefers the leader's, then one that names the leader. */
-    private static Status newest(Collection<Status> answers) {
-        return answers.stream()
-                .max(Comparator.comparingLong(Status::term)
-                        .thenComparing(ClusterView::leads)
-                        .thenComparing(status -> status.leader().isPresent()))
-                .orElseThrow();
-    }
-
     private static Optional<Status> leading(Collection<Status> answers) {
         return answers.isEmpty()
                 ? Optional.empty()
-                : Optional.of(newest(answers)).filter(ClusterView::leads);
+                : Optional.of(Survey.newest(answers)).filter(Survey::leads);
     }
 
     private static NavigableMap<String, String> addresses(Map<String, String> asked, Map<String, Status> answers) {
@@ -263,7 +255,7 @@ public record ClusterView(
         Optional<Status> own = answers.values().stream()
                 .filter(status -> status.node().equals(id))
                 .findFirst();
-        Status last = newest(answers.values());
+        Status last = Survey.newest(answers.values());
         Optional<Peer> newest = peer(last, id);
         Optional<Peer> seen = leading(answers.values()).flatMap(leader -> peer(leader, id));
         boolean voter = newest.map(Peer::voter).orElse(last.peers().isEmpty());
@@ -284,10 +276,6 @@ public record ClusterView(
         Optional<Long> reached = own.map(status -> status.last().index())
                 .or(() -> seen.map(Peer::matchIndex).filter(index -> index > 0));
         return reached.map(index -> OptionalLong.of(Math.max(0, known - index))).orElse(OptionalLong.empty());
-    }
-
-    private static boolean leads(Status status) {
-        return role(status).equals(LEADER);
     }
 
     /** Returns the role in lower case with dashes. Servers report the name of the class, for example PreCandidate. */

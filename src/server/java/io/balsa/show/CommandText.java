@@ -6,7 +6,7 @@ import io.balsa.kv.KvCommand;
 import io.balsa.kv.MalformedException;
 import io.balsa.lock.LockCommand;
 import io.balsa.lock.LockFormatException;
-import io.balsa.protocol.MachineAddress;
+import io.balsa.model.MachineAddress;
 import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.stream.Stream;

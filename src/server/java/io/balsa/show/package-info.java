@@ -4,8 +4,8 @@
  * <ul>
  *   <li>{@link io.balsa.show.Answer} is one answer as a table, as JSON and as plain text. {@code Table}, {@code Json}
  *       and {@code LogListing} write these formats.
- *   <li>{@link io.balsa.show.Survey} asks all members for their status, and {@link io.balsa.show.ClusterView} combines
- *       the answers. Begin here to see what {@code client.sh status} and {@code /api/v1/status} report.
+ *   <li>{@link io.balsa.client.Survey} asks all members for their status, and {@link io.balsa.show.ClusterView}
+ *       combines the answers. Begin here to see what {@code client.sh status} and {@code /api/v1/status} report.
  *   <li>{@code MemberList}, {@code Followers}, {@code EntryLine} and {@code EffectiveConfig} each turn one subject into
  *       an answer.
  *   <li>{@code diagnosis} finds problems of a cluster, for {@code client.sh diagnose}.

@@ -106,6 +106,8 @@ final class Recovery extends Measurement {
                 throw new LocalFailure(node.id() + " has applied no more than " + applied + " of " + last);
             }
             applied = cluster.connection()
+                    .admin()
+                    .nodes()
                     .status(node.address())
                     .thenApply(status -> status.applied())
                     .exceptionally(silent -> 0L)

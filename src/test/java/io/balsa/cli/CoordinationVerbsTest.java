@@ -8,7 +8,7 @@ import io.balsa.client.UnavailableException;
 import io.balsa.coordination.CoordinationMachines;
 import io.balsa.lock.LockCommand;
 import io.balsa.model.FormatLevel;
-import io.balsa.protocol.MachineAddress;
+import io.balsa.model.MachineAddress;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

@@ -2,6 +2,7 @@ package io.balsa.cli;
 
 import io.balsa.Applied;
 import io.balsa.client.Delivered;
+import io.balsa.client.NodeAdmin;
 import io.balsa.client.UnavailableException;
 import io.balsa.client.delivery.Freshness;
 import io.balsa.coordination.Coordination;
@@ -43,7 +44,7 @@ import java.util.function.Consumer;
  * A cluster without a network: the real key-value state machine and a log. Every command is committed at once, in term
  * 1.
  */
-final class InMemoryCluster implements Cluster {
+final class InMemoryCluster implements Cluster, NodeAdmin {
     static final Map<String, String> MEMBERS = Map.of("n1", "a1", "n2", "a2");
 
     private static final int PAGE = 2;
@@ -213,6 +214,11 @@ final class InMemoryCluster implements Cluster {
             throw Failure.of(failure);
         }
         return ClusterView.of(MEMBERS, Map.of(MEMBERS.get(leader), status()));
+    }
+
+    @Override
+    public NodeAdmin nodes() {
+        return this;
     }
 
     @Override

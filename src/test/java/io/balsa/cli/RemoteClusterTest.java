@@ -23,10 +23,10 @@ final class RemoteClusterTest {
             String address = clusterAddresses.addresses().firstKey();
             try (RemoteCluster cluster = new RemoteCluster(clusterAddresses)) {
                 Thread.currentThread().interrupt();
-                assertThatThrownBy(() -> cluster.status(address)).isInstanceOf(Verb.Interrupted.class);
+                assertThatThrownBy(() -> cluster.nodes().status(address)).isInstanceOf(Verb.Interrupted.class);
                 assertThat(Thread.interrupted()).isFalse();
 
-                assertThat(cluster.status(address))
+                assertThat(cluster.nodes().status(address))
                         .failsWithin(Duration.ofSeconds(30))
                         .withThrowableThat()
                         .withCauseInstanceOf(UnavailableException.class);

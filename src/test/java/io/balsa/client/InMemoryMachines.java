@@ -10,7 +10,7 @@ import io.balsa.kv.KeyValueMachine;
 import io.balsa.machine.NamedMachines;
 import io.balsa.machine.SessionMachine.Origin;
 import io.balsa.model.FormatLevel;
-import io.balsa.protocol.MachineAddress;
+import io.balsa.model.MachineAddress;
 import io.balsa.protocol.reply.ClientReply.SessionOpened;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -57,7 +57,7 @@ public final class InMemoryMachines {
             receive(message);
             return Behaviors.same();
         }));
-        connection = Connection.over(client, requestQueue);
+        connection = requestQueue.connection(client);
         requestQueue.setWaker(this::answerQueries);
     }
 

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.Applied;
 import io.balsa.client.delivery.Outcome;
 import io.balsa.config.ClientSettings;
-import io.balsa.protocol.MachineAddress;
+import io.balsa.model.MachineAddress;
 import io.balsa.protocol.reply.ClientReply.SessionOpened;
 import java.time.Duration;
 import java.util.Optional;

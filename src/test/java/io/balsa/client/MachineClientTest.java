@@ -9,7 +9,7 @@ import io.balsa.client.delivery.Call;
 import io.balsa.client.delivery.Outcome;
 import io.balsa.client.delivery.SendQueue;
 import io.balsa.config.ClientSettings;
-import io.balsa.protocol.MachineAddress;
+import io.balsa.model.MachineAddress;
 import io.balsa.protocol.reply.ClientReply.SessionOpened;
 import java.time.Duration;
 import java.util.List;
@@ -29,7 +29,7 @@ final class MachineClientTest {
     private final TestProbe<RaftClient.Command> client = KIT.createTestProbe();
     private final RequestQueue requestQueue = new RequestQueue(
             new ClientSettings(Duration.ofSeconds(5), 8, 1 << 20, 1 << 20, 100, false), System::nanoTime);
-    private final Connection connection = Connection.over(client.getRef(), requestQueue);
+    private final Connection connection = requestQueue.connection(client.getRef());
     private final MachineClient stock = connection.machine("stock");
 
     @AfterAll

@@ -309,7 +309,7 @@ final class RaftClientTest {
     }
 
     /** Returns the status of a leader. */
-    private static AdminReply.Status status(AdminRequest question, String cluster) {
+    static AdminReply.Status status(AdminRequest question, String cluster) {
         return new AdminReply.Status(
                 question.request(),
                 cluster,

@@ -2,16 +2,14 @@ package io.balsa.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.client.Survey;
 import io.balsa.http.event.EventRing;
 import io.balsa.model.EntryId;
 import io.balsa.protocol.reply.AdminReply.Status;
-import io.balsa.show.ClusterView;
-import io.balsa.show.Survey;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -74,9 +72,9 @@ final class BlockedJdkTimerTest {
                 List.of(),
                 Optional.empty());
 
-        CompletionStage<ClusterView> view = Survey.take(
+        CompletionStage<Map<String, Status>> view = Survey.take(
                 address -> address.equals("a1") ? CompletableFuture.completedStage(status) : new CompletableFuture<>(),
-                new TreeMap<>(Map.of("n1", "a1", "n2", "a2")),
+                List.of("a1", "a2"),
                 new Survey.Timeouts(Duration.ofMillis(1), Duration.ZERO));
 
         assertThat(view).succeedsWithin(LIMIT);

@@ -187,9 +187,9 @@ final class ActorsAndStreamsIT {
     private long writeAndCompact() throws Exception {
         String node = applications.config(0).getString("raft.peers.node-0");
         write(8000);
-        Waiting.join(balsa.connection().snapshot(node));
-        LongSupplier firstIndex =
-                () -> Waiting.join(balsa.connection().status(node)).firstIndex();
+        Waiting.join(balsa.connection().admin().nodes().snapshot(node));
+        LongSupplier firstIndex = () ->
+                Waiting.join(balsa.connection().admin().nodes().status(node)).firstIndex();
         Waiting.await("a shorter log", () -> firstIndex.getAsLong() > 1);
         return firstIndex.getAsLong();
     }
@@ -213,7 +213,8 @@ final class ActorsAndStreamsIT {
         List<Long> indexes = List.copyOf(seen);
         assertThat(indexes)
                 .isEqualTo(LongStream.rangeClosed(1, indexes.size()).boxed().toList());
-        assertThat(EmbeddedCluster.number(Waiting.join(balsa.connection().query(ECHO, Consistency.LINEARIZABLE))))
+        assertThat(EmbeddedCluster.number(
+                        Waiting.join(balsa.connection().read(ECHO).thenApply(Applied::reply))))
                 .isEqualTo(1503);
     }
 
@@ -230,7 +231,7 @@ final class ActorsAndStreamsIT {
                 String node = applications.config(i).getString("raft.peers.node-" + i);
                 applications.start(
                         i, network.attach(i, PeerAddress.parse(node).port()).atPath("raft.extension"));
-                Waiting.join(balsa.connection().status(node));
+                Waiting.join(balsa.connection().admin().nodes().status(node));
             }
             List<AtomicLong> seen = Stream.generate(AtomicLong::new).limit(3).toList();
             seen.forEach(last -> BalsaStreams.entries(balsa, 1).runForeach(entry -> last.set(entry.index()), system));

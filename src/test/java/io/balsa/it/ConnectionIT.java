@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.balsa.Applied;
-import io.balsa.Consistency;
 import io.balsa.client.Connection;
 import io.balsa.client.RefusedException;
 import io.balsa.client.UnavailableException;
@@ -56,7 +55,7 @@ final class ConnectionIT {
     void commandsAndQueriesFindTheLeader() {
         for (int i = 1; i <= 10; i++) {
             join(connection.submit(new byte[] {1}));
-            assertThat(EmbeddedCluster.number(join(connection.query(new byte[0], Consistency.LINEARIZABLE))))
+            assertThat(EmbeddedCluster.number(join(connection.read(new byte[0]).thenApply(Applied::reply))))
                     .isEqualTo(i);
         }
     }
@@ -72,7 +71,7 @@ final class ConnectionIT {
             }
         }
 
-        assertThat(EmbeddedCluster.number(join(connection.query(new byte[0], Consistency.LINEARIZABLE))))
+        assertThat(EmbeddedCluster.number(join(connection.read(new byte[0]).thenApply(Applied::reply))))
                 .isEqualTo(1);
         join(connection.closeSession(session));
         assertThatThrownBy(() -> join(connection.submit(session, 2, new byte[] {1})))
@@ -84,10 +83,11 @@ final class ConnectionIT {
     void everyServerTellsItsStatusAndItsLog() {
         long index = join(connection.submit(new byte[] {1})).index();
         for (String address : cluster.addresses()) {
-            AdminReply.Status status = join(connection.status(address));
+            AdminReply.Status status = join(connection.admin().nodes().status(address));
             assertThat(status.cluster()).isEqualTo("embedded");
-            cluster.await(() -> join(connection.log(address, 1, index)).lastIndex() >= index);
-            assertThat(join(connection.log(address, index, index))
+            cluster.await(() ->
+                    join(connection.admin().nodes().log(address, 1, index)).lastIndex() >= index);
+            assertThat(join(connection.admin().nodes().log(address, index, index))
                             .entries()
                             .first()
                             .index())
@@ -126,8 +126,9 @@ final class ConnectionIT {
         long index = join(connection.submit(large)).index();
 
         for (String address : cluster.addresses()) {
-            cluster.await(() -> join(connection.log(address, 1, index)).lastIndex() >= index);
-            AdminReply.LogPage page = join(connection.log(address, index, index));
+            cluster.await(() ->
+                    join(connection.admin().nodes().log(address, 1, index)).lastIndex() >= index);
+            AdminReply.LogPage page = join(connection.admin().nodes().log(address, index, index));
             LogEntry entry = page.entries().iterator().next();
             assertThat(((Payload.Command) entry.payload()).command()).isEqualTo(large);
         }

@@ -1,6 +1,6 @@
 package io.balsa.it;
 
-import io.balsa.Consistency;
+import io.balsa.Applied;
 import io.balsa.client.Connection;
 import io.balsa.client.OutcomeUnknownException;
 import io.balsa.history.Operation;
@@ -79,7 +79,7 @@ final class ContendingClient {
     private void get(String key) throws Exception {
         note(key, null, () -> {
             byte[] query = new KvQuery.Get(bytes(key)).encode();
-            KvReply reply = KvReply.decode(join(connection.query(query, Consistency.LINEARIZABLE)));
+            KvReply reply = KvReply.decode(join(connection.read(query).thenApply(Applied::reply)));
             Optional<String> seen =
                     reply.isOk() ? Optional.of(new String(reply.value(), StandardCharsets.UTF_8)) : Optional.empty();
             believed.put(key, seen);

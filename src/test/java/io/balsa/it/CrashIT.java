@@ -3,7 +3,6 @@ package io.balsa.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.Applied;
-import io.balsa.Consistency;
 import io.balsa.client.Connection;
 import io.balsa.kv.KvCommand;
 import io.balsa.kv.KvQuery;
@@ -194,7 +193,8 @@ final class CrashIT {
             while (scan.isPresent()) {
                 KvQuery.Scan asked = scan.get();
                 byte[] answer = connection
-                        .query(asked.encode(), Consistency.LINEARIZABLE)
+                        .read(asked.encode())
+                        .thenApply(Applied::reply)
                         .toCompletableFuture()
                         .join();
                 KvReply.Page page = KvReply.decode(answer).page();

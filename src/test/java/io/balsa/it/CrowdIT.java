@@ -77,8 +77,9 @@ final class CrowdIT {
     private static CompletableFuture<KeptSession> openSession(String lock, Connection connection) {
         byte[] acquire = new LockCommand.Acquire(lock, 1, 1, 1, false, new byte[0]).encode();
         return KeptSession.open(connection, TIME_TO_LIVE)
-                .thenCompose(session ->
-                        session.submit(CoordinationMachines.LOCKS, acquire).thenApply(held -> session))
+                .thenCompose(session -> session.machine(CoordinationMachines.LOCKS)
+                        .submit(acquire)
+                        .thenApply(held -> session))
                 .toCompletableFuture();
     }
 

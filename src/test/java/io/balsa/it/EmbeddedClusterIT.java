@@ -72,7 +72,7 @@ final class EmbeddedClusterIT {
         for (int i = 1; i <= 20; i++) {
             join(cluster.all().get(i % 3).submit(new byte[] {1}));
             Raft other = cluster.all().get((i + 1) % 3);
-            byte[] count = join(other.query(new byte[0], Consistency.LINEARIZABLE));
+            byte[] count = join(other.read(new byte[0]).thenApply(Applied::reply));
             assertThat(EmbeddedCluster.number(count)).isEqualTo(i);
         }
     }
@@ -98,7 +98,7 @@ final class EmbeddedClusterIT {
                             .send(get, BodyHandlers.ofString())
                             .body())
                     .contains("\"code\":\"other-machine\"", "\"outcome\":\"none\"");
-            byte[] count = join(serving.all().get(0).query(new byte[0], Consistency.LINEARIZABLE));
+            byte[] count = join(serving.all().get(0).read(new byte[0]).thenApply(Applied::reply));
             assertThat(EmbeddedCluster.number(count)).isZero();
         }
     }
@@ -135,7 +135,8 @@ final class EmbeddedClusterIT {
         long index = join(cluster.all().get(0).submit(new byte[] {1})).index();
         for (Raft raft : cluster.all()) {
             cluster.await(() -> raft.appliedIndex() >= index);
-            assertThat(EmbeddedCluster.number(join(raft.query(new byte[0], Consistency.STALE))))
+            assertThat(EmbeddedCluster.number(
+                            join(raft.read(new byte[0], Consistency.STALE).thenApply(Applied::reply))))
                     .isEqualTo(1);
         }
     }
@@ -166,7 +167,7 @@ final class EmbeddedClusterIT {
         Set<Long> indexes =
                 futures.stream().map(future -> future.join().index()).collect(Collectors.toSet());
         assertThat(indexes).hasSize(threads * each);
-        byte[] count = join(cluster.all().get(0).query(new byte[0], Consistency.LINEARIZABLE));
+        byte[] count = join(cluster.all().get(0).read(new byte[0]).thenApply(Applied::reply));
         assertThat(EmbeddedCluster.number(count)).isEqualTo((long) threads * each);
     }
 
@@ -186,7 +187,7 @@ final class EmbeddedClusterIT {
             sent++;
         }
 
-        byte[] count = join(other.query(new byte[0], Consistency.LINEARIZABLE));
+        byte[] count = join(other.read(new byte[0]).thenApply(Applied::reply));
         assertThat(EmbeddedCluster.number(count)).isEqualTo(sent + 1);
     }
 
@@ -209,7 +210,8 @@ final class EmbeddedClusterIT {
                 .isInstanceOf(CompletionException.class)
                 .cause()
                 .isInstanceOfAny(UnavailableException.class, OutcomeUnknownException.class);
-        assertThat(EmbeddedCluster.number(join(last.query(new byte[0], Consistency.STALE))))
+        assertThat(EmbeddedCluster.number(
+                        join(last.read(new byte[0], Consistency.STALE).thenApply(Applied::reply))))
                 .isLessThanOrEqualTo(2);
     }
 
@@ -220,7 +222,7 @@ final class EmbeddedClusterIT {
         cluster.reopen();
 
         Raft first = cluster.all().get(0);
-        byte[] count = join(first.query(new byte[0], Consistency.LINEARIZABLE));
+        byte[] count = join(first.read(new byte[0]).thenApply(Applied::reply));
         assertThat(EmbeddedCluster.number(count)).isEqualTo(1);
         assertThat(first.appliedIndex()).isGreaterThanOrEqualTo(index);
     }

@@ -7,7 +7,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import io.balsa.Consistency;
+import io.balsa.Applied;
 import io.balsa.Raft;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -59,7 +59,7 @@ final class EmbeddedLogIT {
             for (int i = 0; i < REQUESTS; i++) {
                 Raft raft = cluster.all().get(i % 3);
                 Waiting.join(raft.submit(secret));
-                Waiting.join(raft.query(secret, Consistency.LINEARIZABLE));
+                Waiting.join(raft.read(secret).thenApply(Applied::reply));
             }
             added += said().size();
         }

@@ -3,7 +3,7 @@ package io.balsa.it;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.Consistency;
+import io.balsa.Applied;
 import io.balsa.Raft;
 import io.balsa.config.BadConfigException;
 import io.balsa.coordination.Coordination;
@@ -186,6 +186,7 @@ final class ExtensionIT {
     }
 
     private static long count(Balsa balsa) {
-        return EmbeddedCluster.number(Waiting.join(balsa.connection().query(COMMAND, Consistency.LINEARIZABLE)));
+        return EmbeddedCluster.number(
+                Waiting.join(balsa.connection().read(COMMAND).thenApply(Applied::reply)));
     }
 }

@@ -170,7 +170,12 @@ final class FailedStartIT {
         try (Raft raft = start(Map.of());
                 Connection connection = Connection.open(List.of(address), TARGET, config(Map.of()))) {
             raft.submit(new byte[] {1}).toCompletableFuture().get(Waiting.LIMIT.toSeconds(), TimeUnit.SECONDS);
-            connection.snapshot(address).toCompletableFuture().get(Waiting.LIMIT.toSeconds(), TimeUnit.SECONDS);
+            connection
+                    .admin()
+                    .nodes()
+                    .snapshot(address)
+                    .toCompletableFuture()
+                    .get(Waiting.LIMIT.toSeconds(), TimeUnit.SECONDS);
         }
     }
 

@@ -99,7 +99,12 @@ final class ForeignClusterIT {
         String address = nodes.address(STRANGER);
         try (Connection connection =
                 Connection.open(List.of(address), new Target("another", "main"), ConfigFactory.load())) {
-            return connection.status(address).toCompletableFuture().join();
+            return connection
+                    .admin()
+                    .nodes()
+                    .status(address)
+                    .toCompletableFuture()
+                    .join();
         }
     }
 }

@@ -55,7 +55,9 @@ final class HostSpellingIT {
         String typed = "pekko://raft@LOCALHOST:" + port + "/user/raft";
         try (Raft server = node("n1", "localhost:" + port, "localhost:" + Ports.free(), "raft.peers.n2");
                 Connection client = Connection.open(List.of(typed), new Target("spelling", "main"), PATIENT)) {
-            assertThat(client.status(typed)
+            assertThat(client.admin()
+                            .nodes()
+                            .status(typed)
                             .toCompletableFuture()
                             .get(LIMIT, TimeUnit.SECONDS)
                             .node())

@@ -29,7 +29,9 @@ record KeyValueClient(Connection connection) {
     }
 
     CompletionStage<byte[]> startGet(String key, Consistency consistency) {
-        return connection.query(new KvQuery.Get(bytes(key)).encode(), consistency);
+        return connection
+                .read(new KvQuery.Get(bytes(key)).encode(), consistency)
+                .thenApply(Applied::reply);
     }
 
     static Optional<String> value(byte[] answer) throws MalformedException {

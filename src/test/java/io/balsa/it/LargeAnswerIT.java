@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.typesafe.config.ConfigFactory;
 import io.balsa.Applied;
-import io.balsa.Consistency;
 import io.balsa.Raft;
 import io.balsa.client.AnswerTooLargeException;
 import io.balsa.client.Connection;
@@ -78,7 +77,7 @@ final class LargeAnswerIT {
                         .isPositive())
                 .hasMessageContaining("it was applied at index")
                 .hasMessageContaining(TOO_LARGE + " bytes");
-        assertThat(ByteBuffer.wrap(join(client.query(request(Integer.BYTES), Consistency.LINEARIZABLE)))
+        assertThat(ByteBuffer.wrap(join(client.read(request(Integer.BYTES)).thenApply(Applied::reply)))
                         .getInt())
                 .as("commands applied")
                 .isEqualTo(1);
@@ -86,7 +85,7 @@ final class LargeAnswerIT {
 
     @Test
     void aQueryWithATooLargeReplyIsRefused() {
-        Throwable failure = failure(client.query(request(TOO_LARGE), Consistency.LINEARIZABLE));
+        Throwable failure = failure(client.read(request(TOO_LARGE)).thenApply(Applied::reply));
 
         assertThat(failure)
                 .isInstanceOfSatisfying(RefusedException.class, told -> assertThat(told.refusal())
@@ -98,7 +97,7 @@ final class LargeAnswerIT {
     @Test
     void repliesThatAreTooLargeTogetherComeOneByOne() {
         List<CompletableFuture<byte[]>> queries = Stream.generate(() ->
-                        client.query(request(LARGE), Consistency.LINEARIZABLE).toCompletableFuture())
+                        client.read(request(LARGE)).thenApply(Applied::reply).toCompletableFuture())
                 .limit(4)
                 .toList();
         List<CompletableFuture<Applied>> commands = Stream.generate(
@@ -114,7 +113,7 @@ final class LargeAnswerIT {
     @Test
     void withinTheProcessThereIsNoLimit() {
         assertThat(join(raft.submit(request(TOO_LARGE))).reply()).hasSize(TOO_LARGE);
-        assertThat(join(raft.query(request(TOO_LARGE), Consistency.LINEARIZABLE)))
+        assertThat(join(raft.read(request(TOO_LARGE)).thenApply(Applied::reply)))
                 .hasSize(TOO_LARGE);
     }
 

@@ -218,7 +218,7 @@ final class LargeSnapshotIT {
     }
 
     private CompletionStage<SnapshotTaken> snapshot(String id) {
-        return operator.snapshot(nodes.address(id));
+        return operator.admin().nodes().snapshot(nodes.address(id));
     }
 
     private Status status(String id) {

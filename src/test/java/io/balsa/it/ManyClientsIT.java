@@ -43,7 +43,8 @@ final class ManyClientsIT {
             IntStream.range(0, ROUNDS).forEach(round -> submitWhile(clients, () -> {}));
 
             byte[] count = clients.get(0)
-                    .query(new byte[1], Consistency.LINEARIZABLE)
+                    .read(new byte[1], Consistency.LINEARIZABLE)
+                    .thenApply(Applied::reply)
                     .toCompletableFuture()
                     .join();
             assertThat(EmbeddedCluster.number(count)).isEqualTo(CLIENTS * (2 * ROUNDS + 1));

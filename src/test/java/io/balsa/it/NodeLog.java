@@ -60,6 +60,8 @@ final class NodeLog {
 
     private LogPage read(Connection connection, String address) {
         LogPage page = connection
+                .admin()
+                .nodes()
                 .log(address, lastIndex + 1, Long.MAX_VALUE)
                 .toCompletableFuture()
                 .join();

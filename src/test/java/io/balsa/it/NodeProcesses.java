@@ -281,8 +281,12 @@ final class NodeProcesses implements AutoCloseable {
     /** Returns a node's status, if it answers. */
     Optional<Status> status(String id) {
         try {
-            return Optional.of(
-                    observer().status(address(id)).toCompletableFuture().join());
+            return Optional.of(observer()
+                    .admin()
+                    .nodes()
+                    .status(address(id))
+                    .toCompletableFuture()
+                    .join());
         } catch (CompletionException noAnswer) {
             return Optional.empty();
         }

@@ -156,7 +156,7 @@ final class TransferIT {
 
     /** Returns why the leader refused the transfer; empty if it did not. */
     private Optional<Refusal> transfer(String leader, String nextLeader) {
-        return KeyValueClient.join(operator.transfer(nodes.address(leader), Optional.of(nextLeader)))
+        return KeyValueClient.join(operator.admin().nodes().transfer(nodes.address(leader), Optional.of(nextLeader)))
                 .refusal();
     }
 

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.machine.SessionMachine.Origin;
 import io.balsa.model.FormatLevel;
-import io.balsa.protocol.MachineAddress;
+import io.balsa.model.MachineAddress;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -149,8 +149,9 @@ final class LockWaiterTest {
     }
 
     private LockReply submit(KeptSession session, LockCommand command) throws LockFormatException {
-        return LockReply.decode(await(session.submit(CoordinationMachines.LOCKS, command.encode()))
-                .reply());
+        return LockReply.decode(
+                await(session.machine(CoordinationMachines.LOCKS).submit(command.encode()))
+                        .reply());
     }
 
     private <T> T await(CompletionStage<T> stage) {

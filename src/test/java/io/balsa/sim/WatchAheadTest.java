@@ -69,7 +69,7 @@ final class WatchAheadTest {
 
     @Test
     void aQueryThatDoesNotWaitGetsTheGapToo() throws MalformedException {
-        byte[] reply = await(keys.query(query(written + 1), Consistency.LINEARIZABLE));
+        byte[] reply = await(keys.read(query(written + 1)).thenApply(Applied::reply));
 
         assertThat(changes(reply).gap()).isTrue();
     }
@@ -94,7 +94,8 @@ final class WatchAheadTest {
 
     @Test
     void aStaleAnswerIsNoGapBecauseItsServerMayLag() throws MalformedException {
-        assertThat(changes(await(keys.query(query(written + 1), Consistency.STALE)))
+        assertThat(changes(await(
+                                keys.read(query(written + 1), Consistency.STALE).thenApply(Applied::reply)))
                         .gap())
                 .isFalse();
     }

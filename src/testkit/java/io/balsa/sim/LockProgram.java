@@ -241,7 +241,7 @@ final class LockProgram extends ClientProgram {
     }
 
     private void write(KeptSession own, KvCommand command) {
-        process().await(own.submit(CoordinationMachines.KEYS, command.encode()), reply -> {}, () -> {});
+        process().await(own.machine(CoordinationMachines.KEYS).submit(command.encode()), reply -> {}, () -> {});
     }
 
     /** Returns a value that no other write has. */
@@ -255,7 +255,7 @@ final class LockProgram extends ClientProgram {
     private void submit(Hold hold, LockCommand command, Consumer<LockReply> next, Runnable onUnknown) {
         process()
                 .await(
-                        hold.session().submit(CoordinationMachines.LOCKS, command.encode()),
+                        hold.session().machine(CoordinationMachines.LOCKS).submit(command.encode()),
                         applied -> next.accept(decode(applied.reply())),
                         () -> {
                             if (hold.session().isAlive()) {

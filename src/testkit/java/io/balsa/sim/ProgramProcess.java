@@ -42,7 +42,7 @@ final class ProgramProcess implements KeptSession.Timers {
         RaftClient.Setup setup = new RaftClient.Setup(
                 ClientEndpoint.TARGET, addresses, SETTINGS, this::nanos, new SimDialer(id, cluster), 0);
         process = environment.system().boot(id.name(), itself -> RaftClient.create(setup, requestQueue), client -> {
-            connection = Connection.over(client, requestQueue);
+            connection = requestQueue.connection(client);
             after(0, main);
         });
         process.drift(environment.nextClockRate());

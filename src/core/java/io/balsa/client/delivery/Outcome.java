@@ -56,7 +56,7 @@ public sealed interface Outcome<T> {
         TOO_LARGE,
         /** The state machine failed to answer the query. */
         FAILED_QUERY,
-        /** The servers do not support the request. */
+        /** The servers do not support the request, or refuse this change of members or leader. */
         UNSUPPORTED,
         /** No server has the requested entries. */
         OUT_OF_RANGE,

@@ -3,13 +3,11 @@ package io.balsa.pekko.example;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.typesafe.config.ConfigFactory;
-import io.balsa.Consistency;
 import io.balsa.kv.KvCommand;
 import io.balsa.kv.KvQuery;
 import io.balsa.kv.KvReply;
 import io.balsa.kv.MalformedException;
 import io.balsa.model.LogEntry;
-import io.balsa.model.Payload;
 import io.balsa.pekko.Balsa;
 import io.balsa.pekko.BalsaStreams;
 import java.util.List;
@@ -17,7 +15,9 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.stream.javadsl.Source;
 
-/** Follows the log, and keeps a view of the values that were put. A real view stores the index, to go on after it. */
+/**
+ * Follows the log, and keeps a view of the values that were put. A real view stores the index, to continue after it.
+ */
 public final class Projection {
     private Projection() {}
 
@@ -36,8 +36,8 @@ public final class Projection {
 
     private static List<byte[]> keysIn(LogEntry entry) {
         try {
-            return entry.payload() instanceof Payload.Command sent
-                            && KvCommand.decode(sent.command()) instanceof KvCommand.Put put
+            return entry.command().isPresent()
+                            && KvCommand.decode(entry.command().get()) instanceof KvCommand.Put put
                     ? List.of(put.key())
                     : List.of();
         } catch (MalformedException ofAnotherMachine) {
@@ -45,10 +45,10 @@ public final class Projection {
         }
     }
 
-    /** Reads the present value, so that a command that stands in the log twice does no harm. */
+    /** Reads the present value, so that a command that is in the log twice does no harm. */
     private static Source<String, ?> row(Balsa balsa, byte[] key, long index) {
-        return Source.completionStage(balsa.connection().query(new KvQuery.Get(key).encode(), Consistency.LINEARIZABLE))
-                .map(reply -> new String(KvReply.decode(reply).value(), UTF_8))
+        return Source.completionStage(balsa.connection().read(new KvQuery.Get(key).encode()))
+                .map(answer -> new String(KvReply.decode(answer.reply()).value(), UTF_8))
                 .map(value -> index + ": " + new String(key, UTF_8) + " = " + value);
     }
 }

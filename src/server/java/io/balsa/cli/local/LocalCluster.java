@@ -3,11 +3,11 @@ package io.balsa.cli.local;
 import com.typesafe.config.ConfigFactory;
 import io.balsa.Applied;
 import io.balsa.client.Connection;
+import io.balsa.client.Survey;
 import io.balsa.model.Entries;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.AdminReply.LogPage;
 import io.balsa.show.ClusterView;
-import io.balsa.show.Survey;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -99,7 +99,7 @@ public final class LocalCluster implements AutoCloseable {
         List<Entries> pages = new ArrayList<>();
         long next = 1;
         while (next <= last) {
-            LogPage page = join(connection.log(node.address(), next, last));
+            LogPage page = join(connection.admin().nodes().log(node.address(), next, last));
             if (page.entries().isEmpty()) {
                 throw new LocalFailure(node.id() + " lacks index " + next);
             }
@@ -129,8 +129,12 @@ public final class LocalCluster implements AutoCloseable {
 
     private Optional<ClusterView> view() {
         try {
-            return Optional.of(
-                    join(Survey.take(connection::status, addresses(), new Survey.Timeouts(PAUSE, Duration.ZERO))));
+            return Optional.of(ClusterView.of(
+                    addresses(),
+                    join(Survey.take(
+                            connection.admin().nodes()::status,
+                            addresses().values(),
+                            new Survey.Timeouts(PAUSE, Duration.ZERO)))));
         } catch (LocalFailure noAnswer) {
             return Optional.empty();
         }

@@ -15,6 +15,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /**
@@ -28,11 +29,8 @@ public final class DiagnosisCollector {
     private final CompletableFuture<Void> answered = new CompletableFuture<>();
 
     /** The requests to a single server. A stage fails within a bounded time when there is no answer. */
-    public interface Questions {
-        CompletionStage<Status> status(String address);
-
-        CompletionStage<Condition> condition(String address);
-    }
+    public record Questions(
+            Function<String, CompletionStage<Status>> status, Function<String, CompletionStage<Condition>> condition) {}
 
     private record Reply(Optional<Status> status, Optional<String> refusal) {
         static final Reply NONE = new Reply(Optional.empty(), Optional.empty());
@@ -86,11 +84,13 @@ public final class DiagnosisCollector {
     private CompletableFuture<ProbeResult> probe(String address) {
         long asked = clock.getAsLong();
         CompletableFuture<Reply> reply = questions
-                .status(address)
+                .status()
+                .apply(address)
                 .handle((status, failure) -> noted(new Reply(Optional.ofNullable(status), refusal(failure))))
                 .toCompletableFuture();
         CompletableFuture<Optional<ProbeResult.Timed>> condition = questions
-                .condition(address)
+                .condition()
+                .apply(address)
                 .thenApply(report -> Optional.of(new ProbeResult.Timed(report, asked, clock.getAsLong())))
                 .exceptionally(silent -> Optional.empty())
                 .toCompletableFuture();

@@ -203,19 +203,11 @@ final class DiagnosisTest {
     void theFirstAnswerMayTakeLongerThanTheOthers() {
         CompletableFuture<Void> atLast =
                 CompletableFuture.runAsync(() -> {}, CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS));
-        DiagnosisCollector.Questions questions = new DiagnosisCollector.Questions() {
-            @Override
-            public CompletionStage<Status> status(String address) {
-                return address.equals("a3")
+        DiagnosisCollector.Questions questions = new DiagnosisCollector.Questions(
+                address -> address.equals("a3")
                         ? new CompletableFuture<>()
-                        : atLast.thenCompose(now -> answer(address, statuses));
-            }
-
-            @Override
-            public CompletionStage<Condition> condition(String address) {
-                return answer(address, conditions);
-            }
-        };
+                        : atLast.thenCompose(now -> answer(address, statuses)),
+                address -> answer(address, conditions));
 
         Diagnosis diagnosis = new DiagnosisCollector(questions, Duration.ofMillis(500), () -> NOW)
                 .examine(asked, LIMITS)
@@ -240,17 +232,8 @@ final class DiagnosisTest {
     }
 
     private Diagnosis diagnose() {
-        DiagnosisCollector.Questions questions = new DiagnosisCollector.Questions() {
-            @Override
-            public CompletionStage<Status> status(String address) {
-                return answer(address, statuses);
-            }
-
-            @Override
-            public CompletionStage<Condition> condition(String address) {
-                return answer(address, conditions);
-            }
-        };
+        DiagnosisCollector.Questions questions = new DiagnosisCollector.Questions(
+                address -> answer(address, statuses), address -> answer(address, conditions));
         return new DiagnosisCollector(questions, Duration.ofSeconds(30), () -> NOW)
                 .examine(asked, LIMITS)
                 .toCompletableFuture()

@@ -1,4 +1,4 @@
-package io.balsa.protocol;
+package io.balsa.model;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 

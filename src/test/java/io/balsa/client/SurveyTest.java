@@ -1,14 +1,14 @@
-package io.balsa.show;
+package io.balsa.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.client.RefusedException;
+import io.balsa.client.Survey.Timeouts;
 import io.balsa.client.delivery.Outcome;
 import io.balsa.model.EntryId;
 import io.balsa.protocol.reply.AdminReply.Peer;
 import io.balsa.protocol.reply.AdminReply.Status;
-import io.balsa.show.Survey.Timeouts;
+import io.balsa.show.ClusterView;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -117,8 +117,9 @@ final class SurveyTest {
         }
         return Survey.take(
                         address -> asked.computeIfAbsent(address, unasked -> new CompletableFuture<>()),
-                        members,
+                        members.values(),
                         timeout)
+                .thenApply(answers -> ClusterView.of(members, answers))
                 .toCompletableFuture()
                 .orTimeout(1, TimeUnit.MINUTES);
     }

@@ -1,15 +1,14 @@
-package io.balsa.show;
+package io.balsa.client;
 
-import io.balsa.client.RefusedException;
 import io.balsa.protocol.reply.AdminReply.Peer;
 import io.balsa.protocol.reply.AdminReply.Status;
 import io.balsa.threads.TimerThread;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -17,6 +16,7 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * Asks every member for its status: first the given ones, then those that the answers name.
@@ -25,6 +25,7 @@ import java.util.stream.Stream;
  * whole timeout. A member that another one hears is alive and gets longer: a first connection to a busy server may take
  * seconds.
  */
+@InternalApi
 public final class Survey {
     private final Function<String, CompletionStage<Status>> ask;
     private final ConcurrentMap<String, Status> answers = new ConcurrentHashMap<>();
@@ -43,19 +44,32 @@ public final class Survey {
     }
 
     /**
-     * Asks the members and combines their answers.
+     * Asks the members.
      *
      * @param ask asks the member at an address; fails within a bounded time when it does not answer
-     * @param members addresses by id, or by the address itself
-     * @return fails when no member answers; with a refusal if there was one, because it says more than a timeout
+     * @return the answers by address. Fails when no member answers; with a refusal if there was one, because it says
+     *     more than a timeout
      */
-    public static CompletionStage<ClusterView> take(
-            Function<String, CompletionStage<Status>> ask, SortedMap<String, String> members, Timeouts timeout) {
+    public static CompletionStage<Map<String, Status>> take(
+            Function<String, CompletionStage<Status>> ask, Collection<String> addresses, Timeouts timeout) {
         Survey survey = new Survey(ask);
-        return survey.anyOf(members.values())
+        return survey.anyOf(addresses)
                 .thenCompose(first -> settled(survey.all(), timeout.all()))
                 .thenCompose(firstRound -> settled(survey.named(Survey::isHeard), timeout.heard()))
-                .thenApply(done -> ClusterView.of(members, Map.copyOf(survey.answers)));
+                .thenApply(done -> Map.copyOf(survey.answers));
+    }
+
+    /** Returns the status with the newest term. Prefers the leader's, then one that names the leader. */
+    public static Status newest(Collection<Status> answers) {
+        return answers.stream()
+                .max(Comparator.comparingLong(Status::term)
+                        .thenComparing(Survey::leads)
+                        .thenComparing(status -> status.leader().isPresent()))
+                .orElseThrow();
+    }
+
+    public static boolean leads(Status status) {
+        return status.role().equals("Leader");
     }
 
     private static boolean isHeard(Peer peer) {

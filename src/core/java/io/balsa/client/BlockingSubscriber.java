@@ -1,0 +1,46 @@
+package io.balsa.client;
+
+import io.balsa.threads.OwnThreads;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Calls a subscriber of the program, which may block, with one delivery at a time on a thread for callbacks. */
+final class BlockingSubscriber {
+    private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
+
+    private final Consumer<Delivered> subscriber;
+    private final ClassLoader loader = Thread.currentThread().getContextClassLoader();
+    private CompletionStage<Void> last = CompletableFuture.completedFuture(null);
+    private volatile boolean ended;
+
+    private BlockingSubscriber(Consumer<Delivered> subscriber) {
+        this.subscriber = subscriber;
+    }
+
+    static RaftClient.SubscribeAsync of(RaftClient.Subscribe request, CompletionStage<?> cancelled) {
+        BlockingSubscriber calls = new BlockingSubscriber(request.subscriber());
+        return new RaftClient.SubscribeAsync(request.from(), calls::queue, cancelled, outcome -> {
+            calls.ended = true;
+            request.ended().accept(outcome);
+        });
+    }
+
+    private CompletionStage<Void> queue(Delivered delivered) {
+        last = last.thenRunAsync(() -> OwnThreads.withLoader(loader, () -> call(delivered)), OwnThreads.CALLBACKS);
+        return last;
+    }
+
+    private void call(Delivered delivered) {
+        try {
+            if (!ended) {
+                subscriber.accept(delivered);
+            }
+        } catch (RuntimeException | Error mistake) {
+            LOG.error("a subscriber has thrown an exception, which ends its subscription", mistake);
+            throw mistake;
+        }
+    }
+}

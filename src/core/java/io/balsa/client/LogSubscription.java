@@ -1,0 +1,209 @@
+package io.balsa.client;
+
+import io.balsa.client.delivery.Outcome;
+import io.balsa.model.Entries;
+import io.balsa.model.LogEntry;
+import io.balsa.protocol.reply.AdminReply.Status;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+
+/**
+ * The committed entries of the log, each once and in order, from {@link BalsaClient#subscribe}. It continues when
+ * leaders change or nodes fail, and holds at most {@code raft.subscription.window} bytes ahead of its reader.
+ *
+ * <pre>{@code
+ * try (LogSubscription log = cluster.subscribe(1)) {
+ *     while (true) {
+ *         log.next().toCompletableFuture().join().forEach(entry -> entry.command().ifPresent(view::update));
+ *     }
+ * }
+ * }</pre>
+ *
+ * <p>These are the entries of the log, not their effects. A command that a client has repeated may be in two entries
+ * although it was applied once, and a command of an expired session was not applied at all.
+ */
+public final class LogSubscription implements AutoCloseable {
+    private final Connection connection;
+    private final Optional<String> machine;
+    private final Consumer<String> onConnectionClosed = this::end;
+    private final Deque<Block> received = new ArrayDeque<>();
+    private CompletableFuture<Void> cancelled = new CompletableFuture<>();
+    private CompletableFuture<Entries> asked = CompletableFuture.completedFuture(Entries.EMPTY);
+    private Optional<Throwable> failure = Optional.empty();
+    private long next;
+    private boolean reading;
+    private boolean answeredBefore;
+    private boolean hasRead;
+
+    /** Entries that the node gets confirmed when the reader has taken them. */
+    private record Block(Entries entries, CompletableFuture<Void> taken) {}
+
+    private LogSubscription(Connection connection, long from, Optional<String> machine) {
+        this.connection = connection;
+        this.machine = machine;
+        this.next = from;
+    }
+
+    /**
+     * @param machine the named machine whose commands are wanted; empty for all entries
+     */
+    static LogSubscription open(Connection connection, long from, Optional<String> machine) {
+        if (from < 1) {
+            throw new IllegalArgumentException("the log has no index " + from + ": its first entry has index 1");
+        }
+        LogSubscription subscription = new LogSubscription(connection, from, machine);
+        connection.lifetime().addListener(subscription.onConnectionClosed);
+        subscription.subscribe();
+        return subscription;
+    }
+
+    /**
+     * Returns the next entries, at least one. The stage has no time limit. If you give up waiting for it, keep it: it
+     * will have the entries.
+     *
+     * @return fails with a {@link LogGapException} when a snapshot has replaced the next entry, with a {@link
+     *     RefusedException} when the nodes belong to another cluster, and with an {@link UnavailableException} when no
+     *     node answers at the start, or the subscription or its client is closed. All later stages fail likewise
+     * @throws IllegalStateException when the stage of the last call is still waiting for entries
+     */
+    public CompletionStage<List<LogEntry>> next() {
+        synchronized (this) {
+            if (reading) {
+                throw new IllegalStateException("next() is still waiting: call it again when its stage has completed");
+            }
+            reading = true;
+        }
+        CompletableFuture<List<LogEntry>> entries = new CompletableFuture<>();
+        read(entries);
+        return connection.handOver(entries);
+    }
+
+    /** Ends the subscription. A stage of {@link #next} that is still waiting fails. */
+    @Override
+    public void close() {
+        end("the subscription is closed");
+    }
+
+    /** Decodes on a thread for callbacks, because the client's own thread renews sessions. */
+    private void read(CompletableFuture<List<LogEntry>> result) {
+        CompletionStage<List<LogEntry>> selected = connection.handOver(take()).thenApply(this::select);
+        selected.whenComplete((entries, why) -> {
+            if (why == null && entries.isEmpty()) {
+                read(result);
+                return;
+            }
+            synchronized (this) {
+                reading = false;
+            }
+            boolean unused = why == null ? result.complete(entries) : result.completeExceptionally(causeOf(why));
+        });
+    }
+
+    private List<LogEntry> select(Entries entries) {
+        List<LogEntry> all = entries.toList();
+        return machine.map(name -> all.stream()
+                        .flatMap(entry -> entry.forMachine(name).stream())
+                        .toList())
+                .orElse(all);
+    }
+
+    private synchronized CompletionStage<Entries> take() {
+        asked = new CompletableFuture<>();
+        answer();
+        return asked;
+    }
+
+    private synchronized void subscribe() {
+        if (cancelled.isDone()) {
+            return;
+        }
+        cancelled = new CompletableFuture<>();
+        connection
+                .<Void>ask(ended -> new RaftClient.SubscribeAsync(next, this::onDelivered, cancelled, ended))
+                .whenComplete((ended, why) -> onEnd(causeOf(why)));
+    }
+
+    private synchronized CompletionStage<Void> onDelivered(Delivered delivered) {
+        Block block = new Block(delivered.entries(), new CompletableFuture<>());
+        if (!cancelled.isDone()) {
+            next = block.entries().last().index() + 1;
+            hasRead = true;
+            received.add(block);
+            answer();
+        }
+        return block.taken();
+    }
+
+    private void answer() {
+        if (asked.isDone()) {
+            return;
+        }
+        Block block = received.poll();
+        if (block == null) {
+            failure.ifPresent(asked::completeExceptionally);
+        } else {
+            block.taken().complete(null);
+            asked.complete(block.entries());
+        }
+    }
+
+    private synchronized void onEnd(Throwable cause) {
+        if (cause instanceof RefusedException refused && refused.refusal() == Outcome.Refusal.OUT_OF_RANGE) {
+            answeredBefore = true;
+            statuses().thenAccept(this::onOutOfRange);
+        } else if (cause instanceof UnavailableException && answeredBefore && !connection.isClosed()) {
+            subscribe();
+        } else {
+            fail(cause == null ? new UnavailableException("the client is closed") : cause);
+        }
+    }
+
+    /** Servers refuse an index before their log in the same way as one that they have not applied yet. */
+    private synchronized void onOutOfRange(Collection<Status> servers) {
+        long oldestIndex = servers.stream().mapToLong(Status::firstIndex).min().orElse(0);
+        if (oldestIndex > next) {
+            fail(new LogGapException(next, oldestIndex));
+        } else if (hasRead && isAheadOf(servers)) {
+            fail(LogGapException.ahead(next, oldestIndex));
+        } else {
+            subscribe();
+        }
+    }
+
+    /** A follower may lag, but a leader that hears a majority has every committed entry in its log (§5.4). */
+    private boolean isAheadOf(Collection<Status> servers) {
+        return servers.stream().anyMatch(server -> server.quorum() && Survey.leads(server))
+                && servers.stream().allMatch(server -> server.last().index() < next - 1);
+    }
+
+    /** Returns the status of each server that answers within the timeout of the client. */
+    private CompletionStage<Collection<Status>> statuses() {
+        return connection
+                .survey(new Survey.Timeouts(connection.timeout(), Duration.ZERO))
+                .exceptionally(silence -> List.of());
+    }
+
+    private synchronized void end(String why) {
+        received.clear();
+        fail(new UnavailableException(why));
+    }
+
+    private synchronized void fail(Throwable cause) {
+        connection.lifetime().removeListener(onConnectionClosed);
+        failure = failure.or(() -> Optional.of(cause));
+        cancelled.complete(null);
+        answer();
+    }
+
+    private static Throwable causeOf(Throwable failure) {
+        return failure instanceof CompletionException ? failure.getCause() : failure;
+    }
+}
