@@ -80,6 +80,7 @@
                   <filterchain>
                     <tokenfilter>
                       <filetokenizer/>
+                      <replaceregex pattern="!\[[^]]*\]\(src/[^)]*\)\n\n" replace="" flags="g"/>
                       <replaceregex pattern="\]\(src/site/markdown/" replace="](manual/" flags="g"/>
                       <replaceregex pattern="\[([^]]+)\]\(src/[^)]*\)" replace="\1" flags="g"/>
                     </tokenfilter>

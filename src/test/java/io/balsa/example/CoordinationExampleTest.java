@@ -1,7 +1,7 @@
 package io.balsa.example;
 
-import static io.balsa.example.LockMachine.bytes;
-import static io.balsa.example.LockMachine.text;
+import static io.balsa.example.DoorMachine.bytes;
+import static io.balsa.example.DoorMachine.text;
 import static java.util.concurrent.TimeUnit.MINUTES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -81,7 +81,7 @@ final class CoordinationExampleTest {
 
     @BeforeAll
     static void start(@TempDir Path folder) {
-        address = "pekko://raft@127.0.0.1:" + Ports.free() + "/user/raft";
+        address = "127.0.0.1:" + Ports.free();
         raft = start(ConfigFactory.parseMap(Map.of(
                 "raft.cluster-id",
                 "shop",
@@ -106,7 +106,7 @@ final class CoordinationExampleTest {
 
     // begin machines
     static Raft start(Config config) {
-        return Raft.start(config, NamedMachines.of(new KeyValueMachine()).with("doors", new LockMachine()));
+        return Raft.start(config, NamedMachines.of(new KeyValueMachine()).with("doors", new DoorMachine()));
     }
     // end machines
 
@@ -133,8 +133,7 @@ final class CoordinationExampleTest {
     @Test
     void aProgramWithoutANode() {
         // begin client
-        Target shop = new Target("shop", "main");
-        Connection connection = Connection.open(List.of(address), shop, ConfigFactory.load());
+        Connection connection = Connection.open(address);
         Coordination shared = Coordination.of(connection);
         // end client
 
@@ -216,7 +215,10 @@ final class CoordinationExampleTest {
         KeptSession ann = KeptSession.open(raft, Duration.ofSeconds(10))
                 .toCompletableFuture()
                 .get();
-        ann.submit("doors", bytes("acquire door ann")).toCompletableFuture().get();
+        ann.machine("doors")
+                .submit(bytes("acquire door ann"))
+                .toCompletableFuture()
+                .get();
         raft.machine("doors")
                 .await(bytes("door"), Duration.ofMinutes(1))
                 .thenAccept(free -> jobs.note("the door is " + text(free.reply())));

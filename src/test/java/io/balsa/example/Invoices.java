@@ -4,7 +4,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 // begin storage
-/** A storage that refuses the writes of a holder that has lost its lock. */
+/** A store that refuses the writes of a holder that has lost its lock. */
 final class Invoices {
     private final Map<Integer, Long> newestFences = new HashMap<>();
 

@@ -55,10 +55,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A Pekko application with a node in it, and another with a subscriber, as the site's page on embedding shows them. */
+/** A Pekko application with a node in it, and another with a subscriber, as the page low-level.md shows them. */
 final class ApplicationIT {
     private static final Path SOURCE = Path.of("src/test/java/io/balsa/it/ApplicationIT.java");
-    private static final Path PAGE = Path.of("src/site/markdown/embedding.md");
+    private static final Path PAGE = Path.of("src/site/markdown/low-level.md");
     private static final Pattern CONF = Pattern.compile("```hocon\\n(# application.conf.*?)```", Pattern.DOTALL);
     private static final List<String> SUBSCRIBERS = List.of("subscriber", "subscribers/prices", "stock/subscriber");
     private static final int LARGE = 900_000;
@@ -98,7 +98,7 @@ final class ApplicationIT {
     }
     // end of the page's application
 
-    // begin of the page's subscriber
+    /** Speaks the protocol of subscribers by itself. */
     static final class Subscriber {
         /** Comes when nothing has for a while: the server was not there yet, or has given this subscriber up. */
         private static final Subscription.Deliver SILENCE = new Subscription.Deliver(new byte[0], 0, null);
@@ -153,7 +153,6 @@ final class ApplicationIT {
             throw new IllegalStateException("not subscribed: " + reply);
         }
     }
-    // end of the page's subscriber
 
     // begin of the page's observer
     /** Calls somebody when it matters, and counts the rest. */
@@ -221,7 +220,7 @@ final class ApplicationIT {
 
     @Test
     void thePageShowsThisCode() throws Exception {
-        for (String part : List.of("application", "subscriber", "observer")) {
+        for (String part : List.of("application", "observer")) {
             List<String> source = Files.readAllLines(SOURCE);
             int begin = source.indexOf("    // begin of the page's " + part);
             int end = source.indexOf("    // end of the page's " + part);

@@ -3,6 +3,7 @@ package io.balsa.it;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.coordination.Coordination;
 import com.typesafe.config.ConfigFactory;
 import io.balsa.Applied;
 import io.balsa.kv.KvCommand;
@@ -41,15 +42,14 @@ public final class PekkoPageIT {
         // begin start
         ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "shop");
         Balsa balsa = Balsa.get(system);
-        byte[] command = new KvCommand.Increment("starts".getBytes(UTF_8), 1).encode();
-        Applied applied = balsa.raft().submit(command).toCompletableFuture().join();
-        System.out.println("committed at index " + applied.index());
+        long starts = Coordination.of(balsa).counter("starts").increment();
+        System.out.println("this is start " + starts);
         // end start
     }
 
     @Test
     void threeProcessesCommit() throws Exception {
-        String text = Files.readString(Path.of("src/site/markdown/embedding.md"))
+        String text = Files.readString(Path.of("src/site/markdown/pekko.md"))
                 .split("```hocon", -1)[1]
                 .split("```", -1)[0];
         String free = Pattern.compile("705\\d").matcher(text).replaceAll(port -> Integer.toString(Ports.free()));
@@ -62,7 +62,7 @@ public final class PekkoPageIT {
                         ConfigFactory.parseString(free + "pekko.logger-startup-timeout = 1 m, raft.node-id = " + node));
             }
             for (String node : nodes) {
-                programs.await(node, "committed at index \\d+");
+                programs.await(node, "this is start [123]");
             }
         }
     }

@@ -25,10 +25,9 @@ final class PrintedCommandsIT {
     private static final Pattern BLOCK = Pattern.compile("```sh\n(.*?)```", Pattern.DOTALL);
 
     /**
-     * Commands that this test skips: {@link DemoIT} and {@link DevelopmentNodeIT} run the first two, and
-     * {@code mvn verify} runs this test.
+     * Commands that this test skips: {@link DemoIT}, {@link DevelopmentNodeIT} and {@link ReadmeIT} run them.
      */
-    private static final Set<String> ELSEWHERE = Set.of("bin/demo.sh\n", "bin/node.sh --dev\n", "mvn verify\n");
+    private static final Set<String> ELSEWHERE = Set.of("bin/demo.sh\n", "bin/node.sh --dev\n");
 
     private static final List<String> PRINTED_PORTS = List.of("7051", "7052", "7053", "8051", "8052", "8053");
 
@@ -54,7 +53,7 @@ final class PrintedCommandsIT {
         List<String> blocks = BLOCK.matcher(pages)
                 .results()
                 .map((MatchResult found) -> found.group(1))
-                .filter(block -> !ELSEWHERE.contains(block))
+                .filter(block -> !ELSEWHERE.contains(block) && !block.endsWith("Hello.java\n"))
                 .distinct()
                 .toList();
 

@@ -4,57 +4,91 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.balsa.Consistency;
 import io.balsa.Raft;
-import io.balsa.it.EmbeddedCluster.Counter;
-import java.nio.ByteBuffer;
+import io.balsa.coordination.Coordination;
+import io.balsa.example.Count;
+import io.balsa.kv.KeyValueMachine;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The Java code in the README is this code, and it runs. */
+/** The first programs that a user meets, in the README and in the tutorial, print what the pages say. */
 final class ReadmeIT {
     @TempDir
     private Path folder;
 
-    // begin of the README's snippet
-    static long countOne(Config config) throws Exception {
-        try (Raft raft = Raft.start(config, new Counter())) {
-            raft.submit(new byte[] {1}).toCompletableFuture().get();
-            byte[] total = raft.query(new byte[0], Consistency.LINEARIZABLE)
-                    .toCompletableFuture()
-                    .get();
-            return ByteBuffer.wrap(total).getLong();
+    @Test
+    void theProgramOfTheReadmeRunsAsItIsPrinted() throws Exception {
+        String address = "127.0.0.1:" + Ports.free();
+        String program = block("README.md", "java", 0);
+        Files.writeString(folder.resolve("Hello.java"), program.replace("127.0.0.1:7051", address));
+        Files.createSymbolicLink(folder.resolve("conf"), Shell.HOME.resolve("conf"));
+        Files.createSymbolicLink(
+                Files.createDirectory(folder.resolve("target")).resolve(Shell.HOME.getFileName()), Shell.HOME);
+
+        try (Raft raft = Raft.start(node(address), new KeyValueMachine());
+                Coordination shared = Coordination.of(raft)) {
+            shared.counter("visits").increment();
+            Shell.Result result = Shell.run(
+                    Map.of("JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1"),
+                    "sh",
+                    "-c",
+                    "cd \"$0\" && " + block("README.md", "sh", 1),
+                    folder.toString());
+
+            assertThat(result.text()).as(result.err()).isEqualToIgnoringNewLines("visit 2");
+        }
+        assertThat(program).hasLineCount(10);
+    }
+
+    @Test
+    @Tag("long")
+    void theCounterOfTheTutorialSurvivesAKill() throws Exception {
+        String settings = Pattern.compile("705\\d")
+                .matcher(block("src/site/markdown/tutorial.md", "hocon", 0))
+                .replaceAll(port -> Integer.toString(Ports.free()));
+        List<String> nodes = List.of("node-1", "node-2", "node-3");
+        try (JavaPrograms programs = new JavaPrograms(folder)) {
+            for (String node : nodes) {
+                programs.start(node, Count.class, ConfigFactory.parseString(settings + "raft.node-id = " + node));
+            }
+            List<String> said = new ArrayList<>();
+            for (String node : nodes) {
+                programs.await(node, "the count is \\d");
+                said.addAll(programs.said(node));
+            }
+            assertThat(said).contains("the count is 1", "the count is 2", "the count is 3");
+
+            programs.kill("node-2");
+            programs.start("again", Count.class, ConfigFactory.parseString(settings + "raft.node-id = node-2"));
+
+            programs.await("again", "the count is 4");
         }
     }
-    // end of the README's snippet
 
-    @Test
-    void theSnippetCounts() throws Exception {
-        Config config = ConfigFactory.parseMap(Map.of(
-                "raft.cluster-id",
-                "readme",
-                "raft.client.timeout",
-                "1 m",
-                "raft.node-id",
-                "node-1",
-                "raft.data-dir",
-                folder.toString(),
-                "raft.peers.node-1",
-                "pekko://raft@127.0.0.1:" + Ports.free() + "/user/raft"));
-        assertThat(countOne(config)).isEqualTo(1);
-        assertThat(countOne(config)).as("it is durable").isEqualTo(2);
+    private Config node(String address) {
+        return ConfigFactory.parseMap(Map.of(
+                "raft.cluster-id", "readme",
+                "raft.client.timeout", "1 m",
+                "raft.warmup", "off",
+                "raft.node-id", "node-1",
+                "raft.data-dir", folder.toString(),
+                "raft.peers.node-1", address));
     }
 
-    @Test
-    void theReadmeShowsTheSnippet() throws Exception {
-        List<String> source = Files.readAllLines(Path.of("src/test/java/io/balsa/it/ReadmeIT.java"));
-        int begin = source.indexOf("    // begin of the README's snippet");
-        int end = source.indexOf("    // end of the README's snippet");
-        String snippet = String.join("\n", source.subList(begin + 1, end)).stripIndent();
-        assertThat(Files.readString(Path.of("README.md"))).contains("```java\n" + snippet + "\n```");
+    private static String block(String page, String language, int number) throws IOException {
+        return Pattern.compile("```" + language + "\n(.*?)```", Pattern.DOTALL)
+                .matcher(Files.readString(Path.of(page)))
+                .results()
+                .toList()
+                .get(number)
+                .group(1);
     }
 }

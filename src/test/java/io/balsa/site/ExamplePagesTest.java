@@ -13,15 +13,20 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class ExamplePagesTest {
     @ParameterizedTest
     @CsvSource({
-        "embedding.md, ../it/PekkoPageIT, start",
+        "embedding.md, EmbeddingExampleTest, submit",
+        "embedding.md, EmbeddingExampleTest, subscribe",
+        "embedding.md, EmbeddingExampleTest, admin",
+        "pekko.md, ../it/PekkoPageIT, start",
         "pekko.md, ../it/PekkoPageIT, actors",
         "pekko.md, ../it/PekkoPageIT, streams",
-        "tutorial.md, LockMachine, machine",
-        "tutorial.md, LockMachine, sessions",
-        "tutorial.md, LockMachine, snapshot",
-        "tutorial.md, LockMachineTest, unit",
-        "tutorial.md, LockCrashTest, nodes",
-        "tutorial.md, LockCrashTest, crash",
+        "tutorial.md, Counter, counter",
+        "tutorial.md, Count, count",
+        "tutorial.md, DoorMachine, machine",
+        "tutorial.md, DoorMachine, sessions",
+        "tutorial.md, DoorMachine, snapshot",
+        "testing.md, DoorMachineTest, unit",
+        "testing.md, DoorCrashTest, nodes",
+        "testing.md, DoorCrashTest, crash",
         "coordination.md, CoordinationExampleTest, overview",
         "coordination.md, CoordinationExampleTest, client",
         "coordination.md, CoordinationExampleTest, scheduler",
@@ -29,8 +34,8 @@ final class ExamplePagesTest {
         "coordination.md, CoordinationExampleTest, stages",
         "coordination.md, Invoices, storage",
         "coordination.md, CoordinationExampleTest, shedlock",
-        "coordination.md, CoordinationExampleTest, machines",
-        "coordination.md, CoordinationExampleTest, doors"
+        "tutorial.md, CoordinationExampleTest, machines",
+        "tutorial.md, CoordinationExampleTest, doors"
     })
     void showsTheCodeThatRuns(String page, String file, String part) throws IOException {
         List<String> source = Files.readAllLines(Path.of("src/test/java/io/balsa/example", file + ".java"));

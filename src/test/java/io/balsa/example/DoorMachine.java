@@ -14,7 +14,7 @@ import java.util.function.BooleanSupplier;
 
 // begin machine
 /** Locks by name. Each grant has a fence, larger than those of all grants before: the index of its command. */
-public final class LockMachine implements SessionMachine, Watchable {
+public final class DoorMachine implements SessionMachine, Watchable {
     private static final int MOST_BYTES = 1_000;
 
     private final Map<String, Grant> grants = new TreeMap<>();

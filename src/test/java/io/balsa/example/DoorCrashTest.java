@@ -1,7 +1,7 @@
 package io.balsa.example;
 
-import static io.balsa.example.LockMachine.bytes;
-import static io.balsa.example.LockMachine.text;
+import static io.balsa.example.DoorMachine.bytes;
+import static io.balsa.example.DoorMachine.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.Config;
@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Three nodes, each in a TestKit of its own. An owner and two leaders stop suddenly. */
 @Timeout(120)
-final class LockCrashTest {
+final class DoorCrashTest {
     @TempDir
     private Path folder;
 
@@ -47,7 +47,7 @@ final class LockCrashTest {
 
     private void start(int number) {
         NodeConfig config = NodeConfig.of(settings(number));
-        Environment world = Environment.production(config.settings(), new LockMachine());
+        Environment world = Environment.production(config.settings(), new DoorMachine());
         ActorTestKit kit = ActorTestKit.create(config.systemName(), config.actorSystemConfig());
         kit.spawn(RaftNode.create(world), RaftNode.NAME, DispatcherSelector.fromConfig(RaftNode.DISPATCHER));
         running.put(number, new Running(kit, world.view()));
@@ -81,7 +81,7 @@ final class LockCrashTest {
     @BeforeEach
     void startAll() {
         for (int port : Ports.free(3)) {
-            addresses.add("pekko://raft@127.0.0.1:" + port + "/user/raft");
+            addresses.add("127.0.0.1:" + port);
         }
         List.of(1, 2, 3).forEach(this::start);
         client = connect();
@@ -120,8 +120,7 @@ final class LockCrashTest {
     // end crash
 
     private Connection connect() {
-        Config patient = ConfigFactory.parseString("raft.client.timeout = 30 s").withFallback(ConfigFactory.load());
-        return Connection.open(addresses, new Target("locks", "main"), patient);
+        return Connection.open(ConfigFactory.parseString("raft.client.timeout = 30 s").withFallback(settings(1)));
     }
 
     private Config settings(int number) {

@@ -1,7 +1,7 @@
 package io.balsa.example;
 
-import static io.balsa.example.LockMachine.bytes;
-import static io.balsa.example.LockMachine.text;
+import static io.balsa.example.DoorMachine.bytes;
+import static io.balsa.example.DoorMachine.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.machine.SessionMachine.Origin;
@@ -11,8 +11,8 @@ import java.io.IOException;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 
-final class LockMachineTest {
-    private final LockMachine machine = new LockMachine();
+final class DoorMachineTest {
+    private final DoorMachine machine = new DoorMachine();
 
     // begin unit
     private static final long ANN = 1;
@@ -44,7 +44,7 @@ final class LockMachineTest {
         ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
         machine.snapshot(snapshot);
 
-        LockMachine other = new LockMachine();
+        DoorMachine other = new DoorMachine();
         other.restore(new ByteArrayInputStream(snapshot.toByteArray()));
 
         assertThat(text(other.query(bytes("door")))).isEqualTo("held by ann");

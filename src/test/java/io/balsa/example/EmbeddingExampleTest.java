@@ -1,0 +1,181 @@
+package io.balsa.example;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import io.balsa.Applied;
+import io.balsa.Consistency;
+import io.balsa.Raft;
+import io.balsa.client.Admin;
+import io.balsa.client.BalsaClient;
+import io.balsa.client.ClusterStatus;
+import io.balsa.client.Connection;
+import io.balsa.client.KeptSession;
+import io.balsa.client.LogSubscription;
+import io.balsa.client.RefusedException;
+import io.balsa.config.BadConfigException;
+import io.balsa.it.Ports;
+import io.balsa.machine.NamedMachines;
+import io.balsa.model.LogEntry;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** The programs of the page about embedding. They do the same on a node, a connection and a named machine. */
+@Timeout(120)
+final class EmbeddingExampleTest {
+    private static Config config;
+    private static Raft raft;
+    private static Connection connection;
+
+    @BeforeAll
+    static void start(@TempDir Path folder) {
+        config = ConfigFactory.parseMap(Map.of(
+                "raft.cluster-id", "shop",
+                "raft.node-id", "node-1",
+                "raft.warmup", "off",
+                "raft.client.timeout", "1 m",
+                "raft.data-dir", folder.toString(),
+                "raft.peers.node-1", "127.0.0.1:" + Ports.free()));
+        raft = start(config);
+        connection = Connection.open(config);
+    }
+
+    private static Raft start(Config node) {
+        return Raft.start(node, NamedMachines.of(new Counter()).with("visits", new Counter()));
+    }
+
+    @AfterAll
+    static void stop() {
+        connection.close();
+        raft.close();
+    }
+
+    static Stream<Named<BalsaClient>> clients() {
+        return Stream.of(
+                Named.of("a node", raft),
+                Named.of("a connection", connection),
+                Named.of("a named machine of a node", raft.machine("visits")),
+                Named.of("a named machine of a connection", connection.machine("visits")));
+    }
+
+    @ParameterizedTest
+    @MethodSource("clients")
+    void everyKindOfReadSeesACommand(BalsaClient cluster) {
+        byte[] command = new byte[0];
+        byte[] query = new byte[0];
+        // begin submit
+        CompletionStage<Applied> applied = cluster.submit(command);
+        CompletionStage<byte[]> answer =
+                applied.thenCompose(done -> cluster.read(query)).thenApply(Applied::reply);
+        // end submit
+
+        Applied done = join(applied);
+        assertThat(join(answer)).isEqualTo(done.reply());
+        assertThat(Stream.of(
+                        cluster.read(query, Consistency.LEASE),
+                        cluster.read(query, Duration.ofMinutes(1)),
+                        cluster.await(query, Duration.ofMinutes(1))))
+                .allSatisfy(read -> assertThat(join(read).index()).isGreaterThanOrEqualTo(done.index()))
+                .allSatisfy(read -> assertThat(join(read).reply()).isEqualTo(done.reply()));
+    }
+
+    @Test
+    void eachMachineHasItsOwnState() {
+        byte[] before = join(raft.read(new byte[0])).reply();
+
+        join(connection.machine("visits").submit(new byte[0]));
+
+        assertThat(join(raft.read(new byte[0])).reply()).isEqualTo(before);
+    }
+
+    @ParameterizedTest
+    @MethodSource("clients")
+    void aSubscriptionHasTheCommandsOfItsMachine(BalsaClient cluster) {
+        long from = join(cluster.submit("first".getBytes(UTF_8))).index();
+        BalsaClient other = cluster.equals(raft) || cluster.equals(connection) ? raft.machine("visits") : raft;
+        join(other.submit("of another machine".getBytes(UTF_8)));
+        long last = join(cluster.submit("second".getBytes(UTF_8))).index();
+        List<String> seen = new ArrayList<>();
+        Consumer<byte[]> view = command -> seen.add(new String(command, UTF_8));
+
+        // begin subscribe
+        try (LogSubscription log = cluster.subscribe(from)) {
+            for (long done = 0; done < last; ) {
+                for (LogEntry entry : log.next().toCompletableFuture().join()) {
+                    entry.command().ifPresent(view);
+                    done = entry.index();
+                }
+            }
+        }
+        // end subscribe
+
+        assertThat(seen).containsExactly("first", "second");
+    }
+
+    @Test
+    void aNodeJoinsLeadsAndLeaves() {
+        String address = "127.0.0.1:" + Ports.free();
+        BalsaClient cluster = connection;
+        Config joining = ConfigFactory.parseMap(
+                Map.of("raft.node-id", "node-2", "raft.join", "on", "raft.peers.node-2", address));
+        try (Raft second = start(joining.withFallback(config))) {
+            // begin admin
+            Admin admin = cluster.admin();
+            CompletionStage<ClusterStatus> status = admin.add("node-2", address)
+                    .thenCompose(added -> admin.promote("node-2"))
+                    .thenCompose(promoted -> admin.status());
+            // end admin
+            assertThat(join(status).members()).hasSize(2).allMatch(ClusterStatus.Member::voter);
+
+            join(admin.transferLeadership("node-2"));
+            assertThat(second.isLeader()).isTrue();
+            assertThat(join(second.admin().snapshot("node-1"))).isPositive();
+            join(admin.transferLeadership("node-1"));
+            join(admin.demote("node-2"));
+            assertThat(join(admin.status()).member("node-2").orElseThrow().voter()).isFalse();
+            join(raft.machine("visits").admin().remove("node-2"));
+            assertThat(join(admin.status()).member("node-2")).isEmpty();
+        }
+    }
+
+    @Test
+    void mistakesAreNamed() {
+        assertThatIllegalArgumentException().isThrownBy(Connection::open).withMessageContaining("127.0.0.1:7051");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> Connection.open("localhost"))
+                .withMessageContainingAll("localhost", "HOST:PORT");
+        assertThatExceptionOfType(BadConfigException.class)
+                .isThrownBy(() -> Connection.open(ConfigFactory.empty()))
+                .withMessageContaining("raft.peers");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> KeptSession.open(raft.machine("visits"), Duration.ofSeconds(5)))
+                .withMessageContaining("machine(name)");
+        assertThatExceptionOfType(CompletionException.class)
+                .isThrownBy(() -> join(raft.admin().remove("node-9")))
+                .withCauseInstanceOf(RefusedException.class);
+    }
+
+    private static <T> T join(CompletionStage<T> stage) {
+        return stage.toCompletableFuture().orTimeout(1, TimeUnit.MINUTES).join();
+    }
+}
