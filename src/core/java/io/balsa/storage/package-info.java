@@ -17,7 +17,7 @@
  *
  * <p>A segment is a header and batches of entries. Each batch has a {@code BatchHeader} with a checksum, which chains
  * it to the batch before and says how far the log was synced at that time. The entries have checksums of their own. All
- * formats have a version or magic number; {@code src/site/markdown/compatibility.md} has the rules for changes.
+ * formats have a version or magic number; {@code src/site/markdown/contributing.md} has the steps for changes.
  *
  * <p><b>Syncs.</b> Term and vote are synced before the server sends anything that depends on them. Entries are synced
  * once for each group of batches that the {@link io.balsa.journal.Journal} writes, and acknowledged after that. A
