@@ -1,6 +1,11 @@
 /**
  * Raft for Apache Pekko: a replicated log and state machine as an actor cluster.
  *
+ * <p>Programs begin with {@code BalsaClient}: {@code submit}, {@code read}, {@code subscribe}, {@code admin()} and
+ * {@code machine(name)}. Three classes implement it: {@link io.balsa.Raft} (a node in the program's process), {@code
+ * client.Connection} (a cluster elsewhere) and {@code client.MachineClient} (one named machine). A state machine
+ * implements {@code machine.StateMachine}; locks, elections and shared values are in {@code coordination.Coordination}.
+ *
  * <p>The sources have five modules. Packages are below {@code io.balsa}:
  *
  * <pre>
@@ -57,25 +62,62 @@
  * <p>Where to look, and where to begin a change:
  *
  * <pre>
- * a vote is refused while a leader is heard   role.Role#disturbs, role.Role#onPreVote, role.read.VoterLease
- * a leader steps down                         role.Leader#onHeartbeat (no majority), role.Role#adoptTerm (newer term),
- *                                             role.Leader#reconfigure (removed), role.LeadershipTransfer (on request)
- * a snapshot is due                           machine.snapshot.SnapshotPolicy#isDue
- * a snapshot is cut into chunks               storage.snapshot.SnapshotStore#chunk; role.Replication#sendSnapshot asks
- *                                             for each chunk
- * a session ends                              machine.Sessions: closed, expired, or too many
- * a lock is granted, or lost                  lock.LockTable; client.KeptSession tells the holder of the loss
- * a program waits for a lock                  coordination.Acquisition; coordination.Operation makes a blocking call
- *                                             or a stage of it
- * a program's code is called                  client.CallbackThread (stages), coordination.Listeners (listeners)
- * a Pekko Lease is acquired                   pekko.BalsaLease, on a lock of coordination.AsyncLocks
- * a key expires                               kv.Expiries; role.Leader#appendForExpiry, when no client writes
- * add a verb to the command line              cli.Verbs has the list; cli.KeyValueVerbs is an example
- * add a metric                                http.metrics.NodeMeters; measure.Measures if the core must measure it
- * add a field to a message                    the records in protocol; protocol.GrowingMessagesTest has the rules, and
- *                                             src/site/markdown/compatibility.md the steps
- * add a setting                               reference.conf, config.SettingsReader, config.Settings
- * what must not change on disk                the files listed in the package-info of storage; the tests in released
+ * Elections and replication
+ *   what a server does with a message           role.Role for all roles; then role.Follower#rules, role.Leader#rules,
+ *                                               and so on
+ *   a vote is refused while a leader is heard   role.Role#disturbs, role.Role#onPreVote, role.read.VoterLease
+ *   a leader steps down                         role.Leader#onHeartbeat (no majority), role.Role#adoptTerm (newer
+ *                                               term), role.Leader#reconfigure (removed), role.LeadershipTransfer (on
+ *                                               request), role.StallDetector (slow disk or process)
+ *   which entries a follower gets next          role.Replication, with a role.Progress for each follower
+ *   a peer falls silent                         role.PeerLink
+ *   a learner joins and gets its vote           role.Reconfiguration; role.membership.CatchUp says when it has caught
+ *                                               up, model.Configuration#isLearner who is one
+ *
+ * Disk and snapshots
+ *   a torn tail is cut off after a crash        storage.LogRecovery#cutTornTail, which also tells it from corruption
+ *   conflicting entries are removed             role.Follower#onAppendEntries; on disk storage.Truncation
+ *   the disk is full                            journal.Journal, storage.StorageFullException
+ *   a snapshot is due                           machine.snapshot.SnapshotPolicy#isDue
+ *   a snapshot is cut into chunks               storage.snapshot.SnapshotStore#chunk; role.Replication#sendSnapshot
+ *                                               asks for each chunk, role.SnapshotTransfer limits those in flight
+ *   backup, restore and forced recovery         storage.offline.Backup, storage.offline.ForcedConfiguration
+ *   what must not change on disk                the files listed in the package-info of storage; the tests in released
+ *
+ * Clients and state machines
+ *   a client searches for the leader            client.link.Endpoints; client.delivery.RequestDispatcher probes the
+ *                                               servers and repeats requests
+ *   a repeated command is applied once          machine.Sessions#apply
+ *   a session ends                              machine.Sessions: closed, expired, or too many
+ *   a command finds its named machine           machine.NamedMachines, protocol.MachineAddress
+ *   a subscriber gets entries                   machine.Subscriptions
+ *   a watch learns of a change                  coordination.Watch sends a query that waits in machine.WaitingQueries;
+ *                                               kv.ChangeLog has the changes, machine.Watchable is the interface
+ *   a key expires                               kv.Expiries; role.Leader#appendForExpiry, when no client writes
+ *   a lock is granted with its fence, or lost   lock.LockTable; client.KeptSession renews, and tells the holder of a
+ *                                               loss
+ *   a program waits for a lock                  coordination.Acquisition; coordination.Operation makes a blocking call
+ *                                               or a stage of it
+ *   a Pekko Lease is acquired                   pekko.BalsaLease, on a lock of coordination.AsyncLocks
+ *
+ * Processes, threads and security
+ *   a node starts and stops                     io.balsa.Raft in a program, launcher.Main for bin/node.sh;
+ *                                               role.RaftNode opens the disk and spawns the actors
+ *   which threads exist, and what runs on them  the table in src/site/markdown/architecture.md#threads
+ *   a program's code is called                  client.CallbackThread (stages), coordination.Listeners (listeners)
+ *   TLS identity: a certificate names a node    config.access.CertificateIdentity reads the name,
+ *                                               tls.VerifiedAddresses#verify binds it to an address
+ *   a peer's message is refused                 role.PeerAdmission: other cluster, other data folder, or forged sender
+ *   an HTTP request finds its route             http.RouteTable; http.access.Authenticator checks tokens
+ *   diagnose finds a problem                    show.diagnosis.Diagnosis
+ *
+ * Changes; src/site/markdown/contributing.md has the steps
+ *   add a verb to the command line              cli.Verbs has the list; cli.KeyValueVerbs is an example
+ *   add a key-value operation                   kv.KvCommand
+ *   add a metric                                http.metrics.NodeMeters; measure.Measures if the core must measure it
+ *   add a field to a message                    the records in protocol; protocol.GrowingMessagesTest has the rules
+ *   add a kind of entry                         model.Payload, model.EntryCodec, model.FormatLevel
+ *   add a setting                               reference.conf, config.SettingsReader, config.Settings
  * </pre>
  *
  * <p>A reading order: {@code model} (values), {@code protocol} (messages), {@code role.Role} and the four roles

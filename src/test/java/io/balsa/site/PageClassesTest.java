@@ -11,16 +11,20 @@ import java.util.Optional;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Every class and method that a page names exists under this name. */
+/** Every class and method that a page or the map names exists under this name. */
 final class PageClassesTest {
     /** As in {@code role.Leader#onSubmit}. */
     private static final String QUALIFIED = "`((?:[a-z]+\\.)+[A-Z]\\w+)(?:#(\\w+))?`";
 
     /** As in {@code LeaseReadsTest}. */
     private static final String TEST = "`(\\w+(?:Test|IT))(?:#(\\w+))?`";
+
+    /** As {@link #QUALIFIED}, but without quotes, and not the classes of Pekko. */
+    private static final String IN_MAP = "(?<![\\w.])(?!org\\.)((?:[a-z]+\\.)+[A-Z]\\w+)(?:#(\\w+))?";
 
     @ParameterizedTest
     @CsvSource({
@@ -30,9 +34,17 @@ final class PageClassesTest {
         "guarantees.md, " + TEST
     })
     void everyNamedClassIsThere(String page, String name) throws IOException {
+        assertAllExist(SitePages.read(page), name);
+    }
+
+    @Test
+    void everyClassOfTheMapIsThere() throws IOException {
+        assertAllExist(Files.readString(Path.of("src/core/java/io/balsa/package-info.java")), IN_MAP);
+    }
+
+    private static void assertAllExist(String text, String name) throws IOException {
         List<Path> sources = sources();
-        List<MatchResult> names =
-                Pattern.compile(name).matcher(SitePages.read(page)).results().toList();
+        List<MatchResult> names = Pattern.compile(name).matcher(text).results().toList();
         List<String> missing = new ArrayList<>();
         for (MatchResult named : names) {
             if (!exists(sources, named.group(1), named.group(2))) {
