@@ -61,7 +61,7 @@ public final class KeyValueMachine
         try {
             KvCommand command = KvCommand.decode(bytes);
             return isKnown(command)
-                    ? new KvWriter(state, formatLevel).apply(origin, command, bytes)
+                    ? new KvCommands(state, formatLevel).apply(origin, command, bytes)
                     : KvReply.bytes(Status.MALFORMED);
         } catch (MalformedException e) {
             return KvReply.bytes(Status.MALFORMED);
@@ -92,7 +92,7 @@ public final class KeyValueMachine
     public byte[] query(byte[] bytes) {
         try {
             KvQuery query = withinLog(KvQuery.decode(bytes));
-            return isKnown(query) ? new KvReader(state).answer(query) : KvReply.bytes(Status.MALFORMED);
+            return isKnown(query) ? new KvQueries(state).answer(query) : KvReply.bytes(Status.MALFORMED);
         } catch (MalformedException e) {
             return KvReply.bytes(Status.MALFORMED);
         }

@@ -9,14 +9,14 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /** Applies commands to the state of the key-value machine. */
-final class KvWriter {
+final class KvCommands {
     /** Length of the smallest long as text, with its sign. */
     private static final int LONGEST_NUMBER = 20;
 
     private final KvState state;
     private final int formatLevel;
 
-    KvWriter(KvState state, int formatLevel) {
+    KvCommands(KvState state, int formatLevel) {
         this.state = state;
         this.formatLevel = formatLevel;
     }
@@ -111,7 +111,7 @@ final class KvWriter {
 
     private byte[] increment(Origin origin, KvCommand.Increment increment) {
         try {
-            long present = state.get(increment.key()).map(KvWriter::number).orElse(0L);
+            long present = state.get(increment.key()).map(KvCommands::number).orElse(0L);
             long sum = Math.addExact(present, increment.by());
             byte[] value = Long.toString(sum).getBytes(StandardCharsets.US_ASCII);
             state.replace(origin.index(), increment.key(), value);

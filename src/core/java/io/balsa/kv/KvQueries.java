@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Answers queries from the state of the key-value machine. */
-final class KvReader {
+final class KvQueries {
     /**
      * Largest size of the changes of one entry in a reply. They are never divided, and a reply must fit into a message.
      * A transaction is limited by {@code raft.max-command-size}, but any number of values may expire at one entry.
@@ -19,7 +19,7 @@ final class KvReader {
 
     private final KvState state;
 
-    KvReader(KvState state) {
+    KvQueries(KvState state) {
         this.state = state;
     }
 
