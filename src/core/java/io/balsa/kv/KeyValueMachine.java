@@ -59,10 +59,7 @@ public final class KeyValueMachine
     @Override
     public byte[] apply(Origin origin, byte[] bytes) {
         try {
-            KvCommand command = KvCommand.decode(bytes);
-            return isKnown(command)
-                    ? new KvCommands(state, formatLevel).apply(origin, command, bytes)
-                    : KvReply.bytes(Status.MALFORMED);
+            return new KvCommands(state, formatLevel).apply(origin, KvCommand.decode(bytes), bytes);
         } catch (MalformedException e) {
             return KvReply.bytes(Status.MALFORMED);
         }
@@ -154,12 +151,7 @@ public final class KeyValueMachine
                 : () -> true;
     }
 
-    private boolean isKnown(KvCommand command) {
-        return formatLevel >= FormatLevel.THIRD
-                || !(command instanceof KvCommand.PutExpiring || command instanceof KvCommand.Transaction);
-    }
-
     private boolean isKnown(KvQuery query) {
-        return formatLevel >= FormatLevel.THIRD || !(query instanceof KvQuery.Changes);
+        return KvQuery.Kind.of(query).level() <= formatLevel;
     }
 }

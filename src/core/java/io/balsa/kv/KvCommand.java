@@ -1,9 +1,11 @@
 package io.balsa.kv;
 
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
+import io.balsa.machine.codec.ByteReader;
+import io.balsa.machine.codec.ByteWriter;
+import io.balsa.model.FormatLevel;
 import java.util.List;
 import java.util.Optional;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * A command that changes the key-value machine. It is encoded as the version of the format, the kind, and the
@@ -18,9 +20,7 @@ public sealed interface KvCommand {
     record Put(byte[] key, byte[] value) implements KvCommand {
         @Override
         public byte[] encode() {
-            ByteBuffer out = Format.begin(Format.PUT, Bytes.size(key) + value.length);
-            Bytes.put(out, key);
-            return out.put(value).array();
+            return Kind.PUT.begin().bytes(key).rest(value);
         }
     }
 
@@ -28,7 +28,7 @@ public sealed interface KvCommand {
     record Delete(byte[] key) implements KvCommand {
         @Override
         public byte[] encode() {
-            return Format.begin(Format.DELETE, key.length).put(key).array();
+            return Kind.DELETE.begin().rest(key);
         }
     }
 
@@ -41,11 +41,7 @@ public sealed interface KvCommand {
     record CompareAndSet(byte[] key, Optional<byte[]> expected, byte[] value) implements KvCommand {
         @Override
         public byte[] encode() {
-            ByteBuffer out =
-                    Format.begin(Format.COMPARE_AND_SET, Bytes.size(key) + Bytes.size(expected) + value.length);
-            Bytes.put(out, key);
-            Bytes.put(out, expected);
-            return out.put(value).array();
+            return Kind.COMPARE_AND_SET.begin().bytes(key).optionalBytes(expected).rest(value);
         }
     }
 
@@ -56,9 +52,7 @@ public sealed interface KvCommand {
     record Increment(byte[] key, long by) implements KvCommand {
         @Override
         public byte[] encode() {
-            ByteBuffer out = Format.begin(Format.INCREMENT, Bytes.size(key) + Long.BYTES);
-            Bytes.put(out, key);
-            return out.putLong(by).array();
+            return Kind.INCREMENT.begin().bytes(key).number(by).end();
         }
     }
 
@@ -71,7 +65,7 @@ public sealed interface KvCommand {
 
         @Override
         public byte[] encode() {
-            return Format.begin(Format.APPEND, text.length).put(text).array();
+            return Kind.APPEND.begin().rest(text);
         }
     }
 
@@ -88,9 +82,7 @@ public sealed interface KvCommand {
     record PutExpiring(byte[] key, long ttlMillis, byte[] value) implements KvCommand {
         @Override
         public byte[] encode() {
-            ByteBuffer out = Format.begin(Format.PUT_EXPIRING, Bytes.size(key) + Long.BYTES + value.length);
-            Bytes.put(out, key);
-            return out.putLong(ttlMillis).put(value).array();
+            return Kind.PUT_EXPIRING.begin().bytes(key).number(ttlMillis).rest(value);
         }
     }
 
@@ -115,47 +107,29 @@ public sealed interface KvCommand {
 
         @Override
         public byte[] encode() {
-            List<byte[]> encoded = writes.stream().map(KvCommand::encode).toList();
-            int size = 2 * Integer.BYTES;
-            for (Condition condition : conditions) {
-                size += Bytes.size(condition.key()) + Bytes.size(condition.expected());
-            }
-            for (byte[] write : encoded) {
-                size += Bytes.size(write);
-            }
-            ByteBuffer out = Format.begin(Format.TRANSACTION, size);
-            out.putInt(conditions.size());
-            for (Condition condition : conditions) {
-                Bytes.put(out, condition.key());
-                Bytes.put(out, condition.expected());
-            }
-            out.putInt(encoded.size());
-            encoded.forEach(write -> Bytes.put(out, write));
-            return out.array();
+            return Kind.TRANSACTION
+                    .begin()
+                    .list(conditions, (out, one) -> out.bytes(one.key()).optionalBytes(one.expected()))
+                    .list(writes, (out, write) -> out.bytes(write.encode()))
+                    .end();
         }
 
-        private static Transaction decode(Bytes in) throws MalformedException {
-            List<Condition> conditions = new ArrayList<>();
-            for (int left = count(in); left > 0; left--) {
-                conditions.add(new Condition(in.text(), in.optionalText()));
-            }
-            List<KvCommand> writes = new ArrayList<>();
-            for (int left = count(in); left > 0; left--) {
-                writes.add(decodeWrite(in.text()));
-            }
-            return new Transaction(conditions, writes);
+        private static Transaction read(ByteReader<MalformedException> in) throws MalformedException {
+            return new Transaction(
+                    in.list(count(in), next -> new Condition(next.bytes(), next.optionalBytes())),
+                    in.list(count(in), next -> decodeWrite(next.bytes())));
         }
 
         /** Decodes a write. Checks its kind first, so that nested transactions cannot exhaust the stack. */
         private static KvCommand decodeWrite(byte[] bytes) throws MalformedException {
-            byte kind = Format.kind(Bytes.of(bytes));
-            if (kind != Format.PUT && kind != Format.PUT_EXPIRING && kind != Format.DELETE) {
+            byte kind = new ByteReader<>(bytes, MalformedException::new).afterVersion().octet();
+            if (kind != Kind.PUT.number && kind != Kind.PUT_EXPIRING.number && kind != Kind.DELETE.number) {
                 throw new MalformedException("a command of kind " + kind + " in a transaction");
             }
             return KvCommand.decode(bytes);
         }
 
-        private static int count(Bytes in) throws MalformedException {
+        private static int count(ByteReader<MalformedException> in) throws MalformedException {
             int count = in.integer();
             if (count < 0 || count > MAX_PARTS) {
                 throw new MalformedException(
@@ -172,6 +146,60 @@ public sealed interface KvCommand {
      */
     record Condition(byte[] key, Optional<byte[]> expected) {}
 
+    /**
+     * The table of commands. Code that treats them differently switches over this enum without a default, so the
+     * compiler shows where a new command is missing. The number and the level of a released command never change.
+     *
+     * @hidden
+     */
+    @InternalApi
+    enum Kind {
+        PUT(1, FormatLevel.FIRST, "put", Put.class),
+        DELETE(2, FormatLevel.FIRST, "del", Delete.class),
+        COMPARE_AND_SET(3, FormatLevel.FIRST, "cas", CompareAndSet.class),
+        INCREMENT(4, FormatLevel.FIRST, "incr", Increment.class),
+        APPEND(5, FormatLevel.FIRST, "append", Append.class),
+        PUT_EXPIRING(6, FormatLevel.THIRD, "put", PutExpiring.class),
+        TRANSACTION(7, FormatLevel.THIRD, "txn", Transaction.class);
+
+        private static final Kind[] ALL = values();
+
+        private final int number;
+        private final int level;
+        private final String verb;
+        private final Class<? extends KvCommand> type;
+
+        Kind(int number, int level, String verb, Class<? extends KvCommand> type) {
+            this.number = number;
+            this.level = level;
+            this.verb = verb;
+            this.type = type;
+        }
+
+        public static Kind of(KvCommand command) {
+            for (Kind kind : ALL) {
+                if (kind.type == command.getClass()) {
+                    return kind;
+                }
+            }
+            throw new IllegalStateException("KvCommand.Kind has no constant for " + command.getClass());
+        }
+
+        /** Returns the first format level at which the machine applies the command. */
+        public int level() {
+            return level;
+        }
+
+        /** Returns the name of the command on the command line, in the field {@code op} of HTTP, and in listed logs. */
+        public String verb() {
+            return verb;
+        }
+
+        private ByteWriter begin() {
+            return ByteWriter.ofKind(number);
+        }
+    }
+
     /** Returns the key that the command changes; empty for an {@link Append} and a {@link Transaction}. */
     byte[] key();
 
@@ -183,20 +211,18 @@ public sealed interface KvCommand {
      * @throws MalformedException when the bytes are anything else
      */
     static KvCommand decode(byte[] bytes) throws MalformedException {
-        Bytes in = Bytes.of(bytes);
-        byte kind = Format.kind(in);
-        KvCommand command =
-                switch (kind) {
-                    case Format.PUT -> new Put(in.text(), in.rest());
-                    case Format.DELETE -> new Delete(in.rest());
-                    case Format.COMPARE_AND_SET -> new CompareAndSet(in.text(), in.optionalText(), in.rest());
-                    case Format.INCREMENT -> new Increment(in.text(), in.number());
-                    case Format.APPEND -> new Append(in.rest());
-                    case Format.PUT_EXPIRING -> new PutExpiring(in.text(), in.number(), in.rest());
-                    case Format.TRANSACTION -> Transaction.decode(in);
-                    default -> throw new MalformedException("unknown kind of command " + kind);
-                };
-        in.end();
-        return command;
+        return ByteReader.decode(bytes, MalformedException::new, KvCommand::read);
+    }
+
+    private static KvCommand read(ByteReader<MalformedException> in) throws MalformedException {
+        return switch (in.afterVersion().oneOf(Kind.ALL, kind -> kind.number, "kind of command")) {
+            case PUT -> new Put(in.bytes(), in.rest());
+            case DELETE -> new Delete(in.rest());
+            case COMPARE_AND_SET -> new CompareAndSet(in.bytes(), in.optionalBytes(), in.rest());
+            case INCREMENT -> new Increment(in.bytes(), in.number());
+            case APPEND -> new Append(in.rest());
+            case PUT_EXPIRING -> new PutExpiring(in.bytes(), in.number(), in.rest());
+            case TRANSACTION -> Transaction.read(in);
+        };
     }
 }

@@ -1,6 +1,7 @@
 package io.balsa.kv;
 
 import io.balsa.kv.Expiries.Expiry;
+import io.balsa.kv.KvCommand.Kind;
 import io.balsa.kv.KvReply.Status;
 import io.balsa.machine.SessionMachine.Origin;
 import io.balsa.model.FormatLevel;
@@ -28,35 +29,22 @@ final class KvCommands {
      * @return the encoded reply
      */
     byte[] apply(Origin origin, KvCommand command, byte[] encoded) {
-        if (command instanceof KvCommand.Append) {
-            return KvReply.ofNumber(origin.index()).encode();
-        }
-        if (command instanceof KvCommand.Transaction transaction) {
-            return transaction(origin, transaction, encoded);
-        }
-        Status fault = faultOf(command, origin.session());
+        Kind kind = Kind.of(command);
+        Status fault = kind.level() <= formatLevel ? faultOf(command, origin.session()) : Status.MALFORMED;
         if (fault != Status.OK) {
             return KvReply.bytes(fault);
         }
-        if (command instanceof KvCommand.Delete delete) {
-            return state.remove(origin.index(), delete.key())
-                    ? written(false, encoded)
-                    : KvReply.bytes(Status.NOT_FOUND);
-        }
-        if (command instanceof KvCommand.CompareAndSet compare) {
-            return compareAndSet(origin, compare, encoded);
-        }
-        if (command instanceof KvCommand.Increment increment) {
-            return increment(origin, increment);
-        }
-        return written(write(origin, command), encoded);
+        return switch (kind) {
+            case PUT, PUT_EXPIRING -> written(write(origin, command), encoded);
+            case DELETE -> state.remove(origin.index(), command.key()) ? written(false, encoded) : KvReply.bytes(Status.NOT_FOUND);
+            case COMPARE_AND_SET -> compareAndSet(origin, (KvCommand.CompareAndSet) command, encoded);
+            case INCREMENT -> increment(origin, (KvCommand.Increment) command);
+            case APPEND -> KvReply.ofNumber(origin.index()).encode();
+            case TRANSACTION -> transaction(origin, (KvCommand.Transaction) command, encoded);
+        };
     }
 
     private byte[] transaction(Origin origin, KvCommand.Transaction transaction, byte[] encoded) {
-        Status fault = faultOf(transaction, origin.session());
-        if (fault != Status.OK) {
-            return KvReply.bytes(fault);
-        }
         if (!transaction.conditions().stream().allMatch(this::holds)) {
             return KvReply.bytes(Status.MISMATCH);
         }
@@ -83,8 +71,11 @@ final class KvCommands {
                     : Expiry.after(put.ttlMillis(), origin.time(), put.key());
             return state.put(origin.index(), expiry, put.value());
         }
-        state.remove(origin.index(), command.key());
-        return false;
+        if (command instanceof KvCommand.Delete delete) {
+            state.remove(origin.index(), delete.key());
+            return false;
+        }
+        throw new IllegalStateException("a transaction cannot do a " + Kind.of(command));
     }
 
     /**
@@ -122,7 +113,7 @@ final class KvCommands {
     }
 
     /** Returns the first fault of the parts of a transaction, or {@code OK}. */
-    private static Status faultOf(KvCommand.Transaction transaction, long session) {
+    private static Status faultOfParts(KvCommand.Transaction transaction, long session) {
         for (KvCommand.Condition condition : transaction.conditions()) {
             Status fault = Status.ofKey(condition.key());
             if (fault != Status.OK) {
@@ -138,12 +129,16 @@ final class KvCommands {
         return Status.OK;
     }
 
+    /** Returns {@code OK}, or why the machine refuses a command whatever its state is. */
     private static Status faultOf(KvCommand command, long session) {
+        if (command instanceof KvCommand.Transaction transaction) {
+            return faultOfParts(transaction, session);
+        }
         if (command instanceof KvCommand.PutExpiring put && put.ttlMillis() <= 0) {
             boolean endsWithSession = put.ttlMillis() == 0 && session != 0;
             return endsWithSession ? Status.ofKey(put.key()) : Status.MALFORMED;
         }
-        return Status.ofKey(command.key());
+        return command instanceof KvCommand.Append ? Status.OK : Status.ofKey(command.key());
     }
 
     private static long number(byte[] value) {

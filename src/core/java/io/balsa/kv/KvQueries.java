@@ -25,12 +25,11 @@ final class KvQueries {
 
     /** Returns the encoded reply. */
     byte[] answer(KvQuery query) {
-        if (query instanceof KvQuery.Get get) {
-            return get(get.key());
-        }
-        return query instanceof KvQuery.Changes changes
-                ? changes(changes)
-                : KvReply.ofPage(scan((KvQuery.Scan) query)).encode();
+        return switch (KvQuery.Kind.of(query)) {
+            case GET -> get(((KvQuery.Get) query).key());
+            case SCAN -> KvReply.ofPage(scan((KvQuery.Scan) query)).encode();
+            case CHANGES -> changes((KvQuery.Changes) query);
+        };
     }
 
     private byte[] get(byte[] key) {

@@ -1,8 +1,11 @@
 package io.balsa.kv;
 
-import java.nio.ByteBuffer;
+import io.balsa.machine.codec.ByteReader;
+import io.balsa.machine.codec.ByteWriter;
+import io.balsa.model.FormatLevel;
 import java.util.Arrays;
 import java.util.Optional;
+import org.apache.pekko.annotation.InternalApi;
 
 /** A query to the key-value machine, which changes nothing. It is encoded like a {@link KvCommand}. */
 public sealed interface KvQuery {
@@ -11,7 +14,7 @@ public sealed interface KvQuery {
     record Get(byte[] key) implements KvQuery {
         @Override
         public byte[] encode() {
-            return Format.begin(Format.GET, key.length).put(key).array();
+            return Kind.GET.begin().rest(key);
         }
     }
 
@@ -48,15 +51,12 @@ public sealed interface KvQuery {
         }
 
         boolean covers(byte[] key) {
-            return Bytes.startsWith(key, prefix);
+            return startsWith(key, prefix);
         }
 
         @Override
         public byte[] encode() {
-            ByteBuffer out = Format.begin(Format.SCAN, Bytes.size(prefix) + Bytes.size(after) + Integer.BYTES);
-            Bytes.put(out, prefix);
-            Bytes.put(out, after);
-            return out.putInt(limit).array();
+            return Kind.SCAN.begin().bytes(prefix).optionalBytes(after).integer(limit).end();
         }
     }
 
@@ -80,15 +80,54 @@ public sealed interface KvQuery {
         }
 
         boolean covers(byte[] changed) {
-            return prefix ? Bytes.startsWith(changed, key) : Arrays.equals(changed, key);
+            return prefix ? startsWith(changed, key) : Arrays.equals(changed, key);
         }
 
         @Override
         public byte[] encode() {
-            int size = Bytes.size(key) + Byte.BYTES + Long.BYTES + Integer.BYTES;
-            ByteBuffer out = Format.begin(Format.CHANGES, size);
-            Bytes.put(out, key);
-            return out.put((byte) (prefix ? 1 : 0)).putLong(after).putInt(limit).array();
+            return Kind.CHANGES.begin().bytes(key).flag(prefix).number(after).integer(limit).end();
+        }
+    }
+
+    /**
+     * The table of queries, as {@link KvCommand.Kind} is that of commands.
+     *
+     * @hidden
+     */
+    @InternalApi
+    enum Kind {
+        GET(16, FormatLevel.FIRST, Get.class),
+        SCAN(17, FormatLevel.FIRST, Scan.class),
+        CHANGES(18, FormatLevel.THIRD, Changes.class);
+
+        private static final Kind[] ALL = values();
+
+        private final int number;
+        private final int level;
+        private final Class<? extends KvQuery> type;
+
+        Kind(int number, int level, Class<? extends KvQuery> type) {
+            this.number = number;
+            this.level = level;
+            this.type = type;
+        }
+
+        static Kind of(KvQuery query) {
+            for (Kind kind : ALL) {
+                if (kind.type == query.getClass()) {
+                    return kind;
+                }
+            }
+            throw new IllegalStateException("KvQuery.Kind has no constant for " + query.getClass());
+        }
+
+        /** Returns the first format level at which the machine answers the query. */
+        int level() {
+            return level;
+        }
+
+        private ByteWriter begin() {
+            return ByteWriter.ofKind(number);
         }
     }
 
@@ -100,16 +139,18 @@ public sealed interface KvQuery {
      * @throws MalformedException when the bytes are anything else
      */
     static KvQuery decode(byte[] bytes) throws MalformedException {
-        Bytes in = Bytes.of(bytes);
-        byte kind = Format.kind(in);
-        KvQuery query =
-                switch (kind) {
-                    case Format.GET -> new Get(in.rest());
-                    case Format.SCAN -> new Scan(in.text(), in.optionalText(), in.integer());
-                    case Format.CHANGES -> new Changes(in.text(), in.octet() != 0, in.number(), in.integer());
-                    default -> throw new MalformedException("unknown kind of query " + kind);
-                };
-        in.end();
-        return query;
+        return ByteReader.decode(bytes, MalformedException::new, KvQuery::read);
+    }
+
+    private static KvQuery read(ByteReader<MalformedException> in) throws MalformedException {
+        return switch (in.afterVersion().oneOf(Kind.ALL, kind -> kind.number, "kind of query")) {
+            case GET -> new Get(in.rest());
+            case SCAN -> new Scan(in.bytes(), in.optionalBytes(), in.integer());
+            case CHANGES -> new Changes(in.bytes(), in.octet() != 0, in.number(), in.integer());
+        };
+    }
+
+    private static boolean startsWith(byte[] key, byte[] prefix) {
+        return key.length >= prefix.length && Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length);
     }
 }

@@ -1,7 +1,8 @@
 package io.balsa.kv;
 
+import io.balsa.machine.codec.ByteReader;
+import io.balsa.machine.codec.ByteWriter;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.zip.CRC32C;
@@ -48,7 +49,7 @@ public record KvReply(Status status, byte[] body) {
     public record Pair(byte[] key, byte[] value) {
         /** Returns the size of the pair in a page. */
         int bytes() {
-            return Bytes.size(key) + Bytes.size(value);
+            return 2 * Integer.BYTES + key.length + value.length;
         }
     }
 
@@ -70,7 +71,7 @@ public record KvReply(Status status, byte[] body) {
     public record Change(long index, byte[] key, Optional<byte[]> value) {
         /** Returns the size of the change in a reply. */
         int bytes() {
-            return Long.BYTES + Bytes.size(key) + Bytes.size(value);
+            return Long.BYTES + 2 * Integer.BYTES + key.length + (value.isPresent() ? value.get().length : 0);
         }
     }
 
@@ -135,34 +136,18 @@ public record KvReply(Status status, byte[] body) {
     }
 
     static KvReply ofPage(Page page) {
-        int size = Bytes.size(page.next()) + Integer.BYTES;
-        for (Pair pair : page.pairs()) {
-            size += pair.bytes();
-        }
-        ByteBuffer out = ByteBuffer.allocate(size);
-        Bytes.put(out, page.next());
-        out.putInt(page.pairs().size());
-        for (Pair pair : page.pairs()) {
-            Bytes.put(out, pair.key());
-            Bytes.put(out, pair.value());
-        }
-        return new KvReply(Status.OK, out.array());
+        ByteWriter body = new ByteWriter()
+                .optionalBytes(page.next())
+                .list(page.pairs(), (out, pair) -> out.bytes(pair.key()).bytes(pair.value()));
+        return new KvReply(Status.OK, body.end());
     }
 
     static KvReply ofChanges(Changes page) {
-        int size = Byte.BYTES + Long.BYTES + Integer.BYTES;
-        for (Change change : page.changes()) {
-            size += change.bytes();
-        }
-        ByteBuffer out = ByteBuffer.allocate(size);
-        out.put((byte) ((page.gap() ? Changes.GAP : 0) | (page.more() ? Changes.MORE : 0)));
-        out.putLong(page.next()).putInt(page.changes().size());
-        for (Change change : page.changes()) {
-            out.putLong(change.index());
-            Bytes.put(out, change.key());
-            Bytes.put(out, change.value());
-        }
-        return new KvReply(Status.OK, out.array());
+        ByteWriter body = new ByteWriter()
+                .octet((page.gap() ? Changes.GAP : 0) | (page.more() ? Changes.MORE : 0))
+                .number(page.next())
+                .list(page.changes(), (out, one) -> out.number(one.index()).bytes(one.key()).optionalBytes(one.value()));
+        return new KvReply(Status.OK, body.end());
     }
 
     /** Returns the value, in the reply to a {@link KvQuery.Get}. */
@@ -188,10 +173,7 @@ public record KvReply(Status status, byte[] body) {
      * @throws MalformedException when this is the reply to something else
      */
     public long number() throws MalformedException {
-        Bytes in = Bytes.of(body);
-        long number = in.number();
-        in.end();
-        return number;
+        return ByteReader.decode(body, MalformedException::new, ByteReader::number);
     }
 
     /**
@@ -200,14 +182,10 @@ public record KvReply(Status status, byte[] body) {
      * @throws MalformedException when this is the reply to something else
      */
     public Page page() throws MalformedException {
-        Bytes in = Bytes.of(body);
-        Optional<byte[]> next = in.optionalText();
-        List<Pair> pairs = new ArrayList<>();
-        for (int left = in.integer(); left > 0; left--) {
-            pairs.add(new Pair(in.text(), in.text()));
-        }
-        in.end();
-        return new Page(pairs, next);
+        return ByteReader.decode(body, MalformedException::new, in -> {
+            Optional<byte[]> next = in.optionalBytes();
+            return new Page(in.list(in.integer(), pair -> new Pair(pair.bytes(), pair.bytes())), next);
+        });
     }
 
     /**
@@ -216,15 +194,12 @@ public record KvReply(Status status, byte[] body) {
      * @throws MalformedException when this is the reply to something else
      */
     public Changes changes() throws MalformedException {
-        Bytes in = Bytes.of(body);
-        byte flags = in.octet();
-        long next = in.number();
-        List<Change> changes = new ArrayList<>();
-        for (int left = in.integer(); left > 0; left--) {
-            changes.add(new Change(in.number(), in.text(), in.optionalText()));
-        }
-        in.end();
-        return new Changes(changes, next, (flags & Changes.GAP) != 0, (flags & Changes.MORE) != 0);
+        return ByteReader.decode(body, MalformedException::new, in -> {
+            byte flags = in.octet();
+            long next = in.number();
+            List<Change> changes = in.list(in.integer(), one -> new Change(one.number(), one.bytes(), one.optionalBytes()));
+            return new Changes(changes, next, (flags & Changes.GAP) != 0, (flags & Changes.MORE) != 0);
+        });
     }
 
     public byte[] encode() {
@@ -240,14 +215,8 @@ public record KvReply(Status status, byte[] body) {
      * @throws MalformedException when the status is unknown. The body is not checked
      */
     public static KvReply decode(byte[] bytes) throws MalformedException {
-        Bytes in = Bytes.of(bytes);
-        byte number = in.octet();
-        for (Status status : Status.values()) {
-            if (status.number == number) {
-                return new KvReply(status, in.rest());
-            }
-        }
-        throw new MalformedException("unknown status " + number);
+        ByteReader<MalformedException> in = new ByteReader<>(bytes, MalformedException::new);
+        return new KvReply(in.oneOf(Status.values(), status -> status.number, "status"), in.rest());
     }
 
     private static byte[][] withoutBody() {

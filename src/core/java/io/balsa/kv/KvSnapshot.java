@@ -1,17 +1,14 @@
 package io.balsa.kv;
 
 import io.balsa.kv.Expiries.Expiry;
+import io.balsa.machine.codec.SnapshotInput;
+import io.balsa.machine.codec.SnapshotOutput;
 import io.balsa.model.FormatLevel;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
-import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.List;
 import java.util.zip.CRC32C;
-import java.util.zip.CheckedInputStream;
-import java.util.zip.CheckedOutputStream;
 
 /**
  * The snapshot format of the key-value machine: a magic number, the number of pairs, the pairs sorted by key, and the
@@ -29,20 +26,18 @@ final class KvSnapshot {
 
     static void write(KvState.Frozen state, int formatLevel, OutputStream to) throws IOException {
         boolean withExpiries = formatLevel >= FormatLevel.THIRD;
-        CheckedOutputStream checked = new CheckedOutputStream(to, new CRC32C());
-        DataOutputStream out = new DataOutputStream(checked);
+        SnapshotOutput out = new SnapshotOutput(to);
         out.writeInt(withExpiries ? WITH_EXPIRIES : FIRST);
         out.writeInt(state.pairs().size());
         for (KvReply.Pair pair : state.pairs().pairs()) {
-            write(pair.key(), out);
-            write(pair.value(), out);
+            out.writeWithLength(pair.key());
+            out.writeWithLength(pair.value());
         }
         if (withExpiries) {
             out.writeLong(state.lastChange());
             write(state.expiries(), out);
         }
-        out.writeLong(checked.getChecksum().getValue());
-        out.flush();
+        out.end();
     }
 
     /**
@@ -52,8 +47,7 @@ final class KvSnapshot {
      * @throws IOException when it is damaged or incomplete
      */
     static KvState read(InputStream from, long lastChange) throws IOException {
-        CheckedInputStream checked = new CheckedInputStream(from, new CRC32C());
-        DataInputStream in = new DataInputStream(checked);
+        SnapshotInput in = new SnapshotInput(from, "key-value machine");
         int magic = in.readInt();
         if (magic != FIRST && magic != WITH_EXPIRIES) {
             throw new IOException("no snapshot of this version of the key-value machine");
@@ -61,50 +55,32 @@ final class KvSnapshot {
         Store store = new Store();
         int size = in.readInt();
         for (int i = 0; i < size; i++) {
-            store.put(readText(in), readText(in));
+            store.put(in.readWithLength(), in.readWithLength());
         }
         boolean withExpiries = magic == WITH_EXPIRIES;
         long last = withExpiries ? in.readLong() : lastChange;
         Expiries expiries = withExpiries ? readExpiries(in) : new Expiries();
-        long expected = checked.getChecksum().getValue();
-        if (in.readLong() != expected || store.size() != size) {
-            throw new IOException("the snapshot of the key-value machine is damaged: its checksum does not match");
+        in.end();
+        if (store.size() != size) {
+            throw in.damaged("its number of pairs does not match");
         }
         return new KvState(store, expiries, last);
     }
 
-    private static void write(List<Expiry> expiries, DataOutputStream out) throws IOException {
+    private static void write(List<Expiry> expiries, SnapshotOutput out) throws IOException {
         out.writeInt(expiries.size());
         for (Expiry expiry : expiries) {
-            write(expiry.key(), out);
+            out.writeWithLength(expiry.key());
             out.writeLong(expiry.time());
             out.writeLong(expiry.session());
         }
     }
 
-    private static Expiries readExpiries(DataInputStream in) throws IOException {
+    private static Expiries readExpiries(SnapshotInput in) throws IOException {
         Expiries expiries = new Expiries();
         for (int left = in.readInt(); left > 0; left--) {
-            expiries.put(new Expiry(readText(in), in.readLong(), in.readLong()));
+            expiries.put(new Expiry(in.readWithLength(), in.readLong(), in.readLong()));
         }
         return expiries;
-    }
-
-    private static void write(byte[] text, DataOutputStream out) throws IOException {
-        out.writeInt(text.length);
-        out.write(text);
-    }
-
-    /** Reads a text. Allocates memory only for existing bytes, even if a damaged length is very large. */
-    private static byte[] readText(DataInputStream in) throws IOException {
-        int length = in.readInt();
-        if (length < 0) {
-            throw new IOException("the snapshot of the key-value machine is damaged: a length of " + length);
-        }
-        byte[] text = in.readNBytes(length);
-        if (text.length < length) {
-            throw new EOFException("the snapshot of the key-value machine ends too early");
-        }
-        return text;
     }
 }

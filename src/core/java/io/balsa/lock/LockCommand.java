@@ -1,5 +1,8 @@
 package io.balsa.lock;
 
+import io.balsa.machine.codec.ByteReader;
+import io.balsa.machine.codec.ByteWriter;
+
 /**
  * A command for a lock, a semaphore or an election. Answered with a {@link LockReply}.
  *
@@ -49,14 +52,13 @@ public sealed interface LockCommand {
 
         @Override
         public byte[] encode() {
-            return LockWriter.of(LockReader.ACQUIRE)
+            return ByteWriter.ofKind(LockKinds.ACQUIRE)
                     .text(name)
                     .number(owner)
                     .integer(limit)
                     .integer(permits)
                     .flag(waits)
-                    .rest(value)
-                    .encoded();
+                    .rest(value);
         }
     }
 
@@ -71,7 +73,7 @@ public sealed interface LockCommand {
 
         @Override
         public byte[] encode() {
-            return LockWriter.of(LockReader.RELEASE).text(name).number(owner).encoded();
+            return ByteWriter.ofKind(LockKinds.RELEASE).text(name).number(owner).end();
         }
     }
 
@@ -90,12 +92,12 @@ public sealed interface LockCommand {
 
         @Override
         public byte[] encode() {
-            return LockWriter.of(LockReader.RELEASE_FOR)
+            return ByteWriter.ofKind(LockKinds.RELEASE_FOR)
                     .text(name)
                     .number(session)
                     .number(owner)
                     .flag(held)
-                    .encoded();
+                    .end();
         }
     }
 
@@ -113,11 +115,10 @@ public sealed interface LockCommand {
 
         @Override
         public byte[] encode() {
-            return LockWriter.of(LockReader.ANNOUNCE)
+            return ByteWriter.ofKind(LockKinds.ANNOUNCE)
                     .text(name)
                     .number(owner)
-                    .rest(value)
-                    .encoded();
+                    .rest(value);
         }
     }
 
@@ -125,7 +126,7 @@ public sealed interface LockCommand {
     record Renew() implements LockCommand {
         @Override
         public byte[] encode() {
-            return LockWriter.of(LockReader.RENEW).encoded();
+            return ByteWriter.ofKind(LockKinds.RENEW).end();
         }
     }
 
@@ -137,24 +138,20 @@ public sealed interface LockCommand {
      * @throws LockFormatException when the bytes are anything else
      */
     static LockCommand decode(byte[] bytes) throws LockFormatException {
-        LockReader in = new LockReader(bytes);
-        byte kind = in.kind();
-        try {
-            LockCommand command =
-                    switch (kind) {
-                        case LockReader.ACQUIRE ->
-                            new Acquire(in.text(), in.number(), in.integer(), in.integer(), in.flag(), in.rest());
-                        case LockReader.RELEASE -> new Release(in.text(), in.number());
-                        case LockReader.RELEASE_FOR -> new ReleaseFor(in.text(), in.number(), in.number(), in.flag());
-                        case LockReader.ANNOUNCE -> new Announce(in.text(), in.number(), in.rest());
-                        case LockReader.RENEW -> new Renew();
-                        default -> throw new LockFormatException("unknown kind of command " + kind);
-                    };
-            in.end();
-            return command;
-        } catch (IllegalArgumentException e) {
-            throw new LockFormatException(e.getMessage());
-        }
+        return ByteReader.decode(bytes, LockFormatException::new, LockCommand::read);
+    }
+
+    private static LockCommand read(ByteReader<LockFormatException> in) throws LockFormatException {
+        byte kind = in.afterVersion().octet();
+        return switch (kind) {
+            case LockKinds.ACQUIRE ->
+                new Acquire(in.text(), in.number(), in.integer(), in.integer(), in.flag(), in.rest());
+            case LockKinds.RELEASE -> new Release(in.text(), in.number());
+            case LockKinds.RELEASE_FOR -> new ReleaseFor(in.text(), in.number(), in.number(), in.flag());
+            case LockKinds.ANNOUNCE -> new Announce(in.text(), in.number(), in.rest());
+            case LockKinds.RENEW -> new Renew();
+            default -> throw new LockFormatException("unknown kind of command " + kind);
+        };
     }
 
     private static void checkValue(byte[] value) {

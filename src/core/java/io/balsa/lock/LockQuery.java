@@ -1,5 +1,7 @@
 package io.balsa.lock;
 
+import io.balsa.machine.codec.ByteReader;
+import io.balsa.machine.codec.ByteWriter;
 import java.util.Optional;
 
 /**
@@ -21,7 +23,7 @@ public sealed interface LockQuery {
 
         @Override
         public byte[] encode() {
-            return LockWriter.of(LockReader.GET).text(name).number(knownFence).encoded();
+            return ByteWriter.ofKind(LockKinds.GET).text(name).number(knownFence).end();
         }
     }
 
@@ -40,11 +42,11 @@ public sealed interface LockQuery {
 
         @Override
         public byte[] encode() {
-            return LockWriter.of(LockReader.AWAIT)
+            return ByteWriter.ofKind(LockKinds.AWAIT)
                     .text(name)
                     .number(session)
                     .number(owner)
-                    .encoded();
+                    .end();
         }
     }
 
@@ -79,11 +81,11 @@ public sealed interface LockQuery {
 
         @Override
         public byte[] encode() {
-            return LockWriter.of(LockReader.FIND)
+            return ByteWriter.ofKind(LockKinds.FIND)
                     .text(prefix)
-                    .text(after)
+                    .optionalText(after)
                     .integer(limit)
-                    .encoded();
+                    .end();
         }
     }
 
@@ -95,20 +97,16 @@ public sealed interface LockQuery {
      * @throws LockFormatException when the bytes are anything else
      */
     static LockQuery decode(byte[] bytes) throws LockFormatException {
-        LockReader in = new LockReader(bytes);
-        byte kind = in.kind();
-        try {
-            LockQuery query =
-                    switch (kind) {
-                        case LockReader.GET -> new Get(in.text(), in.number());
-                        case LockReader.AWAIT -> new Await(in.text(), in.number(), in.number());
-                        case LockReader.FIND -> new Find(in.text(), in.optionalText(), in.integer());
-                        default -> throw new LockFormatException("unknown kind of query " + kind);
-                    };
-            in.end();
-            return query;
-        } catch (IllegalArgumentException e) {
-            throw new LockFormatException(e.getMessage());
-        }
+        return ByteReader.decode(bytes, LockFormatException::new, LockQuery::read);
+    }
+
+    private static LockQuery read(ByteReader<LockFormatException> in) throws LockFormatException {
+        byte kind = in.afterVersion().octet();
+        return switch (kind) {
+            case LockKinds.GET -> new Get(in.text(), in.number());
+            case LockKinds.AWAIT -> new Await(in.text(), in.number(), in.number());
+            case LockKinds.FIND -> new Find(in.text(), in.optionalText(), in.integer());
+            default -> throw new LockFormatException("unknown kind of query " + kind);
+        };
     }
 }

@@ -1,5 +1,8 @@
 package io.balsa.lock;
 
+import io.balsa.machine.codec.ByteReader;
+import io.balsa.machine.codec.ByteWriter;
+
 /**
  * The reply to a {@link LockCommand} or a {@link LockQuery.Await}. It is encoded as the status, the fence and the
  * count.
@@ -47,7 +50,7 @@ public record LockReply(Status status, long fence, int count) {
     }
 
     public byte[] encode() {
-        return begin(status).number(fence).integer(count).encoded();
+        return begin(status).number(fence).integer(count).end();
     }
 
     /**
@@ -56,25 +59,16 @@ public record LockReply(Status status, long fence, int count) {
      * @throws LockFormatException when the bytes are anything else
      */
     public static LockReply decode(byte[] bytes) throws LockFormatException {
-        LockReader in = new LockReader(bytes);
-        LockReply reply = new LockReply(status(in), in.number(), in.integer());
-        in.end();
-        return reply;
+        return ByteReader.decode(bytes, LockFormatException::new, in -> new LockReply(status(in), in.number(), in.integer()));
     }
 
     /** Begins a reply or the answer to a query, with its status. */
-    static LockWriter begin(Status status) {
-        return new LockWriter().octet(status.number);
+    static ByteWriter begin(Status status) {
+        return new ByteWriter().octet(status.number);
     }
 
     /** Reads what {@link #begin} has written. */
-    static Status status(LockReader in) throws LockFormatException {
-        byte number = in.octet();
-        for (Status status : Status.values()) {
-            if (status.number == number) {
-                return status;
-            }
-        }
-        throw new LockFormatException("unknown status " + number);
+    static Status status(ByteReader<LockFormatException> in) throws LockFormatException {
+        return in.oneOf(Status.values(), status -> status.number, "status");
     }
 }

@@ -2,17 +2,14 @@ package io.balsa.lock;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
-import java.io.EOFException;
+import io.balsa.machine.codec.SnapshotInput;
+import io.balsa.machine.codec.SnapshotOutput;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.CRC32C;
-import java.util.zip.CheckedInputStream;
-import java.util.zip.CheckedOutputStream;
 
 /**
  * The state of the lock machine, and its format: a magic number, the last fence, the number of names, the names with
@@ -42,16 +39,14 @@ record LockSnapshot(long lastFence, List<SavedLock> locks) {
     record SavedClaim(long session, long owner, int permits, byte[] value, long fence, int count) {}
 
     void write(OutputStream to) throws IOException {
-        CheckedOutputStream checked = new CheckedOutputStream(to, new CRC32C());
-        DataOutputStream out = new DataOutputStream(checked);
+        SnapshotOutput out = new SnapshotOutput(to);
         out.writeInt(MAGIC);
         out.writeLong(lastFence);
         out.writeInt(locks.size());
         for (SavedLock lock : locks) {
             write(lock, out);
         }
-        out.writeLong(checked.getChecksum().getValue());
-        out.flush();
+        out.end();
     }
 
     /**
@@ -60,8 +55,7 @@ record LockSnapshot(long lastFence, List<SavedLock> locks) {
      * @throws IOException when it is damaged or incomplete
      */
     static LockSnapshot read(InputStream from) throws IOException {
-        CheckedInputStream checked = new CheckedInputStream(from, new CRC32C());
-        DataInputStream in = new DataInputStream(checked);
+        SnapshotInput in = new SnapshotInput(from, "lock machine");
         if (in.readInt() != MAGIC) {
             throw new IOException("no snapshot of this version of the lock machine");
         }
@@ -70,53 +64,32 @@ record LockSnapshot(long lastFence, List<SavedLock> locks) {
         for (int left = in.readInt(); left > 0; left--) {
             locks.add(readLock(in));
         }
-        long expected = checked.getChecksum().getValue();
-        if (in.readLong() != expected) {
-            throw new IOException("the snapshot of the lock machine is damaged: its checksum does not match");
-        }
+        in.end();
         return new LockSnapshot(lastFence, locks);
     }
 
-    private static void write(SavedLock lock, DataOutputStream out) throws IOException {
-        write(lock.name().getBytes(UTF_8), out);
+    private static void write(SavedLock lock, SnapshotOutput out) throws IOException {
+        out.writeWithLength(lock.name().getBytes(UTF_8));
         out.writeInt(lock.limit());
         out.writeInt(lock.claims().size());
         for (SavedClaim claim : lock.claims()) {
             out.writeLong(claim.session());
             out.writeLong(claim.owner());
             out.writeInt(claim.permits());
-            write(claim.value(), out);
+            out.writeWithLength(claim.value());
             out.writeLong(claim.fence());
             out.writeInt(claim.count());
         }
     }
 
-    private static SavedLock readLock(DataInputStream in) throws IOException {
-        String name = new String(readBytes(in), UTF_8);
+    private static SavedLock readLock(SnapshotInput in) throws IOException {
+        String name = new String(in.readWithLength(), UTF_8);
         int limit = in.readInt();
         List<SavedClaim> claims = new ArrayList<>();
         for (int left = in.readInt(); left > 0; left--) {
             claims.add(new SavedClaim(
-                    in.readLong(), in.readLong(), in.readInt(), readBytes(in), in.readLong(), in.readInt()));
+                    in.readLong(), in.readLong(), in.readInt(), in.readWithLength(), in.readLong(), in.readInt()));
         }
         return new SavedLock(name, limit, claims);
-    }
-
-    private static void write(byte[] bytes, DataOutputStream out) throws IOException {
-        out.writeInt(bytes.length);
-        out.write(bytes);
-    }
-
-    /** Reads bytes with their length. Allocates memory only for existing bytes, even if a damaged length is large. */
-    private static byte[] readBytes(DataInputStream in) throws IOException {
-        int length = in.readInt();
-        if (length < 0) {
-            throw new IOException("the snapshot of the lock machine is damaged: a length of " + length);
-        }
-        byte[] bytes = in.readNBytes(length);
-        if (bytes.length < length) {
-            throw new EOFException("the snapshot of the lock machine ends too early");
-        }
-        return bytes;
     }
 }

@@ -1,7 +1,8 @@
 package io.balsa.lock;
 
 import io.balsa.lock.LockReply.Status;
-import java.util.ArrayList;
+import io.balsa.machine.codec.ByteReader;
+import io.balsa.machine.codec.ByteWriter;
 import java.util.List;
 import java.util.Optional;
 
@@ -45,9 +46,7 @@ public record LockState(
     public record Page(List<LockState> states, Optional<String> next) {
 
         public byte[] encode() {
-            LockWriter out = LockReply.begin(Status.DONE).text(next).integer(states.size());
-            states.forEach(state -> state.write(out));
-            return out.encoded();
+            return LockReply.begin(Status.DONE).optionalText(next).list(states, LockState::write).end();
         }
 
         /**
@@ -56,14 +55,10 @@ public record LockState(
          * @throws LockFormatException when the bytes are anything else
          */
         public static Page decode(byte[] bytes) throws LockFormatException {
-            LockReader in = opened(bytes);
-            Optional<String> next = in.optionalText();
-            List<LockState> states = new ArrayList<>();
-            for (int left = in.count(); left > 0; left--) {
-                states.add(read(in));
-            }
-            in.end();
-            return new Page(states, next);
+            return ByteReader.decode(bytes, LockFormatException::new, in -> {
+                Optional<String> next = afterStatus(in).optionalText();
+                return new Page(in.list(in.count(), LockState::read), next);
+            });
         }
     }
 
@@ -77,9 +72,7 @@ public record LockState(
     }
 
     public byte[] encode() {
-        LockWriter out = LockReply.begin(Status.DONE);
-        write(out);
-        return out.encoded();
+        return write(LockReply.begin(Status.DONE), this).end();
     }
 
     /**
@@ -88,14 +81,10 @@ public record LockState(
      * @throws LockFormatException when the bytes are anything else
      */
     public static LockState decode(byte[] bytes) throws LockFormatException {
-        LockReader in = opened(bytes);
-        LockState state = read(in);
-        in.end();
-        return state;
+        return ByteReader.decode(bytes, LockFormatException::new, in -> read(afterStatus(in)));
     }
 
-    private static LockReader opened(byte[] bytes) throws LockFormatException {
-        LockReader in = new LockReader(bytes);
+    private static ByteReader<LockFormatException> afterStatus(ByteReader<LockFormatException> in) throws LockFormatException {
         Status status = LockReply.status(in);
         if (status != Status.DONE) {
             throw new LockFormatException("the lock machine has refused the query: " + status);
@@ -103,31 +92,28 @@ public record LockState(
         return in;
     }
 
-    private void write(LockWriter out) {
-        out.text(name).integer(limit).integer(holders.size());
-        for (Holder holder : holders) {
-            out.number(holder.fence)
-                    .integer(holder.permits)
-                    .integer(holder.count)
-                    .bytes(holder.value);
-        }
-        out.integer(holderCount).integer(waiting.size());
-        waiting.forEach(out::bytes);
-        out.integer(waitingCount).number(fence);
+    private static ByteWriter write(ByteWriter out, LockState state) {
+        return out.text(state.name)
+                .integer(state.limit)
+                .list(state.holders, LockState::writeHolder)
+                .integer(state.holderCount)
+                .list(state.waiting, ByteWriter::bytes)
+                .integer(state.waitingCount)
+                .number(state.fence);
     }
 
-    private static LockState read(LockReader in) throws LockFormatException {
-        String name = in.text();
-        int limit = in.integer();
-        List<Holder> holders = new ArrayList<>();
-        for (int left = in.count(); left > 0; left--) {
-            holders.add(new Holder(in.number(), in.integer(), in.integer(), in.bytes()));
-        }
-        int holderCount = in.integer();
-        List<byte[]> waiting = new ArrayList<>();
-        for (int left = in.count(); left > 0; left--) {
-            waiting.add(in.bytes());
-        }
-        return new LockState(name, limit, holders, holderCount, waiting, in.integer(), in.number());
+    private static void writeHolder(ByteWriter out, Holder holder) {
+        out.number(holder.fence).integer(holder.permits).integer(holder.count).bytes(holder.value);
+    }
+
+    private static LockState read(ByteReader<LockFormatException> in) throws LockFormatException {
+        return new LockState(
+                in.text(),
+                in.integer(),
+                in.list(in.count(), one -> new Holder(one.number(), one.integer(), one.integer(), one.bytes())),
+                in.integer(),
+                in.list(in.count(), ByteReader::bytes),
+                in.integer(),
+                in.number());
     }
 }

@@ -10,6 +10,7 @@ import io.balsa.config.NodeConfig;
 import io.balsa.config.Settings;
 import io.balsa.coordination.CoordinationMachines;
 import io.balsa.kv.KvCommand;
+import io.balsa.model.FormatLevel;
 import io.balsa.model.NodeId;
 import io.balsa.protocol.AdminRequest.Members;
 import io.balsa.protocol.MachineAddress;
@@ -72,8 +73,9 @@ final class Gateway {
 
     /** Submits a command for keys and values. Fails if a node of the cluster is too old for it. */
     CompletionStage<Applied> submit(Optional<IdempotencyKey> key, KvCommand command) {
-        boolean known = !(command instanceof KvCommand.PutExpiring || command instanceof KvCommand.Transaction);
-        return known ? submit(key, command.encode()) : submit(CoordinationMachines.KEYS, key, command.encode());
+        return KvCommand.Kind.of(command).level() == FormatLevel.FIRST
+                ? submit(key, command.encode())
+                : submit(CoordinationMachines.KEYS, key, command.encode());
     }
 
     /** Submits a command to one of the {@link CoordinationMachines}. */

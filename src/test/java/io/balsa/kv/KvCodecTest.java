@@ -14,6 +14,10 @@ import org.junit.jupiter.api.Test;
 
 /** Encodes and decodes commands, queries and replies. */
 final class KvCodecTest {
+    private static final byte PUT = 1;
+    private static final byte TRANSACTION = 7;
+    private static final byte SCAN = 17;
+
     private static final byte[] KEY = {1, 2, 3};
     private static final byte[] VALUE = {4, 5};
 
@@ -116,7 +120,7 @@ final class KvCodecTest {
         int level = 2 + 3 * Integer.BYTES;
         ByteBuffer deep = ByteBuffer.allocate(depth * level + nested.length);
         for (int left = depth; left > 0; left--) {
-            deep.put((byte) 1).put(Format.TRANSACTION).putInt(0).putInt(1);
+            deep.put((byte) 1).put(TRANSACTION).putInt(0).putInt(1);
             deep.putInt((left - 1) * level + nested.length);
         }
         malformed(() -> KvCommand.decode(deep.put(nested).array()));
@@ -145,9 +149,9 @@ final class KvCodecTest {
 
     @Test
     void lengthsThatLieAreMalformedAndTakeNoMemory() {
-        malformed(() -> KvCommand.decode(new byte[] {1, Format.PUT, 0x7f, -1, -1, -1, 0}));
-        malformed(() -> KvCommand.decode(new byte[] {1, Format.PUT, -1, -1, -1, -1, 0}));
-        malformed(() -> KvQuery.decode(new byte[] {1, Format.SCAN, 0, 0, 0, 0, -1, -1, -1, -2, 0, 0, 0, 1}));
+        malformed(() -> KvCommand.decode(new byte[] {1, PUT, 0x7f, -1, -1, -1, 0}));
+        malformed(() -> KvCommand.decode(new byte[] {1, PUT, -1, -1, -1, -1, 0}));
+        malformed(() -> KvQuery.decode(new byte[] {1, SCAN, 0, 0, 0, 0, -1, -1, -1, -2, 0, 0, 0, 1}));
     }
 
     @Test

@@ -1,0 +1,14 @@
+/**
+ * The encoding that the built-in state machines share. {@code ByteWriter} and {@code ByteReader} are for commands,
+ * queries and replies; {@code SnapshotOutput} and {@code SnapshotInput} are for snapshots.
+ *
+ * <p>A command or query begins with two bytes: the version of the format, and its kind. Numbers are big endian. Bytes
+ * follow an int with their length, where -1 means none; the last part of a message needs no length. A text is the bytes
+ * of its UTF-8. A list is an int with its size, then its elements.
+ *
+ * <p>Logs and sessions keep these bytes, so none of this may change.
+ */
+@InternalApi
+package io.balsa.machine.codec;
+
+import org.apache.pekko.annotation.InternalApi;
