@@ -24,6 +24,9 @@ import picocli.CommandLine.Parameters;
 
 /** The verbs of the key-value state machine. Keys and values are bytes; arguments are encoded in UTF-8. */
 final class KeyValueVerbs {
+    /** The verbs of this file, in the order of the help. */
+    static final List<Class<?>> ALL = List.of(Put.class, Get.class, Del.class, Cas.class, Incr.class, Scan.class);
+
     private KeyValueVerbs() {}
 
     @Command(name = "put", aliases = "set", description = "Sets the value of a key.")

@@ -22,14 +22,8 @@ import picocli.CommandLine.Parameters;
 
 /** All verbs, and the way from a command line to an exit code: parse the line, run the verb, report a failure. */
 final class Verbs {
-    /** All verbs, in the order of the help. A new verb is added here. */
-    private static final List<Class<?>> VERBS = List.of(
-            KeyValueVerbs.Put.class,
-            KeyValueVerbs.Get.class,
-            KeyValueVerbs.Del.class,
-            KeyValueVerbs.Cas.class,
-            KeyValueVerbs.Incr.class,
-            KeyValueVerbs.Scan.class,
+    /** The verbs that follow those of {@link KeyValueVerbs} in the help. A new verb is added here. */
+    private static final List<Class<?>> OTHER_VERBS = List.of(
             TransactionVerb.class,
             WatchVerb.class,
             LockVerbs.Lock.class,
@@ -50,6 +44,9 @@ final class Verbs {
             Recover.class,
             Help.class,
             Help.Version.class);
+
+    private static final List<Class<?>> VERBS =
+            Stream.concat(KeyValueVerbs.ALL.stream(), OTHER_VERBS.stream()).toList();
 
     /** Names of verbs in the systems before this one. They work, and the help does not list them. */
     private static final Map<String, Class<? extends Verb>> ALIASES = Map.of(

@@ -2,6 +2,7 @@ package io.balsa.http;
 
 import io.balsa.Applied;
 import io.balsa.kv.KvCommand;
+import io.balsa.kv.KvCommand.Kind;
 import io.balsa.kv.KvReply;
 import io.balsa.kv.MalformedException;
 import io.balsa.protocol.reply.ClientReply.SessionOpened;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /**
@@ -72,21 +74,31 @@ final class CommandRoutes {
     private static KvCommand command(JsonBody body, boolean inSession) {
         String op = body.text("op");
         KvCommand command =
-                switch (op) {
-                    case "put" ->
+                switch (kind(op)) {
+                    case PUT, PUT_EXPIRING ->
                         body.has(EXPECTED)
                                 ? compareAndSet(body, inSession)
                                 : value(body, inSession).command();
-                    case "del" -> delete(body);
-                    case "cas" -> compareAndSet(body, inSession);
-                    case "incr" -> new KvCommand.Increment(key(body), body.number("by", 1));
-                    case "append" -> new KvCommand.Append(bytes(body.text("text")));
-                    case "txn" -> transaction(body, inSession);
-                    default ->
-                        throw HttpProblem.of(ProblemType.BAD_REQUEST, "op must be put, del, cas, incr, append or txn");
+                    case DELETE -> delete(body);
+                    case COMPARE_AND_SET -> compareAndSet(body, inSession);
+                    case INCREMENT -> new KvCommand.Increment(key(body), body.number("by", 1));
+                    case APPEND -> new KvCommand.Append(bytes(body.text("text")));
+                    case TRANSACTION -> transaction(body, inSession);
                 };
         body.requireAllRead("op " + op);
         return command;
+    }
+
+    private static Kind kind(String op) {
+        for (Kind kind : Kind.values()) {
+            if (kind.verb().equals(op)) {
+                return kind;
+            }
+        }
+        List<String> ops = Stream.of(Kind.values()).map(Kind::verb).distinct().toList();
+        int last = ops.size() - 1;
+        throw HttpProblem.of(
+                ProblemType.BAD_REQUEST, "op must be " + String.join(", ", ops.subList(0, last)) + " or " + ops.get(last));
     }
 
     private static ValueWrite value(JsonBody body, boolean inSession) {
@@ -144,14 +156,23 @@ final class CommandRoutes {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("ok", true);
         json.put("index", applied.index());
-        if (command instanceof KvCommand.Increment) {
-            json.put("value", number(applied));
-        } else if (command instanceof KvCommand.Append) {
-            number(applied);
-        } else {
-            KeyValueRoutes.written(applied, command.encode());
-        }
+        result(command, applied).ifPresent(value -> json.put("value", value));
         return Responses.json(json);
+    }
+
+    /** Checks that the reply belongs to the command. Returns the field {@code value}, if the answer has one. */
+    private static Optional<?> result(KvCommand command, Applied applied) {
+        return switch (Kind.of(command)) {
+            case INCREMENT -> Optional.of(number(applied));
+            case APPEND -> {
+                number(applied);
+                yield Optional.empty();
+            }
+            case PUT, PUT_EXPIRING, DELETE, COMPARE_AND_SET, TRANSACTION -> {
+                KeyValueRoutes.written(applied, command.encode());
+                yield Optional.empty();
+            }
+        };
     }
 
     private static long number(Applied applied) {

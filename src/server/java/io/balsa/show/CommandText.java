@@ -7,6 +7,7 @@ import io.balsa.kv.MalformedException;
 import io.balsa.lock.LockCommand;
 import io.balsa.lock.LockFormatException;
 import io.balsa.protocol.MachineAddress;
+import java.lang.reflect.RecordComponent;
 import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.stream.Stream;
@@ -57,44 +58,53 @@ record CommandText(String operation, String text, boolean binary) {
 
     static CommandText of(byte[] command) {
         if (!MachineAddress.isIn(command)) {
-            return ofKeys(command).orElseGet(() -> new Words().add(command).of(null));
+            return of(KEYS, command).orElseGet(() -> new Words().add(command).of(null));
         }
         String machine = MachineAddress.name(command);
         byte[] content = MachineAddress.content(command);
-        Optional<CommandText> known =
-                switch (machine) {
-                    case KEYS -> ofKeys(content);
-                    case LOCKS -> ofLocks(content);
-                    case NO_MACHINE -> Optional.of(words("renew"));
-                    default -> Optional.empty();
-                };
-        return known.orElseGet(() -> new Words().add(machine).add(content).of(null));
+        return of(machine, content).orElseGet(() -> new Words().add(machine).add(content).of(null));
     }
 
-    private static Optional<CommandText> ofKeys(byte[] command) {
+    private static Optional<CommandText> of(String machine, byte[] command) {
         try {
-            return Optional.of(of(KvCommand.decode(command)));
-        } catch (MalformedException anotherMachine) {
+            return switch (machine) {
+                case KEYS -> Optional.of(of(KvCommand.decode(command)));
+                case LOCKS -> of(LockCommand.decode(command));
+                case NO_MACHINE -> Optional.of(words("renew"));
+                default -> Optional.empty();
+            };
+        } catch (MalformedException | LockFormatException ofAnotherMachineOrVersion) {
             return Optional.empty();
         }
     }
 
+    /** Most commands are shown as their verb, and then the components of their record in their order. */
     private static CommandText of(KvCommand command) {
+        String verb = KvCommand.Kind.of(command).verb();
         if (command instanceof KvCommand.Append append) {
-            return new Words().add(append.text()).of("append");
-        } else if (command instanceof KvCommand.Put put) {
-            return words("put", put.key(), put.value());
+            return new Words().add(append.text()).of(verb);
         } else if (command instanceof KvCommand.PutExpiring put) {
             String expiry = put.ttlMillis() == 0 ? "until its session ends" : "--ttl " + put.ttlMillis() + "ms";
-            return words("put", put.key(), put.value(), expiry.getBytes(UTF_8));
-        } else if (command instanceof KvCommand.Delete delete) {
-            return words("del", delete.key());
-        } else if (command instanceof KvCommand.CompareAndSet cas) {
-            return words("cas", cas.key(), cas.expected().orElse(ABSENT), cas.value());
-        } else if (command instanceof KvCommand.Increment incr) {
-            return words("incr", incr.key(), Long.toString(incr.by()).getBytes(UTF_8));
+            return words(verb, put.key(), put.value(), expiry.getBytes(UTF_8));
+        } else if (command instanceof KvCommand.Transaction transaction) {
+            return withParts(new Words().add(verb), transaction).of(verb);
         }
-        return of((KvCommand.Transaction) command);
+        try {
+            Words words = new Words().add(verb);
+            for (RecordComponent component : command.getClass().getRecordComponents()) {
+                words.add(word(component.getAccessor().invoke(command)));
+            }
+            return words.of(verb);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("the accessors of a public record are public", e);
+        }
+    }
+
+    private static byte[] word(Object component) {
+        if (component instanceof Optional<?> optional) {
+            return optional.map(CommandText::word).orElse(ABSENT);
+        }
+        return component instanceof byte[] bytes ? bytes : component.toString().getBytes(UTF_8);
     }
 
     private static CommandText words(String operation, byte[]... more) {
@@ -103,8 +113,7 @@ record CommandText(String operation, String text, boolean binary) {
         return words.of(operation);
     }
 
-    private static CommandText of(KvCommand.Transaction transaction) {
-        Words words = new Words().add("txn");
+    private static Words withParts(Words words, KvCommand.Transaction transaction) {
         transaction.conditions().forEach(condition -> condition
                 .expected()
                 .ifPresentOrElse(value -> words.add("--if", condition.key(), value), () -> words.add("--if-absent")
@@ -114,29 +123,26 @@ record CommandText(String operation, String text, boolean binary) {
                 words.add("--put", put.key(), put.value());
             } else if (write instanceof KvCommand.PutExpiring put) {
                 words.add("--put", put.key(), put.value());
+            } else if (write instanceof KvCommand.Delete delete) {
+                words.add("--delete").add(delete.key());
             } else {
-                words.add("--delete").add(write.key());
+                throw new IllegalStateException("a transaction cannot do a " + KvCommand.Kind.of(write));
             }
         }
-        return words.of("txn");
+        return words;
     }
 
-    private static Optional<CommandText> ofLocks(byte[] bytes) {
-        try {
-            LockCommand command = LockCommand.decode(bytes);
-            if (command instanceof LockCommand.Acquire acquire) {
-                String permits = acquire.name() + " " + acquire.permits() + "/" + acquire.limit();
-                return Optional.of(words("acquire", permits.getBytes(UTF_8), acquire.value()));
-            } else if (command instanceof LockCommand.Release release) {
-                return Optional.of(words("release", release.name().getBytes(UTF_8)));
-            } else if (command instanceof LockCommand.ReleaseFor release) {
-                return Optional.of(words("release", release.name().getBytes(UTF_8)));
-            } else if (command instanceof LockCommand.Announce announce) {
-                return Optional.of(words("announce", announce.name().getBytes(UTF_8), announce.value()));
-            }
-            return Optional.of(words("renew"));
-        } catch (LockFormatException newer) {
-            return Optional.empty();
+    private static Optional<CommandText> of(LockCommand command) {
+        if (command instanceof LockCommand.Acquire acquire) {
+            String permits = acquire.name() + " " + acquire.permits() + "/" + acquire.limit();
+            return Optional.of(words("acquire", permits.getBytes(UTF_8), acquire.value()));
+        } else if (command instanceof LockCommand.Release release) {
+            return Optional.of(words("release", release.name().getBytes(UTF_8)));
+        } else if (command instanceof LockCommand.ReleaseFor release) {
+            return Optional.of(words("release", release.name().getBytes(UTF_8)));
+        } else if (command instanceof LockCommand.Announce announce) {
+            return Optional.of(words("announce", announce.name().getBytes(UTF_8), announce.value()));
         }
+        return command instanceof LockCommand.Renew ? Optional.of(words("renew")) : Optional.empty();
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.Consistency;
 import io.balsa.cli.ClientProcess.Result;
 import io.balsa.client.delivery.Freshness;
+import io.balsa.kv.KvCommand;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -12,6 +13,17 @@ import org.junit.jupiter.api.Test;
 final class KeyValueVerbsTest {
     private final InMemoryCluster cluster = new InMemoryCluster();
     private final ClientProcess clientProcess = new ClientProcess(cluster);
+
+    @Test
+    void everyCommandOfTheMachineHasAVerb() {
+        for (KvCommand.Kind kind : KvCommand.Kind.values()) {
+            Result help = kind == KvCommand.Kind.APPEND
+                    ? clientProcess.run("log", kind.verb(), "--help")
+                    : clientProcess.run(kind.verb(), "--help");
+
+            assertThat(help.text()).as("the help of %s", kind).containsPattern("Usage: client.sh (log )?" + kind.verb());
+        }
+    }
 
     @Test
     void putThenGet() {

@@ -9,6 +9,7 @@ import io.balsa.cli.show.Durations;
 import io.balsa.config.NodeConfig;
 import io.balsa.http.browser.HttpAddresses;
 import io.balsa.http.event.EventListener;
+import io.balsa.kv.KvCommand;
 import io.balsa.role.NodeView;
 import io.balsa.site.ApiList;
 import java.io.IOException;
@@ -59,6 +60,13 @@ final class OpenApiTest {
             assertThat(read).as(route.template()).containsExactlyInAnyOrderElementsOf(described);
             assertThat(route.inputs().body()).as(route.template()).isEqualTo(operation.has("requestBody"));
         }
+    }
+
+    @Test
+    void everyCommandOfTheKeyValueMachineIsDescribed() {
+        assertThat(description.at("/components/schemas/command/oneOf"))
+                .map(command -> command.at("/properties/op/const").asText())
+                .hasSameElementsAs(Stream.of(KvCommand.Kind.values()).map(KvCommand.Kind::verb).toList());
     }
 
     @Test

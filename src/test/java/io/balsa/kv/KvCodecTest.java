@@ -49,6 +49,14 @@ final class KvCodecTest {
             new KvQuery.Changes(new byte[0], true, Long.MAX_VALUE, 1));
 
     @Test
+    void everyRecordHasAnExampleHereAndAKindOfItsOwn() {
+        assertThat(COMMANDS).map(KvCommand.Kind::of).containsOnly(KvCommand.Kind.values());
+        assertThat(KvCommand.Kind.values()).hasSameSizeAs(KvCommand.class.getPermittedSubclasses());
+        assertThat(QUERIES).map(KvQuery.Kind::of).containsOnly(KvQuery.Kind.values());
+        assertThat(KvQuery.Kind.values()).hasSameSizeAs(KvQuery.class.getPermittedSubclasses());
+    }
+
+    @Test
     void commandsComeBackAsTheyWere() throws Exception {
         for (KvCommand command : COMMANDS) {
             assertThat(KvCommand.decode(command.encode()))
