@@ -143,8 +143,8 @@ final class ElectVerb extends Verb {
 
     private LockState state(ClientMain client) {
         byte[] query = LockVerbs.addressed(new LockQuery.Get(name, 0));
-        return LockVerbs.decoded(
-                await(client.cluster().query(query, Freshness.of(Consistency.LINEARIZABLE))), LockState::decode);
+        return LockVerbs.state(
+                await(client.cluster().query(query, Freshness.of(Consistency.LINEARIZABLE))));
     }
 
     private void show(ClientMain client) {
@@ -166,7 +166,7 @@ final class ElectVerb extends Verb {
             byte[] query = LockVerbs.addressed(new LockQuery.Get(name, last));
             byte[] answer = throughOutages(client, () -> await(client.cluster().await(query, WatchVerb.WAIT))
                     .reply());
-            LockState state = LockVerbs.decoded(answer, LockState::decode);
+            LockState state = LockVerbs.state(answer);
             if (state.fence() == last) {
                 pause();
             } else {

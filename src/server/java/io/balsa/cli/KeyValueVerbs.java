@@ -4,11 +4,12 @@ import io.balsa.Applied;
 import io.balsa.Consistency;
 import io.balsa.cli.show.Durations;
 import io.balsa.client.delivery.Freshness;
+import io.balsa.coordination.Decoding;
 import io.balsa.kv.KvCommand;
 import io.balsa.kv.KvQuery;
 import io.balsa.kv.KvReply;
-import io.balsa.kv.MalformedException;
 import io.balsa.show.Answer;
+import io.balsa.show.ChangeLine;
 import io.balsa.show.Table;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -173,10 +174,7 @@ final class KeyValueVerbs {
             Table table = new Table("KEY", "VALUE");
             for (KvReply.Pair pair : pairs(client)) {
                 table.row(Answer.readable(pair.key()), Answer.readable(pair.value()));
-                Map<String, Object> entry = new LinkedHashMap<>();
-                Answer.put(entry, "key", "keyEncoding", pair.key());
-                Answer.put(entry, "value", "encoding", pair.value());
-                entries.add(entry);
+                entries.add(ChangeLine.fields(pair));
             }
             Map<String, Object> json = new LinkedHashMap<>();
             json.put("entries", entries);
@@ -197,20 +195,11 @@ final class KeyValueVerbs {
             List<KvReply.Pair> pairs = new ArrayList<>();
             Optional<KvQuery.Scan> next = Optional.of(KvQuery.Scan.of(bytes(prefix)));
             while (next.isPresent() && pairs.size() < limit) {
-                KvReply.Page page = page(readOptions.ask(client, next.get()));
+                KvReply.Page page = decoded(readOptions.ask(client, next.get())::page);
                 pairs.addAll(page.pairs());
                 next = page.next().map(next.get()::after);
             }
             return pairs.subList(0, Math.min(limit, pairs.size()));
-        }
-    }
-
-    /** Returns the pairs in the reply to a {@link KvQuery.Scan}. */
-    static KvReply.Page page(KvReply reply) {
-        try {
-            return reply.page();
-        } catch (MalformedException e) {
-            throw notFromKeyValueMachine(e);
         }
     }
 
@@ -298,11 +287,7 @@ final class KeyValueVerbs {
         }
 
         long number() {
-            try {
-                return reply.number();
-            } catch (MalformedException e) {
-                throw notFromKeyValueMachine(e);
-            }
+            return decoded(reply::number);
         }
     }
 
@@ -331,17 +316,13 @@ final class KeyValueVerbs {
     }
 
     static KvReply reply(byte[] bytes) {
-        try {
-            return KvReply.decode(bytes);
-        } catch (MalformedException e) {
-            throw notFromKeyValueMachine(e);
-        }
+        return decoded(() -> KvReply.decode(bytes));
     }
 
-    static Failure notFromKeyValueMachine(MalformedException malformed) {
-        return new Failure(
+    static <T> T decoded(Decoding<T> decoding) {
+        return Decoding.orThrow(decoding, invalid -> new Failure(
                 ClientExitCode.REFUSED,
-                "the answer is not from the key-value state machine: " + malformed.getMessage(),
-                "use the verbs log, subscribe and status with a cluster that runs another state machine");
+                "the answer is not from the key-value state machine: " + invalid.getMessage(),
+                "use the verbs log, subscribe and status with a cluster that runs another state machine"));
     }
 }

@@ -4,11 +4,11 @@ import io.balsa.cli.show.Durations;
 import io.balsa.client.UnavailableException;
 import io.balsa.coordination.Coordination;
 import io.balsa.coordination.CoordinationMachines;
+import io.balsa.coordination.Decoding;
 import io.balsa.coordination.Held;
 import io.balsa.coordination.SharedSemaphore;
 import io.balsa.coordination.TakenException;
 import io.balsa.lock.LockCommand;
-import io.balsa.lock.LockFormatException;
 import io.balsa.lock.LockQuery;
 import io.balsa.lock.LockState;
 import io.balsa.protocol.MachineAddress;
@@ -166,7 +166,7 @@ final class LockVerbs {
             Optional<LockQuery.Find> next = Optional.of(LockQuery.Find.of(prefix));
             while (next.isPresent()) {
                 byte[] answer = readOptions.ask(client, addressed(next.get()));
-                LockState.Page page = decoded(answer, LockState.Page::decode);
+                LockState.Page page = decoded(() -> LockState.Page.decode(answer));
                 states.addAll(page.states());
                 next = page.next().map(next.get()::after);
             }
@@ -192,9 +192,9 @@ final class LockVerbs {
         }
     }
 
-    /** Decodes the answer of the state machine for locks. */
-    interface Decoder<T> {
-        T decode(byte[] answer) throws LockFormatException;
+    /** Decodes the answer to a {@link LockQuery.Get}. */
+    static LockState state(byte[] answer) {
+        return decoded(() -> LockState.decode(answer));
     }
 
     /**
@@ -202,14 +202,10 @@ final class LockVerbs {
      *
      * @throws Failure when the nodes do not have the state machine for locks
      */
-    static <T> T decoded(byte[] answer, Decoder<T> decoder) {
-        try {
-            return decoder.decode(answer);
-        } catch (LockFormatException unknown) {
-            throw Failure.usage(
-                    "the nodes of this cluster do not know locks",
-                    "upgrade all nodes, and remove raft.format-level from their configuration");
-        }
+    private static <T> T decoded(Decoding<T> decoding) {
+        return Decoding.orThrow(decoding, invalid -> Failure.usage(
+                "the nodes of this cluster do not know locks",
+                "upgrade all nodes, and remove raft.format-level from their configuration"));
     }
 
     /** Returns the bytes of a query to the state machine for locks. */

@@ -4,7 +4,6 @@ import io.balsa.Consistency;
 import io.balsa.client.delivery.Freshness;
 import io.balsa.kv.KvQuery;
 import io.balsa.kv.KvReply;
-import io.balsa.kv.MalformedException;
 import io.balsa.show.ChangeLine;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -100,8 +99,9 @@ final class WatchVerb extends Verb {
         KvQuery.Scan scan = KvQuery.Scan.of(bytes(key == null ? "" : key));
         while (last.isPresent()) {
             byte[] query = scan.after(last.get()).encode();
-            KvReply.Page rest = KeyValueVerbs.page(KeyValueVerbs.reply(throughOutages(
-                    client, () -> await(client.cluster().query(query, Freshness.of(Consistency.LINEARIZABLE))))));
+            KvReply reply = KeyValueVerbs.reply(throughOutages(
+                    client, () -> await(client.cluster().query(query, Freshness.of(Consistency.LINEARIZABLE)))));
+            KvReply.Page rest = KeyValueVerbs.decoded(reply::page);
             for (KvReply.Pair pair : rest.pairs()) {
                 print(client, ChangeLine.of(new KvReply.Change(page.next(), pair.key(), Optional.of(pair.value()))));
             }
@@ -112,10 +112,6 @@ final class WatchVerb extends Verb {
     private static KvReply.Changes changes(ClientMain client, byte[] answer) {
         KvReply reply = KeyValueVerbs.reply(answer);
         KeyValueVerbs.check(client, new LinkedHashMap<>(), reply.status());
-        try {
-            return reply.changes();
-        } catch (MalformedException anotherMachine) {
-            throw KeyValueVerbs.notFromKeyValueMachine(anotherMachine);
-        }
+        return KeyValueVerbs.decoded(reply::changes);
     }
 }

@@ -4,7 +4,6 @@ import io.balsa.Applied;
 import io.balsa.kv.KvCommand;
 import io.balsa.kv.KvCommand.Kind;
 import io.balsa.kv.KvReply;
-import io.balsa.kv.MalformedException;
 import io.balsa.protocol.reply.ClientReply.SessionOpened;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -180,11 +179,7 @@ final class CommandRoutes {
         if (reply.written().isPresent()) {
             throw KeyValueRoutes.keyReused(applied);
         }
-        try {
-            return reply.number();
-        } catch (MalformedException anotherMachine) {
-            throw HttpProblem.of(ProblemType.OTHER_MACHINE, "the answer is not from the key-value state machine");
-        }
+        return KeyValueRoutes.decoded(reply::number);
     }
 
     private CompletionStage<HttpResponse> openSession(RoutedRequest routed) {

@@ -6,11 +6,10 @@ import static io.balsa.http.EntityTags.IF_NONE_MATCH;
 import io.balsa.Applied;
 import io.balsa.Consistency;
 import io.balsa.client.delivery.Freshness;
-import io.balsa.coordination.CoordinationMachines;
+import io.balsa.coordination.Decoding;
 import io.balsa.kv.KvCommand;
 import io.balsa.kv.KvQuery;
 import io.balsa.kv.KvReply;
-import io.balsa.kv.MalformedException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -58,7 +57,7 @@ final class KeyValueRoutes {
         return changed(routed, key)
                 .thenCompose(change -> gateway.read(query, freshness))
                 .thenApply(applied -> {
-                    byte[] value = read(applied, KvReply::value);
+                    byte[] value = answer(applied).value();
                     String tag = EntityTags.tag(value);
                     if (EntityTags.of(routed, IF_MATCH)
                             .filter(tags -> !tags.matchStrongly(tag))
@@ -84,11 +83,7 @@ final class KeyValueRoutes {
                 .isPresent()) {
             throw HttpProblem.of(ProblemType.BAD_REQUEST, "after is for consistency=linearizable");
         }
-        byte[] query = new KvQuery.Changes(key, false, after.getAsLong(), 1).encode();
-        return waiting.handle(
-                routed,
-                limit -> limit.until(
-                        PrefixRoutes::isNews, wait -> gateway.await(CoordinationMachines.KEYS, query, wait)));
+        return PrefixRoutes.awaitChanges(gateway, waiting, routed, new KvQuery.Changes(key, false, after.getAsLong(), 1));
     }
 
     private static Freshness freshness(RoutedRequest routed) {
@@ -144,7 +139,7 @@ final class KeyValueRoutes {
     private CompletionStage<HttpResponse> replace(ValueWrite write, String tag) {
         return gateway.read(new KvQuery.Get(write.key()).encode(), Consistency.LINEARIZABLE)
                 .thenCompose(applied -> {
-                    KvReply present = decoded(applied.reply());
+                    KvReply present = decoded(() -> KvReply.decode(applied.reply()));
                     if (!present.isOk() || !EntityTags.tag(present.value()).equals(tag)) {
                         throw HttpProblem.of(ProblemType.MISMATCH, "the value has another tag, or there is none");
                     }
@@ -270,7 +265,7 @@ final class KeyValueRoutes {
      * @throws HttpProblem unless the state machine has applied the request
      */
     static KvReply checked(byte[] bytes) {
-        KvReply reply = decoded(bytes);
+        KvReply reply = decoded(() -> KvReply.decode(bytes));
         return switch (reply.status()) {
             case OK -> reply;
             case NOT_FOUND -> throw HttpProblem.of(ProblemType.NO_SUCH_KEY, "there is no such key");
@@ -287,31 +282,21 @@ final class KeyValueRoutes {
     }
 
     /**
-     * Reads the answer to a query. A problem, such as a missing key, has the index of the queried state too.
+     * Decodes the answer to a query. A problem, such as a missing key, has the index of the queried state too.
      *
      * @throws HttpProblem unless the state machine has answered the query
      */
-    static <T> T read(Applied applied, ReplyReader<T> reader) {
+    static KvReply answer(Applied applied) {
         try {
-            return reader.read(checked(applied.reply()));
+            return checked(applied.reply());
         } catch (HttpProblem problem) {
             throw problem.at(applied.index());
-        } catch (MalformedException anotherMachine) {
-            throw HttpProblem.of(ProblemType.OTHER_MACHINE, "the answer is not from the key-value state machine");
         }
     }
 
-    /** Reads the body of a reply. */
-    @FunctionalInterface
-    interface ReplyReader<T> {
-        T read(KvReply reply) throws MalformedException;
-    }
-
-    private static KvReply decoded(byte[] bytes) {
-        try {
-            return KvReply.decode(bytes);
-        } catch (MalformedException anotherMachine) {
-            throw HttpProblem.of(ProblemType.OTHER_MACHINE, "the answer is not from the key-value state machine");
-        }
+    static <T> T decoded(Decoding<T> decoding) {
+        return Decoding.orThrow(
+                decoding,
+                invalid -> HttpProblem.of(ProblemType.OTHER_MACHINE, "the answer is not from the key-value state machine"));
     }
 }

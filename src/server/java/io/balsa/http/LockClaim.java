@@ -1,8 +1,8 @@
 package io.balsa.http;
 
 import io.balsa.coordination.CoordinationMachines;
+import io.balsa.coordination.Decoding;
 import io.balsa.lock.LockCommand;
-import io.balsa.lock.LockFormatException;
 import io.balsa.lock.LockQuery;
 import io.balsa.lock.LockReply;
 import io.balsa.lock.LockReply.Status;
@@ -123,11 +123,7 @@ record LockClaim(Gateway gateway, IdempotencyKey key, LockQuery.Await query) {
 
     /** Decodes the reply to a command of the client's session, which may be another command with the same key. */
     private LockReply first(byte[] reply) {
-        try {
-            return LockReply.decode(reply);
-        } catch (LockFormatException another) {
-            throw keyReused();
-        }
+        return Decoding.orThrow(() -> LockReply.decode(reply), another -> keyReused());
     }
 
     private static LockReply decoded(byte[] reply) {

@@ -5,8 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.balsa.Applied;
 import io.balsa.Consistency;
 import io.balsa.coordination.CoordinationMachines;
+import io.balsa.coordination.Decoding;
 import io.balsa.lock.LockCommand;
-import io.balsa.lock.LockFormatException;
 import io.balsa.lock.LockQuery;
 import io.balsa.lock.LockState;
 import io.balsa.show.Answer;
@@ -130,17 +130,7 @@ final class LockRoutes {
     }
 
     /** Decodes an answer of the lock machine. */
-    static <T> T decoded(Decoder<T> decoder) {
-        try {
-            return decoder.decode();
-        } catch (LockFormatException other) {
-            throw new IllegalStateException("the lock machine has given an unknown answer", other);
-        }
-    }
-
-    /** Reads an answer. */
-    @FunctionalInterface
-    interface Decoder<T> {
-        T decode() throws LockFormatException;
+    static <T> T decoded(Decoding<T> decoding) {
+        return Decoding.orThrow(decoding, invalid -> new IllegalStateException("the lock machine has given an unknown answer", invalid));
     }
 }

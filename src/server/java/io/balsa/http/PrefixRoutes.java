@@ -7,7 +7,6 @@ import io.balsa.Consistency;
 import io.balsa.coordination.CoordinationMachines;
 import io.balsa.kv.KvQuery;
 import io.balsa.kv.KvReply;
-import io.balsa.show.Answer;
 import io.balsa.show.ChangeLine;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -43,10 +42,10 @@ final class PrefixRoutes {
     private CompletionStage<HttpResponse> list(RoutedRequest routed) {
         KvQuery.Scan scan = new KvQuery.Scan(prefix(routed), PageToken.read(routed), limit(routed));
         return gateway.read(scan.encode(), Consistency.LINEARIZABLE).thenApply(applied -> {
-            KvReply.Page page = KeyValueRoutes.read(applied, KvReply::page);
+            KvReply.Page page = KeyValueRoutes.decoded(KeyValueRoutes.answer(applied)::page);
             Map<String, Object> json = new LinkedHashMap<>();
             json.put("index", applied.index());
-            json.put("entries", page.pairs().stream().map(PrefixRoutes::fields).toList());
+            json.put("entries", page.pairs().stream().map(ChangeLine::fields).toList());
             json.put(PageToken.NEXT, page.next().map(PageToken::of).orElse(null));
             return Responses.json(json);
         });
@@ -59,22 +58,26 @@ final class PrefixRoutes {
                     "next is for a list of keys; for more changes, send the index of the last answer as after");
         }
         long after = WaitingRequests.after(routed).orElseThrow();
-        byte[] query = new KvQuery.Changes(prefix(routed), true, after, limit(routed)).encode();
+        KvQuery.Changes query = new KvQuery.Changes(prefix(routed), true, after, limit(routed));
+        return awaitChanges(gateway, waiting, routed, query).thenApply(applied -> response(after, applied));
+    }
+
+    /** Asks until there are changes, or the client has waited long enough. */
+    static CompletionStage<Applied> awaitChanges(Gateway gateway, WaitingRequests waiting, RoutedRequest routed, KvQuery.Changes query) {
+        byte[] encoded = query.encode();
         return waiting.handle(
-                        routed,
-                        limit -> limit.until(
-                                PrefixRoutes::isNews, wait -> gateway.await(CoordinationMachines.KEYS, query, wait)))
-                .thenApply(applied -> response(after, applied));
+                routed,
+                limit -> limit.until(PrefixRoutes::isNews, wait -> gateway.await(CoordinationMachines.KEYS, encoded, wait)));
     }
 
     /** Returns whether an answer to a query for changes has any, or cannot have all of them. */
-    static boolean isNews(Applied applied) {
-        KvReply.Changes changes = KeyValueRoutes.read(applied, KvReply::changes);
+    private static boolean isNews(Applied applied) {
+        KvReply.Changes changes = KeyValueRoutes.decoded(KeyValueRoutes.answer(applied)::changes);
         return changes.gap() || !changes.changes().isEmpty();
     }
 
     private static HttpResponse response(long after, Applied applied) {
-        KvReply.Changes changes = KeyValueRoutes.read(applied, KvReply::changes);
+        KvReply.Changes changes = KeyValueRoutes.decoded(KeyValueRoutes.answer(applied)::changes);
         if (changes.gap()) {
             String why = after > applied.index()
                     ? "the cluster has not reached index " + after + ", so it may have been restored or set up anew"
@@ -91,13 +94,6 @@ final class PrefixRoutes {
                         .map(change -> ChangeLine.of(change).json())
                         .toList());
         return Responses.json(json);
-    }
-
-    private static Map<String, Object> fields(KvReply.Pair pair) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        Answer.put(json, "key", "keyEncoding", pair.key());
-        Answer.put(json, "value", "encoding", pair.value());
-        return json;
     }
 
     private static byte[] prefix(RoutedRequest routed) {

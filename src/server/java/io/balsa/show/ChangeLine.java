@@ -37,6 +37,14 @@ public final class ChangeLine {
         return line(fields(index, "gap"), index, "gap", MISSING);
     }
 
+    /** Returns a key and its value as a JSON object, with the names that they have in a change. */
+    public static Map<String, Object> fields(KvReply.Pair pair) {
+        Map<String, Object> json = new LinkedHashMap<>();
+        Answer.put(json, "key", "keyEncoding", pair.key());
+        Answer.put(json, "value", "encoding", pair.value());
+        return json;
+    }
+
     private static Map<String, Object> fields(long index, String operation) {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("index", index);
