@@ -41,7 +41,11 @@ public sealed interface KvCommand {
     record CompareAndSet(byte[] key, Optional<byte[]> expected, byte[] value) implements KvCommand {
         @Override
         public byte[] encode() {
-            return Kind.COMPARE_AND_SET.begin().bytes(key).optionalBytes(expected).rest(value);
+            return Kind.COMPARE_AND_SET
+                    .begin()
+                    .bytes(key)
+                    .optionalBytes(expected)
+                    .rest(value);
         }
     }
 
@@ -122,7 +126,9 @@ public sealed interface KvCommand {
 
         /** Decodes a write. Checks its kind first, so that nested transactions cannot exhaust the stack. */
         private static KvCommand decodeWrite(byte[] bytes) throws MalformedException {
-            byte kind = new ByteReader<>(bytes, MalformedException::new).afterVersion().octet();
+            byte kind = new ByteReader<>(bytes, MalformedException::new)
+                    .afterVersion()
+                    .octet();
             if (kind != Kind.PUT.number && kind != Kind.PUT_EXPIRING.number && kind != Kind.DELETE.number) {
                 throw new MalformedException("a command of kind " + kind + " in a transaction");
             }
@@ -147,10 +153,8 @@ public sealed interface KvCommand {
     record Condition(byte[] key, Optional<byte[]> expected) {}
 
     /**
-     * The table of commands. Code that treats them differently switches over this enum without a default, so the
-     * compiler shows where a new command is missing. The number and the level of a released command never change.
-     *
-     * @hidden
+     * The table of commands; not for programs. Code that treats commands differently switches over this enum without a
+     * default, so the compiler shows where a new one is missing. A released number or level never changes.
      */
     @InternalApi
     enum Kind {

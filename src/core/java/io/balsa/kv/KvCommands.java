@@ -36,7 +36,8 @@ final class KvCommands {
         }
         return switch (kind) {
             case PUT, PUT_EXPIRING -> written(write(origin, command), encoded);
-            case DELETE -> state.remove(origin.index(), command.key()) ? written(false, encoded) : KvReply.bytes(Status.NOT_FOUND);
+            case DELETE ->
+                state.remove(origin.index(), command.key()) ? written(false, encoded) : KvReply.bytes(Status.NOT_FOUND);
             case COMPARE_AND_SET -> compareAndSet(origin, (KvCommand.CompareAndSet) command, encoded);
             case INCREMENT -> increment(origin, (KvCommand.Increment) command);
             case APPEND -> KvReply.ofNumber(origin.index()).encode();

@@ -56,7 +56,12 @@ public sealed interface KvQuery {
 
         @Override
         public byte[] encode() {
-            return Kind.SCAN.begin().bytes(prefix).optionalBytes(after).integer(limit).end();
+            return Kind.SCAN
+                    .begin()
+                    .bytes(prefix)
+                    .optionalBytes(after)
+                    .integer(limit)
+                    .end();
         }
     }
 
@@ -85,15 +90,17 @@ public sealed interface KvQuery {
 
         @Override
         public byte[] encode() {
-            return Kind.CHANGES.begin().bytes(key).flag(prefix).number(after).integer(limit).end();
+            return Kind.CHANGES
+                    .begin()
+                    .bytes(key)
+                    .flag(prefix)
+                    .number(after)
+                    .integer(limit)
+                    .end();
         }
     }
 
-    /**
-     * The table of queries, as {@link KvCommand.Kind} is that of commands.
-     *
-     * @hidden
-     */
+    /** The table of queries, as {@link KvCommand.Kind} is that of commands; not for programs. */
     @InternalApi
     enum Kind {
         GET(16, FormatLevel.FIRST, Get.class),

@@ -146,7 +146,9 @@ public record KvReply(Status status, byte[] body) {
         ByteWriter body = new ByteWriter()
                 .octet((page.gap() ? Changes.GAP : 0) | (page.more() ? Changes.MORE : 0))
                 .number(page.next())
-                .list(page.changes(), (out, one) -> out.number(one.index()).bytes(one.key()).optionalBytes(one.value()));
+                .list(
+                        page.changes(),
+                        (out, one) -> out.number(one.index()).bytes(one.key()).optionalBytes(one.value()));
         return new KvReply(Status.OK, body.end());
     }
 
@@ -197,7 +199,8 @@ public record KvReply(Status status, byte[] body) {
         return ByteReader.decode(body, MalformedException::new, in -> {
             byte flags = in.octet();
             long next = in.number();
-            List<Change> changes = in.list(in.integer(), one -> new Change(one.number(), one.bytes(), one.optionalBytes()));
+            List<Change> changes =
+                    in.list(in.integer(), one -> new Change(one.number(), one.bytes(), one.optionalBytes()));
             return new Changes(changes, next, (flags & Changes.GAP) != 0, (flags & Changes.MORE) != 0);
         });
     }

@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.List;
-import java.util.zip.CRC32C;
 
 /**
  * The snapshot format of the key-value machine: a magic number, the number of pairs, the pairs sorted by key, and the

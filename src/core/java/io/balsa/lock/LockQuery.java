@@ -23,7 +23,10 @@ public sealed interface LockQuery {
 
         @Override
         public byte[] encode() {
-            return ByteWriter.ofKind(LockKinds.GET).text(name).number(knownFence).end();
+            return ByteWriter.ofKind(LockKinds.GET)
+                    .text(name)
+                    .number(knownFence)
+                    .end();
         }
     }
 

@@ -59,7 +59,8 @@ public record LockReply(Status status, long fence, int count) {
      * @throws LockFormatException when the bytes are anything else
      */
     public static LockReply decode(byte[] bytes) throws LockFormatException {
-        return ByteReader.decode(bytes, LockFormatException::new, in -> new LockReply(status(in), in.number(), in.integer()));
+        return ByteReader.decode(
+                bytes, LockFormatException::new, in -> new LockReply(status(in), in.number(), in.integer()));
     }
 
     /** Begins a reply or the answer to a query, with its status. */

@@ -46,7 +46,10 @@ public record LockState(
     public record Page(List<LockState> states, Optional<String> next) {
 
         public byte[] encode() {
-            return LockReply.begin(Status.DONE).optionalText(next).list(states, LockState::write).end();
+            return LockReply.begin(Status.DONE)
+                    .optionalText(next)
+                    .list(states, LockState::write)
+                    .end();
         }
 
         /**
@@ -84,7 +87,8 @@ public record LockState(
         return ByteReader.decode(bytes, LockFormatException::new, in -> read(afterStatus(in)));
     }
 
-    private static ByteReader<LockFormatException> afterStatus(ByteReader<LockFormatException> in) throws LockFormatException {
+    private static ByteReader<LockFormatException> afterStatus(ByteReader<LockFormatException> in)
+            throws LockFormatException {
         Status status = LockReply.status(in);
         if (status != Status.DONE) {
             throw new LockFormatException("the lock machine has refused the query: " + status);

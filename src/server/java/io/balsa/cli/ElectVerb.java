@@ -143,8 +143,7 @@ final class ElectVerb extends Verb {
 
     private LockState state(ClientMain client) {
         byte[] query = LockVerbs.addressed(new LockQuery.Get(name, 0));
-        return LockVerbs.state(
-                await(client.cluster().query(query, Freshness.of(Consistency.LINEARIZABLE))));
+        return LockVerbs.state(await(client.cluster().query(query, Freshness.of(Consistency.LINEARIZABLE))));
     }
 
     private void show(ClientMain client) {

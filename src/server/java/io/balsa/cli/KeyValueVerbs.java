@@ -320,9 +320,11 @@ final class KeyValueVerbs {
     }
 
     static <T> T decoded(Decoding<T> decoding) {
-        return Decoding.orThrow(decoding, invalid -> new Failure(
-                ClientExitCode.REFUSED,
-                "the answer is not from the key-value state machine: " + invalid.getMessage(),
-                "use the verbs log, subscribe and status with a cluster that runs another state machine"));
+        return Decoding.orThrow(
+                decoding,
+                invalid -> new Failure(
+                        ClientExitCode.REFUSED,
+                        "the answer is not from the key-value state machine: " + invalid.getMessage(),
+                        "use the verbs log, subscribe and status with a cluster that runs another state machine"));
     }
 }

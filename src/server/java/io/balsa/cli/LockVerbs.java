@@ -203,9 +203,11 @@ final class LockVerbs {
      * @throws Failure when the nodes do not have the state machine for locks
      */
     private static <T> T decoded(Decoding<T> decoding) {
-        return Decoding.orThrow(decoding, invalid -> Failure.usage(
-                "the nodes of this cluster do not know locks",
-                "upgrade all nodes, and remove raft.format-level from their configuration"));
+        return Decoding.orThrow(
+                decoding,
+                invalid -> Failure.usage(
+                        "the nodes of this cluster do not know locks",
+                        "upgrade all nodes, and remove raft.format-level from their configuration"));
     }
 
     /** Returns the bytes of a query to the state machine for locks. */

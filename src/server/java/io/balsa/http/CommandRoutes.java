@@ -97,7 +97,8 @@ final class CommandRoutes {
         List<String> ops = Stream.of(Kind.values()).map(Kind::verb).distinct().toList();
         int last = ops.size() - 1;
         throw HttpProblem.of(
-                ProblemType.BAD_REQUEST, "op must be " + String.join(", ", ops.subList(0, last)) + " or " + ops.get(last));
+                ProblemType.BAD_REQUEST,
+                "op must be " + String.join(", ", ops.subList(0, last)) + " or " + ops.get(last));
     }
 
     private static ValueWrite value(JsonBody body, boolean inSession) {

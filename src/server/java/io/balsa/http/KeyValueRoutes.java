@@ -83,7 +83,8 @@ final class KeyValueRoutes {
                 .isPresent()) {
             throw HttpProblem.of(ProblemType.BAD_REQUEST, "after is for consistency=linearizable");
         }
-        return PrefixRoutes.awaitChanges(gateway, waiting, routed, new KvQuery.Changes(key, false, after.getAsLong(), 1));
+        return PrefixRoutes.awaitChanges(
+                gateway, waiting, routed, new KvQuery.Changes(key, false, after.getAsLong(), 1));
     }
 
     private static Freshness freshness(RoutedRequest routed) {
@@ -297,6 +298,7 @@ final class KeyValueRoutes {
     static <T> T decoded(Decoding<T> decoding) {
         return Decoding.orThrow(
                 decoding,
-                invalid -> HttpProblem.of(ProblemType.OTHER_MACHINE, "the answer is not from the key-value state machine"));
+                invalid -> HttpProblem.of(
+                        ProblemType.OTHER_MACHINE, "the answer is not from the key-value state machine"));
     }
 }

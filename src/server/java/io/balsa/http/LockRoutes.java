@@ -131,6 +131,8 @@ final class LockRoutes {
 
     /** Decodes an answer of the lock machine. */
     static <T> T decoded(Decoding<T> decoding) {
-        return Decoding.orThrow(decoding, invalid -> new IllegalStateException("the lock machine has given an unknown answer", invalid));
+        return Decoding.orThrow(
+                decoding,
+                invalid -> new IllegalStateException("the lock machine has given an unknown answer", invalid));
     }
 }

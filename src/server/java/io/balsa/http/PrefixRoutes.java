@@ -63,11 +63,13 @@ final class PrefixRoutes {
     }
 
     /** Asks until there are changes, or the client has waited long enough. */
-    static CompletionStage<Applied> awaitChanges(Gateway gateway, WaitingRequests waiting, RoutedRequest routed, KvQuery.Changes query) {
+    static CompletionStage<Applied> awaitChanges(
+            Gateway gateway, WaitingRequests waiting, RoutedRequest routed, KvQuery.Changes query) {
         byte[] encoded = query.encode();
         return waiting.handle(
                 routed,
-                limit -> limit.until(PrefixRoutes::isNews, wait -> gateway.await(CoordinationMachines.KEYS, encoded, wait)));
+                limit -> limit.until(
+                        PrefixRoutes::isNews, wait -> gateway.await(CoordinationMachines.KEYS, encoded, wait)));
     }
 
     /** Returns whether an answer to a query for changes has any, or cannot have all of them. */

@@ -62,7 +62,8 @@ record CommandText(String operation, String text, boolean binary) {
         }
         String machine = MachineAddress.name(command);
         byte[] content = MachineAddress.content(command);
-        return of(machine, content).orElseGet(() -> new Words().add(machine).add(content).of(null));
+        return of(machine, content)
+                .orElseGet(() -> new Words().add(machine).add(content).of(null));
     }
 
     private static Optional<CommandText> of(String machine, byte[] command) {

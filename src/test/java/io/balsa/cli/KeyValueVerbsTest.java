@@ -21,7 +21,9 @@ final class KeyValueVerbsTest {
                     ? clientProcess.run("log", kind.verb(), "--help")
                     : clientProcess.run(kind.verb(), "--help");
 
-            assertThat(help.text()).as("the help of %s", kind).containsPattern("Usage: client.sh (log )?" + kind.verb());
+            assertThat(help.text())
+                    .as("the help of %s", kind)
+                    .containsPattern("Usage: client.sh (log )?" + kind.verb());
         }
     }
 

@@ -66,7 +66,9 @@ final class OpenApiTest {
     void everyCommandOfTheKeyValueMachineIsDescribed() {
         assertThat(description.at("/components/schemas/command/oneOf"))
                 .map(command -> command.at("/properties/op/const").asText())
-                .hasSameElementsAs(Stream.of(KvCommand.Kind.values()).map(KvCommand.Kind::verb).toList());
+                .hasSameElementsAs(Stream.of(KvCommand.Kind.values())
+                        .map(KvCommand.Kind::verb)
+                        .toList());
     }
 
     @Test

@@ -25,7 +25,9 @@ final class KvKindsTest {
             new KvCommand.Increment(KEY, 2), "level 1: 0104000000010a0000000000000002",
             new KvCommand.Append(VALUE), "level 1: 01050b",
             new KvCommand.PutExpiring(KEY, 2, VALUE), "level 3: 0106000000010a00000000000000020b",
-            new KvCommand.Transaction(List.of(new KvCommand.Condition(KEY, Optional.of(VALUE))), List.of(new KvCommand.Delete(KEY))),
+            new KvCommand.Transaction(
+                            List.of(new KvCommand.Condition(KEY, Optional.of(VALUE))),
+                            List.of(new KvCommand.Delete(KEY))),
                     "level 3: 010700000001000000010a000000010b000000010000000301020a");
 
     private static final Map<KvQuery, String> QUERIES = Map.of(
@@ -46,10 +48,12 @@ final class KvKindsTest {
     void aNewOperationHasALevelThatNoReleaseKnows() {
         assertThat(Stream.of(Kind.values()).filter(kind -> kind.level() <= NEWEST_RELEASED))
                 .as("commands at a released level; give a new one a new constant of FormatLevel")
-                .containsExactlyInAnyOrderElementsOf(COMMANDS.keySet().stream().map(Kind::of).toList());
+                .containsExactlyInAnyOrderElementsOf(
+                        COMMANDS.keySet().stream().map(Kind::of).toList());
         assertThat(Stream.of(KvQuery.Kind.values()).filter(kind -> kind.level() <= NEWEST_RELEASED))
                 .as("queries at a released level; give a new one a new constant of FormatLevel")
-                .containsExactlyInAnyOrderElementsOf(QUERIES.keySet().stream().map(KvQuery.Kind::of).toList());
+                .containsExactlyInAnyOrderElementsOf(
+                        QUERIES.keySet().stream().map(KvQuery.Kind::of).toList());
     }
 
     @Test

@@ -51,7 +51,8 @@ public final class ByteReader<E extends Exception> {
     public ByteReader<E> afterVersion() throws E {
         byte version = octet();
         if (version != ByteWriter.VERSION) {
-            throw malformed.apply("version " + version + " of the format, and only " + ByteWriter.VERSION + " is known");
+            throw malformed.apply(
+                    "version " + version + " of the format, and only " + ByteWriter.VERSION + " is known");
         }
         return this;
     }
