@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.balsa.Consistency;
 import io.balsa.client.MachineClient;
-import io.balsa.lock.LockFormatException;
 import io.balsa.lock.LockQuery;
 import io.balsa.lock.LockState;
 import java.util.Objects;
@@ -78,12 +77,8 @@ public final class Election {
     }
 
     private static Optional<Leader> leaderIn(byte[] state) {
-        try {
-            return LockState.decode(state).holders().stream()
-                    .findFirst()
-                    .map(one -> new Leader(new String(one.value(), UTF_8), one.fence()));
-        } catch (LockFormatException e) {
-            throw new IllegalStateException(e);
-        }
+        return Decoding.trusted(() -> LockState.decode(state)).holders().stream()
+                .findFirst()
+                .map(one -> new Leader(new String(one.value(), UTF_8), one.fence()));
     }
 }

@@ -9,7 +9,6 @@ import io.balsa.client.MachineClient;
 import io.balsa.kv.KvCommand;
 import io.balsa.kv.KvQuery;
 import io.balsa.kv.KvReply;
-import io.balsa.kv.MalformedException;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 
@@ -86,18 +85,13 @@ final class KeyClient {
 
     /** Decodes a reply. Throws an exception when the machine has refused the command or query. */
     private static KvReply checked(byte[] bytes) {
-        try {
-            KvReply reply = KvReply.decode(bytes);
-            return switch (reply.status()) {
-                case OK, NOT_FOUND, MISMATCH -> reply;
-                case TOO_LARGE ->
-                    throw new IllegalArgumentException("a key has more than " + KvCommand.MAX_KEY_BYTES + " bytes");
-                case NOT_A_NUMBER ->
-                    throw new ArithmeticException("the value is not a 64-bit integer, or the sum is not");
-                case MALFORMED -> throw new IllegalArgumentException("a key is empty, or a time to live is negative");
-            };
-        } catch (MalformedException e) {
-            throw new IllegalStateException(e);
-        }
+        KvReply reply = Decoding.trusted(() -> KvReply.decode(bytes));
+        return switch (reply.status()) {
+            case OK, NOT_FOUND, MISMATCH -> reply;
+            case TOO_LARGE ->
+                throw new IllegalArgumentException("a key has more than " + KvCommand.MAX_KEY_BYTES + " bytes");
+            case NOT_A_NUMBER -> throw new ArithmeticException("the value is not a 64-bit integer, or the sum is not");
+            case MALFORMED -> throw new IllegalArgumentException("a key is empty, or a time to live is negative");
+        };
     }
 }

@@ -4,7 +4,6 @@ import io.balsa.Applied;
 import io.balsa.client.KeptSession;
 import io.balsa.client.OutcomeUnknownException;
 import io.balsa.lock.LockCommand;
-import io.balsa.lock.LockFormatException;
 import io.balsa.lock.LockReply;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -31,10 +30,6 @@ record OwnClaim(KeptSession session, Wanted wanted, long owner) {
     }
 
     static LockReply decode(Applied applied) {
-        try {
-            return LockReply.decode(applied.reply());
-        } catch (LockFormatException e) {
-            throw new IllegalStateException(e);
-        }
+        return Decoding.trusted(() -> LockReply.decode(applied.reply()));
     }
 }

@@ -2,8 +2,6 @@ package io.balsa.coordination;
 
 import io.balsa.kv.KvCommand;
 import io.balsa.kv.KvQuery;
-import io.balsa.kv.KvReply;
-import io.balsa.kv.MalformedException;
 import java.util.concurrent.CompletionStage;
 
 /** A number for the whole cluster. Each change is applied exactly once. */
@@ -60,14 +58,6 @@ public final class SharedCounter {
     }
 
     private Operation<Long> adding(long amount) {
-        return keys.submit(new KvCommand.Increment(key, amount)).map(SharedCounter::number);
-    }
-
-    private static long number(KvReply reply) {
-        try {
-            return reply.number();
-        } catch (MalformedException e) {
-            throw new IllegalStateException(e);
-        }
+        return keys.submit(new KvCommand.Increment(key, amount)).map(reply -> Decoding.trusted(reply::number));
     }
 }

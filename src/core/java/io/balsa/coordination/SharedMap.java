@@ -3,7 +3,6 @@ package io.balsa.coordination;
 import io.balsa.kv.KvCommand;
 import io.balsa.kv.KvQuery;
 import io.balsa.kv.KvReply;
-import io.balsa.kv.MalformedException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
@@ -227,10 +226,6 @@ public final class SharedMap {
     }
 
     static KvReply.Page page(KvReply reply) {
-        try {
-            return reply.page();
-        } catch (MalformedException e) {
-            throw new IllegalStateException(e);
-        }
+        return Decoding.trusted(reply::page);
     }
 }

@@ -5,7 +5,6 @@ import io.balsa.client.OutcomeUnknownException;
 import io.balsa.client.UnavailableException;
 import io.balsa.kv.KvQuery;
 import io.balsa.kv.KvReply;
-import io.balsa.kv.MalformedException;
 import io.balsa.threads.OwnThreads;
 import io.balsa.threads.TimerThread;
 import io.balsa.threads.Waits;
@@ -265,10 +264,6 @@ public final class Watch implements AutoCloseable {
     }
 
     static KvReply.Changes changes(KvReply reply) {
-        try {
-            return reply.changes();
-        } catch (MalformedException e) {
-            throw new IllegalStateException(e);
-        }
+        return Decoding.trusted(reply::changes);
     }
 }
