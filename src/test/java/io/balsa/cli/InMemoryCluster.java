@@ -69,7 +69,7 @@ final class InMemoryCluster implements Cluster {
     private boolean closed;
 
     InMemoryCluster() {
-        this(FormatLevel.THIRD);
+        this(FormatLevel.NEWEST);
     }
 
     /** Creates a cluster that holds back its format, as one with older nodes does. */
