@@ -59,10 +59,7 @@ public final class KeyValueMachine
     @Override
     public byte[] apply(Origin origin, byte[] bytes) {
         try {
-            KvCommand command = KvCommand.decode(bytes);
-            return isKnown(command)
-                    ? new KvWriter(state, formatLevel).apply(origin, command, bytes)
-                    : KvReply.bytes(Status.MALFORMED);
+            return new KvCommands(state, formatLevel).apply(origin, KvCommand.decode(bytes), bytes);
         } catch (MalformedException e) {
             return KvReply.bytes(Status.MALFORMED);
         }
@@ -92,7 +89,7 @@ public final class KeyValueMachine
     public byte[] query(byte[] bytes) {
         try {
             KvQuery query = withinLog(KvQuery.decode(bytes));
-            return isKnown(query) ? new KvReader(state).answer(query) : KvReply.bytes(Status.MALFORMED);
+            return isKnown(query) ? new KvQueries(state).answer(query) : KvReply.bytes(Status.MALFORMED);
         } catch (MalformedException e) {
             return KvReply.bytes(Status.MALFORMED);
         }
@@ -154,12 +151,7 @@ public final class KeyValueMachine
                 : () -> true;
     }
 
-    private boolean isKnown(KvCommand command) {
-        return formatLevel >= FormatLevel.THIRD
-                || !(command instanceof KvCommand.PutExpiring || command instanceof KvCommand.Transaction);
-    }
-
     private boolean isKnown(KvQuery query) {
-        return formatLevel >= FormatLevel.THIRD || !(query instanceof KvQuery.Changes);
+        return KvQuery.Kind.of(query).level() <= formatLevel;
     }
 }

@@ -70,7 +70,7 @@ final class InMemoryCluster implements Cluster, NodeAdmin {
     private boolean closed;
 
     InMemoryCluster() {
-        this(FormatLevel.THIRD);
+        this(FormatLevel.NEWEST);
     }
 
     /** Creates a cluster that holds back its format, as one with older nodes does. */

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Answers queries from the state of the key-value machine. */
-final class KvReader {
+final class KvQueries {
     /**
      * Largest size of the changes of one entry in a reply. They are never divided, and a reply must fit into a message.
      * A transaction is limited by {@code raft.max-command-size}, but any number of values may expire at one entry.
@@ -19,18 +19,17 @@ final class KvReader {
 
     private final KvState state;
 
-    KvReader(KvState state) {
+    KvQueries(KvState state) {
         this.state = state;
     }
 
     /** Returns the encoded reply. */
     byte[] answer(KvQuery query) {
-        if (query instanceof KvQuery.Get get) {
-            return get(get.key());
-        }
-        return query instanceof KvQuery.Changes changes
-                ? changes(changes)
-                : KvReply.ofPage(scan((KvQuery.Scan) query)).encode();
+        return switch (KvQuery.Kind.of(query)) {
+            case GET -> get(((KvQuery.Get) query).key());
+            case SCAN -> KvReply.ofPage(scan((KvQuery.Scan) query)).encode();
+            case CHANGES -> changes((KvQuery.Changes) query);
+        };
     }
 
     private byte[] get(byte[] key) {
