@@ -1,6 +1,5 @@
 package io.balsa.cli;
 
-import io.balsa.cli.logging.DeferredLog;
 import io.balsa.cli.show.Console;
 import io.balsa.cli.show.Durations;
 import io.balsa.cli.show.Output;
@@ -16,6 +15,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -120,7 +120,8 @@ public final class ClientMain implements Callable<Integer>, Console, AutoCloseab
     public static void main(String... args) {
         Preloading.start();
         NameCache.keepShort();
-        DeferredLog.start();
+        // Before any other thread logs: otherwise SLF4J holds its lines back and prints a warning on standard error.
+        LoggerFactory.getILoggerFactory();
         ClientMain client = ClientMain.of(TerminalContext.ofProcess());
         int code = Verbs.execute(client, args);
         client.close();
