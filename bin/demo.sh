@@ -31,7 +31,7 @@ trap 'exit 130' HUP INT TERM
     -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xshare:auto \
     -XX:+IgnoreUnrecognizedVMOptions --sun-misc-unsafe-memory-access=allow \
     -Dlogback.configurationFile="$home/conf/logback-client.xml" \
-    -cp "$lib/*" io.balsa.cli.demo.Demo --home "$home" --folder "$folder" "$@" &
+    -cp "$lib/*" io.balsa.cli.local.Demo --home "$home" --folder "$folder" "$@" &
 # Runs in the background, because a shell that waits for a background process can be interrupted.
 demo=$!
 code=0

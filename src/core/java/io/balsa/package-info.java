@@ -71,7 +71,7 @@
  * a Pekko Lease is acquired                   pekko.BalsaLease, on a lock of coordination.AsyncLocks
  * a key expires                               kv.Expiries; role.Leader#appendForExpiry, when no client writes
  * add a verb to the command line              cli.Verbs has the list; cli.KeyValueVerbs is an example
- * add a metric                                http.metrics.NodeMeters; measure.Measures if the core must measure it
+ * add a metric                                http.NodeMeters; measure.Measures if the core must measure it
  * add a field to a message                    the records in protocol; protocol.GrowingMessagesTest has the rules, and
  *                                             src/site/markdown/compatibility.md the steps
  * add a setting                               reference.conf, config.SettingsReader, config.Settings

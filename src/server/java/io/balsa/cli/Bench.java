@@ -1,7 +1,5 @@
 package io.balsa.cli;
 
-import io.balsa.cli.load.ClosedLoop;
-import io.balsa.cli.load.LoadResult;
 import io.balsa.kv.KvCommand;
 import io.balsa.show.Answer;
 import java.nio.charset.StandardCharsets;

@@ -1,13 +1,12 @@
 package io.balsa.cli;
 
-import io.balsa.cli.show.Console;
-import io.balsa.cli.show.Durations;
-import io.balsa.cli.show.Output;
 import io.balsa.config.ClientConfig;
 import io.balsa.config.InstalledFile;
 import io.balsa.config.host.NameCache;
 import io.balsa.config.system.Preloading;
 import io.balsa.show.Answer;
+import io.balsa.show.Console;
+import io.balsa.show.Output;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;

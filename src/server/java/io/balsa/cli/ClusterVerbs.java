@@ -1,6 +1,5 @@
 package io.balsa.cli;
 
-import io.balsa.cli.show.Durations;
 import io.balsa.measure.ProgramInfo;
 import io.balsa.protocol.reply.AdminReply.Status;
 import io.balsa.protocol.reply.AdminReply.Transferred.Refusal;

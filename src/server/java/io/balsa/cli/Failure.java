@@ -2,11 +2,11 @@ package io.balsa.cli;
 
 import com.typesafe.config.ConfigException;
 import io.balsa.cli.offline.OfflineFailure;
-import io.balsa.cli.show.Output;
 import io.balsa.client.OutcomeUnknownException;
 import io.balsa.client.RefusedException;
 import io.balsa.client.UnavailableException;
 import io.balsa.config.BadConfigException;
+import io.balsa.show.Output;
 import java.util.Objects;
 import java.util.stream.Collectors;
 

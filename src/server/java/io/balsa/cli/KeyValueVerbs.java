@@ -2,7 +2,6 @@ package io.balsa.cli;
 
 import io.balsa.Applied;
 import io.balsa.Consistency;
-import io.balsa.cli.show.Durations;
 import io.balsa.client.delivery.Freshness;
 import io.balsa.kv.KvCommand;
 import io.balsa.kv.KvQuery;

@@ -1,6 +1,5 @@
 package io.balsa.cli;
 
-import io.balsa.cli.show.Durations;
 import io.balsa.client.UnavailableException;
 import io.balsa.coordination.Coordination;
 import io.balsa.coordination.CoordinationMachines;

@@ -2,7 +2,6 @@ package io.balsa.cli;
 
 import io.balsa.cli.KeyValueVerbs.AppliedCommand;
 import io.balsa.cli.offline.LogTools;
-import io.balsa.cli.show.Output;
 import io.balsa.client.Delivered;
 import io.balsa.coordination.CoordinationMachines;
 import io.balsa.kv.KvCommand;
@@ -18,6 +17,7 @@ import io.balsa.show.Answer;
 import io.balsa.show.ClusterView;
 import io.balsa.show.EntryLine;
 import io.balsa.show.LogListing;
+import io.balsa.show.Output;
 import io.balsa.show.Table;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,6 +1,5 @@
 package io.balsa.cli;
 
-import io.balsa.cli.show.JoinConfig;
 import io.balsa.config.PeerAddress;
 import io.balsa.config.PeerList;
 import io.balsa.protocol.AdminRequest.Members;

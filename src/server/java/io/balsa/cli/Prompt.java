@@ -1,7 +1,5 @@
 package io.balsa.cli;
 
-import io.balsa.cli.typing.HistoryFile;
-import io.balsa.cli.typing.Suggestions;
 import io.balsa.threads.TimerThread;
 import java.io.BufferedReader;
 import java.io.IOException;

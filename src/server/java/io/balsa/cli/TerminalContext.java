@@ -1,6 +1,6 @@
 package io.balsa.cli;
 
-import io.balsa.cli.show.Output;
+import io.balsa.show.Output;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.InputStream;

@@ -1,8 +1,8 @@
 package io.balsa.cli;
 
-import io.balsa.cli.show.Output;
 import io.balsa.kv.KvCommand;
 import io.balsa.show.Answer;
+import io.balsa.show.Output;
 import io.balsa.threads.OwnThreads;
 import java.io.IOException;
 import java.io.InputStream;

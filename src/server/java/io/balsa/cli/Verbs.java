@@ -2,9 +2,8 @@ package io.balsa.cli;
 
 import io.balsa.cli.offline.BackupTools;
 import io.balsa.cli.offline.Recover;
-import io.balsa.cli.show.Output;
-import io.balsa.cli.typing.UnknownOption;
 import io.balsa.measure.ProgramInfo;
+import io.balsa.show.Output;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;

@@ -18,8 +18,8 @@
  *       scripts may use.
  * </ol>
  *
- * <p>The packages below: {@code offline} (verbs for data folders and backups), {@code typing} (completion and history
- * of the prompt), {@code load} (the load of {@code bench}), {@code demo} and {@code local} ({@code bin/demo.sh}).
+ * <p>The packages below: {@code offline} (verbs for data folders and backups) and {@code local} (clusters of processes
+ * on this machine, and {@code bin/demo.sh}).
  */
 @InternalApi
 package io.balsa.cli;

@@ -1,7 +1,6 @@
 package io.balsa.http;
 
 import io.balsa.config.NodeConfig;
-import io.balsa.http.event.EventListener;
 import io.balsa.kv.KeyValueMachine;
 import io.balsa.machine.NamedMachines;
 import io.balsa.protocol.RaftMessage;

@@ -1,9 +1,5 @@
 package io.balsa.http;
 
-import io.balsa.http.connection.ConnectionStage;
-import io.balsa.http.connection.PekkoStages;
-import io.balsa.http.event.EventReader;
-import io.balsa.http.event.EventRing;
 import io.balsa.show.Json;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

@@ -1,7 +1,5 @@
 package io.balsa.http;
 
-import io.balsa.http.health.Health;
-import io.balsa.http.metrics.NodeMeters;
 import io.balsa.protocol.reply.AdminReply.Status;
 import io.balsa.role.NodeView;
 import java.nio.charset.StandardCharsets;

@@ -78,7 +78,7 @@ record Route(
         return new Route(method, template, least, other, handler);
     }
 
-    /** Returns this route for administrators only. {@link io.balsa.http.access.AuditLog} records their requests. */
+    /** Returns this route for administrators only. {@link AuditLog} records their requests. */
     Route forAdministrators() {
         return new Route(method, template, Optional.of(CertificateIdentity.Kind.ADMIN), inputs, handler);
     }

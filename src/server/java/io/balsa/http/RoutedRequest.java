@@ -1,7 +1,6 @@
 package io.balsa.http;
 
 import io.balsa.config.HttpSettings;
-import io.balsa.http.connection.PekkoStages;
 import io.balsa.show.DurationText;
 import java.time.Duration;
 import java.util.ArrayList;

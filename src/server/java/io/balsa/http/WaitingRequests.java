@@ -1,6 +1,5 @@
 package io.balsa.http;
 
-import io.balsa.http.connection.ConnectionStage;
 import io.balsa.protocol.ClientRequest;
 import java.time.Duration;
 import java.util.OptionalLong;

@@ -1,6 +1,6 @@
 package io.balsa.launcher;
 
-import io.balsa.cli.typing.UnknownOption;
+import io.balsa.cli.UnknownOption;
 import io.balsa.config.NodeConfig;
 import io.balsa.config.Settings;
 import io.balsa.config.host.NameCache;

@@ -9,6 +9,7 @@
  *   <li>{@code MemberList}, {@code Followers}, {@code EntryLine} and {@code EffectiveConfig} each turn one subject into
  *       an answer.
  *   <li>{@code diagnosis} finds problems of a cluster, for {@code client.sh diagnose}.
+ *   <li>{@code Output} and {@code Console} print answers, for the verbs of both {@code cli} and {@code cli.offline}.
  * </ul>
  *
  * <p>Field names in JSON are part of the API: programs read them.

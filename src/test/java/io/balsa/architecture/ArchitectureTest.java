@@ -69,7 +69,7 @@ final class ArchitectureTest {
                             "show",
                             "tls",
                             "measure")),
-            Map.entry("cli.offline", List.of("cli.show", "config", "kv", "storage", "show")),
+            Map.entry("cli.offline", List.of("config", "kv", "storage", "show")),
             Map.entry(
                     "http",
                     List.of(

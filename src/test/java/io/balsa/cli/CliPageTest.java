@@ -2,7 +2,7 @@ package io.balsa.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.cli.show.Output;
+import io.balsa.show.Output;
 import io.balsa.site.ApiList;
 import io.balsa.site.SitePages;
 import java.io.ByteArrayOutputStream;

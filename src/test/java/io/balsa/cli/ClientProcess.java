@@ -1,6 +1,6 @@
 package io.balsa.cli;
 
-import io.balsa.cli.show.Output;
+import io.balsa.show.Output;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

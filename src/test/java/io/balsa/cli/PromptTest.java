@@ -2,9 +2,8 @@ package io.balsa.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.cli.show.Output;
-import io.balsa.cli.typing.HistoryFile;
 import io.balsa.client.UnavailableException;
+import io.balsa.show.Output;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;

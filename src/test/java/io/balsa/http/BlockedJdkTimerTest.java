@@ -2,7 +2,6 @@ package io.balsa.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.http.event.EventRing;
 import io.balsa.model.EntryId;
 import io.balsa.protocol.reply.AdminReply.Status;
 import io.balsa.show.ClusterView;

@@ -1,4 +1,7 @@
-/** Clusters of real processes on this machine, for programs that kill and restart their nodes. */
+/**
+ * Clusters of real processes on this machine, for programs that kill and restart their nodes, such as
+ * {@code bin/demo.sh}.
+ */
 @InternalApi
 package io.balsa.cli.local;
 

@@ -1,8 +1,8 @@
 package io.balsa.cli.offline;
 
 import io.balsa.cli.offline.OfflineFailure.Kind;
-import io.balsa.cli.show.Console;
 import io.balsa.show.Answer;
+import io.balsa.show.Console;
 import io.balsa.show.EntryLine;
 import io.balsa.storage.CorruptionException;
 import io.balsa.storage.Disk;

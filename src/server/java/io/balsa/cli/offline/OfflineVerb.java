@@ -1,6 +1,6 @@
 package io.balsa.cli.offline;
 
-import io.balsa.cli.show.Console;
+import io.balsa.show.Console;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;

@@ -1,0 +1,42 @@
+package io.balsa.cli;
+
+import io.balsa.show.Answer;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.NavigableMap;
+
+/** Writes the configuration file of a node that is to join a cluster. */
+final class JoinConfig {
+    private static final String HEAD = """
+            # Save this as conf/%1$s.conf, and start the node with bin/node.sh conf/%1$s.conf. Add the other
+            # settings that the files of the other nodes have, for example the timing.
+            raft {
+              cluster-id = "%2$s"
+              group = "%3$s"
+              node-id = "%1$s"
+              join = on
+              peers {
+            """;
+
+    private JoinConfig() {}
+
+    /**
+     * Returns the file, ready to be saved.
+     *
+     * @param peers addresses of the members and of the node itself, by their ids
+     */
+    static Answer of(String cluster, String group, String id, NavigableMap<String, String> peers) {
+        StringBuilder file = new StringBuilder(HEAD.formatted(id, cluster, group));
+        peers.forEach((name, address) -> file.append("    \"")
+                .append(name)
+                .append("\" = \"")
+                .append(address)
+                .append("\"\n"));
+        file.append("  }\n}");
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("id", id);
+        json.put("address", peers.get(id));
+        json.put("config", file.toString());
+        return Answer.of(json, file.toString());
+    }
+}

@@ -1,0 +1,117 @@
+package io.balsa.http;
+
+import io.balsa.config.HttpSettings;
+import io.balsa.config.access.CertificateIdentity;
+import io.balsa.config.access.ReloadedFiles;
+import io.balsa.config.access.TokenFile;
+import io.balsa.config.access.UnusableFileException;
+import io.balsa.tls.PeerCertificate;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import org.apache.pekko.http.javadsl.model.HttpHeader;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.headers.TlsSessionInfo;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Authenticates the sender of a request by token or certificate, and checks the sender's role. Thread-safe. */
+final class Authenticator {
+    private static final String SCHEME = "Bearer ";
+    private static final Logger LOG = LoggerFactory.getLogger(Authenticator.class);
+
+    private final HttpSettings.Access access;
+    private final InstantSource clock;
+    private final Optional<ReloadedFiles<TokenFile>> tokens;
+
+    /**
+     * @throws UnusableFileException when the file of tokens cannot be used
+     */
+    Authenticator(HttpSettings.Access access) {
+        this(access, InstantSource.system());
+    }
+
+    Authenticator(HttpSettings.Access access, InstantSource clock) {
+        this.access = access;
+        this.clock = clock;
+        this.tokens = access.tokens()
+                .map(file -> new ReloadedFiles<>(access.reload(), List.of(file), before -> read(file, before)));
+    }
+
+    private static TokenFile read(Path file, Optional<TokenFile> before) {
+        TokenFile tokens = TokenFile.read(file);
+        before.ifPresent(old -> LOG.info("the tokens were reloaded"));
+        return tokens;
+    }
+
+    /**
+     * The result for one request.
+     *
+     * @param who the sender, as far as it is known
+     * @param kind whether the request is admitted
+     * @param why the reason for a refusal, for people
+     */
+    record Decision(Optional<CertificateIdentity> who, Kind kind, String why) {}
+
+    /** Whether a request is admitted. */
+    enum Kind {
+        /** The sender has the necessary role, or none is necessary. */
+        ADMITTED,
+        /** The sender is not authenticated. */
+        UNKNOWN,
+        /** The sender is authenticated and does not have the necessary role. */
+        FORBIDDEN
+    }
+
+    /**
+     * @param least the least role that the request needs; empty if it needs none
+     */
+    Decision authenticate(HttpRequest request, Optional<CertificateIdentity.Kind> least) {
+        if (least.isEmpty() || !access.asks()) {
+            return new Decision(Optional.empty(), Kind.ADMITTED, "");
+        }
+        Optional<String> header = request.getHeader("Authorization").map(HttpHeader::value);
+        Optional<CertificateIdentity> who = header.isPresent() ? byToken(header.get()) : byCertificate(request);
+        if (who.isEmpty() && (header.isPresent() || needsAuthentication(least.get()))) {
+            return new Decision(who, Kind.UNKNOWN, reason(header.isPresent()));
+        }
+        if (!needsAuthentication(least.get()) || who.orElseThrow().kind().compareTo(least.get()) >= 0) {
+            return new Decision(who, Kind.ADMITTED, "");
+        }
+        String role = CertificateIdentity.word(least.get());
+        return new Decision(who, Kind.FORBIDDEN, who.get() + " may not do this; the request needs the role " + role);
+    }
+
+    /** Returns true if this role needs authentication. Reading needs it only when the configuration says so. */
+    private boolean needsAuthentication(CertificateIdentity.Kind least) {
+        return least != CertificateIdentity.Kind.READ || access.readers();
+    }
+
+    private String reason(boolean hasToken) {
+        if (hasToken) {
+            return "the token is not known here; send Authorization: Bearer TOKEN with one of raft.http.token-file";
+        }
+        return tokens.isPresent()
+                ? "send Authorization: Bearer TOKEN with one of raft.http.token-file"
+                : "use a certificate of this cluster that has not expired; bin/certs.sh client makes one";
+    }
+
+    private Optional<CertificateIdentity> byToken(String header) {
+        boolean bearer = header.regionMatches(true, 0, SCHEME, 0, SCHEME.length());
+        return tokens.filter(known -> bearer).flatMap(known -> known.get()
+                .owner(header.substring(SCHEME.length()).strip()));
+    }
+
+    /**
+     * Returns the owner of the client's certificate. Pekko adds this header itself. A header of the same name that a
+     * client sends has another class, so it has no effect here.
+     */
+    private Optional<CertificateIdentity> byCertificate(HttpRequest request) {
+        return request.getHeader(TlsSessionInfo.class)
+                .map(TlsSessionInfo::getSession)
+                .flatMap(PeerCertificate::of)
+                .filter(certificate -> !certificate.isExpired(clock.instant()))
+                .map(PeerCertificate::owner);
+    }
+}

@@ -1,0 +1,230 @@
+package io.balsa.http;
+
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.Done;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.http.impl.engine.server.ServerTerminationDeadlineReached;
+import org.apache.pekko.http.javadsl.model.AttributeKey;
+import org.apache.pekko.http.javadsl.model.HttpEntity;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.japi.function.Function;
+import org.apache.pekko.stream.Attributes;
+import org.apache.pekko.stream.BackpressureTimeoutException;
+import org.apache.pekko.stream.FlowShape;
+import org.apache.pekko.stream.Inlet;
+import org.apache.pekko.stream.Outlet;
+import org.apache.pekko.stream.javadsl.Flow;
+import org.apache.pekko.stream.stage.AbstractInHandler;
+import org.apache.pekko.stream.stage.AbstractOutHandler;
+import org.apache.pekko.stream.stage.AsyncCallback;
+import org.apache.pekko.stream.stage.GraphStage;
+import org.apache.pekko.stream.stage.GraphStageLogic;
+import org.apache.pekko.stream.stage.TimerGraphStageLogic;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * A stream stage that answers the requests of one connection, one after the other, and tells the
+ * {@link ConnectionTable} when one is under way. A streamed response is under way until it ends. A handler that
+ * streams, or that waits before it answers, can use {@link #readerGone} to end when the client closes the connection.
+ *
+ * <p>The stage closes a connection on which no request has been under way for a while. Pekko's own idle timeout would
+ * also close one on which a client waits for an answer.
+ */
+final class ConnectionStage extends GraphStage<FlowShape<HttpRequest, HttpResponse>> {
+    /**
+     * The attribute by which a handler learns that the client is gone. Without it, Pekko continues a streamed response
+     * until a write fails, which may take a quarter of an hour.
+     */
+    private static final AttributeKey<Reader> READER = AttributeKey.create("reader", Reader.class);
+
+    private final Inlet<HttpRequest> requests = Inlet.create("Connection.requests");
+    private final Outlet<HttpResponse> responses = Outlet.create("Connection.responses");
+    private final FlowShape<HttpRequest, HttpResponse> shape = FlowShape.of(requests, responses);
+    private final ConnectionTable table;
+    private final Duration idleTimeout;
+    private final Function<HttpRequest, CompletionStage<HttpResponse>> handler;
+
+    /**
+     * @param idleTimeout when a connection without a request is closed, and a streamed response that its client does
+     *     not read
+     * @param handler answers a request; the connection is closed when it fails
+     */
+    ConnectionStage(
+            ConnectionTable table, Duration idleTimeout, Function<HttpRequest, CompletionStage<HttpResponse>> handler) {
+        this.table = table;
+        this.idleTimeout = idleTimeout;
+        this.handler = handler;
+    }
+
+    /** The client of one request, as handlers see it. */
+    private record Reader(CompletableFuture<Done> gone) {}
+
+    private record Answer(Reader reader, HttpResponse response) {}
+
+    /** Returns a stage that completes when the client has closed the connection of this request. */
+    static CompletionStage<?> readerGone(HttpRequest request) {
+        return request.getAttribute(READER).orElseThrow().gone();
+    }
+
+    @Override
+    public FlowShape<HttpRequest, HttpResponse> shape() {
+        return shape;
+    }
+
+    @Override
+    public GraphStageLogic createLogic(Attributes attributes) {
+        return new Logic();
+    }
+
+    /** One connection. */
+    private final class Logic extends TimerGraphStageLogic implements ConnectionTable.Connection {
+        private static final String IDLE = "idle";
+
+        private final AsyncCallback<Answer> answer = createAsyncCallback(this::answer);
+        private final AsyncCallback<Throwable> fail = createAsyncCallback(this::failStage);
+        private final AsyncCallback<Reader> finished = createAsyncCallback(this::finished);
+        private final AsyncCallback<Done> close = createAsyncCallback(done -> closeWhenIdle());
+
+        /** The readers of requests without an answer, and of answers that are still being streamed. */
+        private final Set<Reader> underWay = new HashSet<>();
+
+        private boolean closing;
+
+        Logic() {
+            super(shape);
+            setHandler(requests, new AbstractInHandler() {
+                @Override
+                public void onPush() throws Exception {
+                    begin(grab(requests));
+                }
+
+                @Override
+                public void onUpstreamFinish() {
+                    readerHasGone();
+                }
+            });
+            setHandler(responses, new AbstractOutHandler() {
+                @Override
+                public void onPull() {
+                    readNext();
+                }
+            });
+        }
+
+        @Override
+        public void preStart() {
+            table.opened(this);
+            scheduleOnce(IDLE, idleTimeout);
+        }
+
+        /**
+         * Closes an idle connection. Pekko closes it at once only after this failure, which it does not log. If the
+         * stage ended in order, Pekko would wait for a client that never finishes its TLS handshake.
+         */
+        @Override
+        public void onTimer(Object idle) {
+            failStage(new ServerTerminationDeadlineReached());
+        }
+
+        /**
+         * Reads the next request, also while a response is streamed: otherwise the stage would not notice that the
+         * client has closed the connection.
+         */
+        private void readNext() {
+            if (isClosed(requests)) {
+                completeStage();
+            } else if (!hasBeenPulled(requests)) {
+                pull(requests);
+            }
+        }
+
+        private void begin(HttpRequest request) throws Exception {
+            if (isClosed(responses)) {
+                completeStage();
+                return;
+            }
+            Reader reader = new Reader(new CompletableFuture<>());
+            underWay.add(reader);
+            cancelTimer(IDLE);
+            table.markBusy(this);
+            handler.apply(request.addAttribute(READER, reader)).whenComplete((response, failure) -> {
+                if (failure == null) {
+                    answer.invoke(new Answer(reader, response));
+                } else {
+                    fail.invoke(failure);
+                }
+            });
+        }
+
+        private void answer(Answer given) {
+            HttpResponse response = given.response();
+            if (response.entity() instanceof HttpEntity.Strict) {
+                push(responses, response);
+                finished(given.reader());
+            } else {
+                push(responses, response.transformEntityDataBytes(watched(given.reader())));
+            }
+        }
+
+        /** Passes on a streamed response until it ends, or until its reader has read nothing for a while. */
+        private Flow<ByteString, ByteString, NotUsed> watched(Reader reader) {
+            return Flow.<ByteString>create()
+                    .backpressureTimeout(idleTimeout)
+                    .onErrorComplete(BackpressureTimeoutException.class)
+                    .watchTermination((unused, ended) -> {
+                        PekkoStages.direct(ended).whenComplete((done, failure) -> finished.invoke(reader));
+                        return unused;
+                    });
+        }
+
+        private void finished(Reader reader) {
+            underWay.remove(reader);
+            if (underWay.isEmpty()) {
+                table.markIdle(this);
+                scheduleOnce(IDLE, idleTimeout);
+                if (closing || isClosed(requests)) {
+                    complete(responses);
+                }
+            }
+        }
+
+        private void readerHasGone() {
+            tellReaders();
+            if (underWay.isEmpty()) {
+                completeStage();
+            }
+        }
+
+        @Override
+        public void close() {
+            close.invoke(Done.getInstance());
+        }
+
+        /**
+         * Closes the connection as soon as no request is under way. The table frees its place only when the stage has
+         * stopped.
+         */
+        private void closeWhenIdle() {
+            closing = true;
+            if (underWay.isEmpty()) {
+                complete(responses);
+            }
+        }
+
+        @Override
+        public void postStop() {
+            tellReaders();
+            table.closed(this);
+        }
+
+        private void tellReaders() {
+            List.copyOf(underWay).forEach(reader -> reader.gone().complete(Done.getInstance()));
+        }
+    }
+}

@@ -1,0 +1,79 @@
+package io.balsa.http;
+
+import io.balsa.protocol.reply.AdminReply.Peer;
+import io.balsa.protocol.reply.AdminReply.Status;
+import io.balsa.trace.RaftEvent;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/** Decides whether a node is ready, from its status and its events. */
+final class Health {
+    private final Duration maxSilence;
+    private final long maxLag;
+    private volatile boolean full;
+
+    /**
+     * @param maxSilence how long a leader may be silent before it counts as lost
+     * @param maxLag how many committed entries may be waiting to be applied
+     */
+    Health(Duration maxSilence, long maxLag) {
+        this.maxSilence = maxSilence;
+        this.maxLag = maxLag;
+    }
+
+    /**
+     * One condition for readiness.
+     *
+     * @param name leader, applied or storage
+     * @param detail the reason for the result
+     */
+    record Check(String name, boolean ok, String detail) {}
+
+    /** Remembers whether the disk is full, which the node reports only when it changes. */
+    void hear(RaftEvent event) {
+        if (event instanceof RaftEvent.StorageFull storage) {
+            full = storage.full();
+        }
+    }
+
+    /** Returns true if the disk has no room for more of the log. */
+    boolean isFull() {
+        return full;
+    }
+
+    /** Returns the result of each condition. */
+    List<Check> checks(Status status) {
+        return List.of(leader(status), applied(status), storage());
+    }
+
+    private Check leader(Status status) {
+        Optional<String> leader = status.leader();
+        if (leader.isEmpty()) {
+            return new Check("leader", false, "no leader is known");
+        }
+        String id = leader.get();
+        if (id.equals(status.node())) {
+            return new Check(
+                    "leader", status.quorum(), "it leads, and hears " + (status.quorum() ? "a" : "no") + " majority");
+        }
+        long contact = status.peers().stream()
+                .filter(peer -> peer.node().equals(id))
+                .mapToLong(Peer::lastContactMs)
+                .findFirst()
+                .orElse(-1);
+        boolean heard = contact >= 0 && contact <= maxSilence.toMillis();
+        String when = contact < 0 ? "not been heard yet" : "been heard " + contact + " ms ago";
+        return new Check("leader", heard, "the leader " + id + " has " + when);
+    }
+
+    private Check applied(Status status) {
+        long lag = Math.max(0, status.commitIndex() - status.applied());
+        return new Check(
+                "applied", lag <= maxLag, lag + " entries are committed and not applied, of at most " + maxLag);
+    }
+
+    private Check storage() {
+        return new Check("storage", !full, full ? "the disk has no room for more of the log" : "the disk has room");
+    }
+}
