@@ -1,5 +1,6 @@
 package io.balsa.trace;
 
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.balsa.model.Entries;
 import io.balsa.model.EntryId;
 import io.balsa.model.NodeId;
@@ -14,10 +15,15 @@ import org.apache.pekko.annotation.InternalApi;
  */
 @InternalApi
 public interface EventDetails {
-    /** Returns the value of {@code event} in the trace. */
-    String name();
+    /** Returns the value of {@code event} in the trace; by default the {@link JsonTypeName} of the record. */
+    default String name() {
+        return getClass().getAnnotation(JsonTypeName.class).value();
+    }
 
-    Fields fields();
+    /** Returns the other fields in the trace; by default the components of the record, under their own names. */
+    default Fields fields() {
+        return Fields.of((Record) this);
+    }
 
     /**
      * Returns a text for people.
@@ -39,17 +45,8 @@ public interface EventDetails {
     }
 
     /** The server has recovered its term, this vote, and a log up to {@code last}. */
+    @JsonTypeName("started")
     record Started(EntryId last, Optional<NodeId> votedFor) implements EventDetails {
-        @Override
-        public String name() {
-            return "started";
-        }
-
-        @Override
-        public Fields fields() {
-            return new Fields().with("last", last).with("votedFor", votedFor.map(NodeId::name));
-        }
-
         @Override
         public String text(long term) {
             return "has recovered, " + fields();
@@ -57,17 +54,8 @@ public interface EventDetails {
     }
 
     /** The server was stopped normally. */
+    @JsonTypeName("stopped")
     record Stopped() implements EventDetails {
-        @Override
-        public String name() {
-            return "stopped";
-        }
-
-        @Override
-        public Fields fields() {
-            return new Fields();
-        }
-
         @Override
         public boolean isLast() {
             return true;
@@ -75,17 +63,8 @@ public interface EventDetails {
     }
 
     /** The server has failed, and its process ends. */
+    @JsonTypeName("failed")
     record Failed(String reason) implements EventDetails {
-        @Override
-        public String name() {
-            return "failed";
-        }
-
-        @Override
-        public Fields fields() {
-            return new Fields().with("reason", reason);
-        }
-
         @Override
         public String text(long term) {
             return "fails: " + reason;
@@ -98,17 +77,8 @@ public interface EventDetails {
     }
 
     /** The server has another role, or the same role in a new term. */
+    @JsonTypeName("role")
     record RoleChanged(String from, String to, String reason) implements EventDetails {
-        @Override
-        public String name() {
-            return "role";
-        }
-
-        @Override
-        public Fields fields() {
-            return new Fields().with("from", from).with("to", to).with("reason", reason);
-        }
-
         @Override
         public String text(long term) {
             return "(was " + from + ") " + reason;
@@ -116,15 +86,11 @@ public interface EventDetails {
     }
 
     /** The server has sent a message to a peer. */
+    @JsonTypeName("send")
     record Sent(NodeId to, RaftMessage message) implements EventDetails {
         @Override
-        public String name() {
-            return "send";
-        }
-
-        @Override
         public Fields fields() {
-            return new Fields().with("to", to.name()).with("message", MessageSummary.describe(message));
+            return new Fields().with("to", to).with("message", MessageSummary.describe(message));
         }
 
         @Override
@@ -139,12 +105,8 @@ public interface EventDetails {
     }
 
     /** The server is about to handle a message of a peer or a client. */
+    @JsonTypeName("receive")
     record Received(RaftMessage message) implements EventDetails {
-        @Override
-        public String name() {
-            return "receive";
-        }
-
         @Override
         public Fields fields() {
             return new Fields().with("from", from()).with("message", MessageSummary.describe(message));
@@ -166,17 +128,8 @@ public interface EventDetails {
     }
 
     /** The server has saved its current term and this vote to disk. */
+    @JsonTypeName("ballot")
     record HardStateSaved(Optional<NodeId> votedFor) implements EventDetails {
-        @Override
-        public String name() {
-            return "ballot";
-        }
-
-        @Override
-        public Fields fields() {
-            return new Fields().with("votedFor", votedFor.map(NodeId::name));
-        }
-
         @Override
         public String text(long term) {
             return "saves term " + term
@@ -185,12 +138,8 @@ public interface EventDetails {
     }
 
     /** The server has appended entries to its log in memory. They are not on disk yet. */
+    @JsonTypeName("append")
     record Appended(Entries entries) implements EventDetails {
-        @Override
-        public String name() {
-            return "append";
-        }
-
         @Override
         public Fields fields() {
             return new Fields().with("entries", EntryRange.of(entries)).with("bytes", entries.bytes());
@@ -203,93 +152,30 @@ public interface EventDetails {
     }
 
     /** The server has removed the entry at {@code from} and all after it. Its log now ends at {@code last}. */
-    record Truncated(long from, EntryId last) implements EventDetails {
-        @Override
-        public String name() {
-            return "truncate";
-        }
-
-        @Override
-        public Fields fields() {
-            return new Fields().with("from", from).with("last", last);
-        }
-    }
+    @JsonTypeName("truncate")
+    record Truncated(long from, EntryId last) implements EventDetails {}
 
     /** The server knows that its log is synced up to this entry. */
-    record Persisted(EntryId last) implements EventDetails {
-        @Override
-        public String name() {
-            return "persisted";
-        }
-
-        @Override
-        public Fields fields() {
-            return new Fields().with("last", last);
-        }
-    }
+    @JsonTypeName("persisted")
+    record Persisted(EntryId last) implements EventDetails {}
 
     /** The server knows that its log is committed up to this entry. */
-    record Committed(EntryId last) implements EventDetails {
-        @Override
-        public String name() {
-            return "commit";
-        }
-
-        @Override
-        public Fields fields() {
-            return new Fields().with("last", last);
-        }
-    }
+    @JsonTypeName("commit")
+    record Committed(EntryId last) implements EventDetails {}
 
     /** The server knows that its state machine has applied everything up to this index. */
-    record Applied(long index) implements EventDetails {
-        @Override
-        public String name() {
-            return "applied";
-        }
-
-        @Override
-        public Fields fields() {
-            return new Fields().with("index", index);
-        }
-    }
+    @JsonTypeName("applied")
+    record Applied(long index) implements EventDetails {}
 
     /** The server knows that its disk is full, or has room again. */
-    record StorageFull(boolean full) implements EventDetails {
-        @Override
-        public String name() {
-            return "storage";
-        }
-
-        @Override
-        public Fields fields() {
-            return new Fields().with("full", full);
-        }
-    }
+    @JsonTypeName("storage")
+    record StorageFull(boolean full) implements EventDetails {}
 
     /** This many events are missing here, because the trace could not be written fast enough. */
-    record Dropped(long count) implements EventDetails {
-        @Override
-        public String name() {
-            return "dropped";
-        }
-
-        @Override
-        public Fields fields() {
-            return new Fields().with("count", count);
-        }
-    }
+    @JsonTypeName("dropped")
+    record Dropped(long count) implements EventDetails {}
 
     /** The file has reached its largest size. Later events are not in it. */
-    record Full(long maxBytes) implements EventDetails {
-        @Override
-        public String name() {
-            return "full";
-        }
-
-        @Override
-        public Fields fields() {
-            return new Fields().with("maxBytes", maxBytes);
-        }
-    }
+    @JsonTypeName("full")
+    record Full(long maxBytes) implements EventDetails {}
 }

@@ -1,66 +1,64 @@
 package io.balsa.trace;
 
-import io.balsa.model.EntryId;
-import java.util.Collections;
+import com.fasterxml.jackson.annotation.JsonValue;
+import java.lang.reflect.RecordComponent;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.apache.pekko.annotation.InternalApi;
 
-/** The fields of an event or message: names and values in order. Fields without a value are left out. */
+/** The fields of an event or message: names and values in order. Jackson writes them as a JSON object. */
 @InternalApi
 public final class Fields {
-    /** Values are Long, Boolean, String, {@link EntryId}, Fields, or a List of String, Long or {@link EntryRange}. */
+    /** The JDK would look the components up again for each event. */
+    private static final ClassValue<RecordComponent[]> COMPONENTS = new ClassValue<>() {
+        @Override
+        protected RecordComponent[] computeValue(Class<?> type) {
+            return type.getRecordComponents();
+        }
+    };
+
+    @JsonValue
     private final Map<String, Object> values = new LinkedHashMap<>();
 
-    public Fields with(String name, long value) {
-        return put(name, value);
+    /** Returns the components of a public record. */
+    static Fields of(Record details) {
+        Fields fields = new Fields();
+        for (RecordComponent part : COMPONENTS.get(details.getClass())) {
+            try {
+                fields.with(part.getName(), part.getAccessor().invoke(details));
+            } catch (ReflectiveOperationException hidden) {
+                throw new IllegalArgumentException("cannot read " + part, hidden);
+            }
+        }
+        return fields;
     }
 
-    public Fields with(String name, boolean value) {
-        return put(name, value);
-    }
-
-    public Fields with(String name, String value) {
-        return put(name, value);
-    }
-
-    public Fields with(String name, Optional<String> value) {
-        value.ifPresent(present -> put(name, present));
+    /** Adds a field. An {@link Optional} adds its value, or nothing. */
+    public Fields with(String name, Object value) {
+        if (value instanceof Optional<?> maybe) {
+            maybe.ifPresent(present -> values.put(name, present));
+        } else {
+            values.put(name, value);
+        }
         return this;
     }
 
-    public Fields with(String name, EntryId value) {
-        return put(name, value);
+    Fields with(Fields more) {
+        values.putAll(more.values);
+        return this;
     }
 
-    public Fields with(String name, Fields value) {
-        return put(name, value);
-    }
-
-    /** Adds a list of texts, numbers or {@link EntryRange}s. */
-    public Fields with(String name, List<?> value) {
-        return put(name, value);
-    }
-
-    /** Returns the values by name, in order. */
-    Map<String, Object> values() {
-        return Collections.unmodifiableMap(values);
+    Object get(String name) {
+        return values.get(name);
     }
 
     /** Returns a copy without one of the fields. */
     Fields without(String name) {
-        Fields rest = new Fields();
-        rest.values.putAll(values);
+        Fields rest = new Fields().with(this);
         rest.values.remove(name);
         return rest;
-    }
-
-    private Fields put(String name, Object value) {
-        values.put(name, value);
-        return this;
     }
 
     /** Returns a text for people: {@code last=(1@4) granted=true}. */

@@ -1,12 +1,12 @@
 package io.balsa.trace;
 
-import com.fasterxml.jackson.core.JsonEncoding;
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.module.SimpleModule;
+import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import io.balsa.model.EntryId;
+import io.balsa.model.NodeId;
 import io.balsa.model.OwnerOnly;
 import java.io.BufferedOutputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
@@ -16,8 +16,6 @@ import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import org.apache.pekko.annotation.InternalApi;
 
@@ -33,12 +31,11 @@ public final class JsonLines implements AutoCloseable {
      */
     public static final int VERSION = 1;
 
-    private static final JsonFactory JSON = new JsonFactory();
+    private static final ObjectMapper JSON = new ObjectMapper()
+            .registerModule(new SimpleModule().addSerializer(NodeId.class, ToStringSerializer.instance));
 
     private final FileChannel file;
     private final OutputStream out;
-    private final ByteArrayOutputStream line = new ByteArrayOutputStream(512);
-    private final JsonGenerator json;
     private final long maxBytes;
     private long bytes;
 
@@ -47,8 +44,6 @@ public final class JsonLines implements AutoCloseable {
         this.out = new BufferedOutputStream(Channels.newOutputStream(file));
         this.maxBytes = maxBytes;
         this.bytes = file.size();
-        this.json = JSON.createGenerator(line, JsonEncoding.UTF8);
-        json.setRootValueSeparator(null);
     }
 
     /**
@@ -91,14 +86,12 @@ public final class JsonLines implements AutoCloseable {
 
     /** Writes an event. Returns false when the file is full and the event was not written. */
     public boolean write(long nanos, TraceEvent event) throws IOException {
-        encode(event.head(nanos), event.details().fields());
-        return append(maxBytes);
+        return append(event.fields(nanos), maxBytes);
     }
 
     /** Writes that the file is full. This line may exceed the largest size. */
     void writeFull(long nanos) throws IOException {
-        encode(TraceEvent.of("", new EventDetails.Full(maxBytes)).head(nanos), new Fields().with("maxBytes", maxBytes));
-        append(Long.MAX_VALUE);
+        append(TraceEvent.of("", new EventDetails.Full(maxBytes)).fields(nanos), Long.MAX_VALUE);
     }
 
     /** Passes everything written so far to the operating system. */
@@ -118,8 +111,7 @@ public final class JsonLines implements AutoCloseable {
             out.write('\n');
             bytes++;
         }
-        encode(new Fields().with("balsa-trace", VERSION), origin);
-        append(Long.MAX_VALUE);
+        append(new Fields().with("balsa-trace", VERSION).with(origin), Long.MAX_VALUE);
     }
 
     private boolean endsWithLine() throws IOException {
@@ -128,64 +120,19 @@ public final class JsonLines implements AutoCloseable {
         return last.get(0) == '\n';
     }
 
-    private boolean append(long limit) throws IOException {
-        if (bytes + line.size() > limit) {
+    private boolean append(Fields fields, long limit) throws IOException {
+        byte[] json = JSON.writeValueAsBytes(fields);
+        if (bytes + json.length + 1 > limit) {
             return false;
         }
-        line.writeTo(out);
-        bytes += line.size();
+        out.write(json);
+        out.write('\n');
+        bytes += json.length + 1;
         return true;
     }
 
-    private void encode(Fields head, Fields fields) throws IOException {
-        line.reset();
-        json.writeStartObject();
-        write(head);
-        write(fields);
-        json.writeEndObject();
-        json.flush();
-        line.write('\n');
-    }
-
-    private void write(Fields fields) throws IOException {
-        for (Map.Entry<String, Object> field : fields.values().entrySet()) {
-            json.writeFieldName(field.getKey());
-            write(field.getValue());
-        }
-    }
-
-    private void write(Object value) throws IOException {
-        if (value instanceof Long number) {
-            json.writeNumber(number);
-        } else if (value instanceof Boolean flag) {
-            json.writeBoolean(flag);
-        } else if (value instanceof EntryId id) {
-            writeObject(new Fields().with("index", id.index()).with("term", id.term()));
-        } else if (value instanceof EntryRange entryRange) {
-            writeObject(new Fields()
-                    .with("from", entryRange.from())
-                    .with("to", entryRange.to())
-                    .with("term", entryRange.term()));
-        } else if (value instanceof Fields fields) {
-            writeObject(fields);
-        } else if (value instanceof List<?> list) {
-            writeArray(list);
-        } else {
-            json.writeString(value.toString());
-        }
-    }
-
-    private void writeObject(Fields fields) throws IOException {
-        json.writeStartObject();
-        write(fields);
-        json.writeEndObject();
-    }
-
-    private void writeArray(List<?> list) throws IOException {
-        json.writeStartArray();
-        for (Object element : list) {
-            write(element);
-        }
-        json.writeEndArray();
+    /** Loads Jackson, which can take longer than a server waits for its last events to be written. */
+    static void preload() {
+        JSON.valueToTree(new Fields().with("last", EntryId.NONE));
     }
 }

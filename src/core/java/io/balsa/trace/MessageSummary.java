@@ -43,14 +43,14 @@ public final class MessageSummary {
     public static Fields describe(ClientReply reply) {
         Fields fields = kind(reply.getClass().getSimpleName()).with("request", reply.request());
         if (reply instanceof ClientReply.Submitted submitted) {
-            return fields.with("statuses", names(submitted.statuses()))
+            return fields.with("statuses", List.of(submitted.statuses()))
                     .with("indexes", LongStream.of(submitted.indexes()).boxed().toList());
         } else if (reply instanceof ClientReply.SessionOpened opened) {
             return fields.with("session", opened.session());
         } else if (reply instanceof ClientReply.Queried queried) {
             return fields.with("appliedIndex", queried.appliedIndex()).with("answers", queried.answers().length);
         } else if (reply instanceof ClientReply.Rejected rejected) {
-            return fields.with("reason", rejected.reason().name()).with("leader", rejected.leader());
+            return fields.with("reason", rejected.reason()).with("leader", rejected.leader());
         } else if (reply instanceof ClientReply.TooOld old) {
             return fields.with("ageMillis", old.ageMillis());
         }
@@ -65,7 +65,7 @@ public final class MessageSummary {
 
     /** Returns a text for people: the kind, then the fields. */
     public static String text(Fields message) {
-        return (message.values().get(KIND) + " " + message.without(KIND)).strip();
+        return (message.get(KIND) + " " + message.without(KIND)).strip();
     }
 
     /** Returns the approximate number of bytes that a message keeps in memory. */
@@ -108,7 +108,7 @@ public final class MessageSummary {
             return of("InstallSnapshotResponse", rpc)
                     .with("snapshot", answer.snapshot())
                     .with("offset", answer.offset())
-                    .with("state", answer.state().name());
+                    .with("state", answer.state());
         }
         return of(rpc.getClass().getSimpleName(), rpc);
     }
@@ -164,7 +164,7 @@ public final class MessageSummary {
         } else if (request instanceof ClientRequest.CloseSession close) {
             return fields.with("session", close.session());
         } else if (request instanceof ClientRequest.Query query) {
-            fields.with("consistency", query.consistency().name()).with("queries", query.queries().length);
+            fields.with("consistency", query.consistency()).with("queries", query.queries().length);
             return query.hasMaxAge() ? fields.with("maxAgeMillis", query.maxAgeMillis()) : fields;
         } else if (request instanceof ClientRequest.Subscribe subscribe) {
             return fields.with("from", subscribe.from());
@@ -178,10 +178,6 @@ public final class MessageSummary {
 
     private static Fields kind(String kind) {
         return new Fields().with(KIND, kind);
-    }
-
-    private static List<String> names(Enum<?>... values) {
-        return Arrays.stream(values).map(Enum::name).toList();
     }
 
     private static int bytes(byte[]... parts) {

@@ -13,8 +13,6 @@ import io.balsa.trace.RaftEvent.PeerHeard;
 import io.balsa.trace.RaftEvent.PeerSilent;
 import io.balsa.trace.RaftEvent.SnapshotInstalled;
 import io.balsa.trace.RaftEvent.SnapshotTaken;
-import java.util.List;
-import java.util.Set;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
@@ -42,7 +40,7 @@ public record PublishedEventDetails(RaftEvent event) implements EventDetails {
     @Override
     public Fields fields() {
         if (event instanceof LeaderChanged changed) {
-            return new Fields().with("leader", changed.leader().map(NodeId::name));
+            return new Fields().with("leader", changed.leader());
         } else if (event instanceof MembershipChanged changed) {
             return members(changed.configuration());
         } else if (event instanceof PeerSilent silent) {
@@ -73,17 +71,13 @@ public record PublishedEventDetails(RaftEvent event) implements EventDetails {
 
     private static Fields members(Configuration configuration) {
         return new Fields()
-                .with("members", names(configuration.members().keySet()))
-                .with("voters", names(configuration.voters()))
-                .with("outgoing", names(configuration.outgoing()));
-    }
-
-    private static List<String> names(Set<NodeId> nodes) {
-        return nodes.stream().map(NodeId::name).toList();
+                .with("members", configuration.members().keySet())
+                .with("voters", configuration.voters())
+                .with("outgoing", configuration.outgoing());
     }
 
     private static Fields peer(NodeId peer, String what) {
-        return new Fields().with("peer", peer.name()).with("what", what);
+        return new Fields().with("peer", peer).with("what", what);
     }
 
     private static Fields election(String what, String reason) {

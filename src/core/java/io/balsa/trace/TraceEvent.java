@@ -21,8 +21,8 @@ public record TraceEvent(String node, String role, long term, EventDetails detai
         return 200 + details.bytes();
     }
 
-    /** Returns the fields that come before those of the details. */
-    Fields head(long nanos) {
+    /** Returns the fields of the event's line in a trace. */
+    Fields fields(long nanos) {
         Fields head = new Fields().with("t", nanos);
         if (!node.isEmpty()) {
             head.with("node", node);
@@ -30,7 +30,7 @@ public record TraceEvent(String node, String role, long term, EventDetails detai
         if (!role.isEmpty()) {
             head.with("role", role).with("term", term);
         }
-        return head.with("event", details.name());
+        return head.with("event", details.name()).with(details.fields());
     }
 
     /** Returns a text for people: {@code n1@2 Candidate → n3 RequestVote last=(1@4)}. */

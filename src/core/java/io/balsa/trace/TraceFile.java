@@ -56,6 +56,7 @@ public final class TraceFile implements Trace {
                 "began", Instant.now().truncatedTo(ChronoUnit.MILLIS).toString());
         this.bounds = bounds;
         writer.setDaemon(true);
+        JsonLines.preload();
     }
 
     /** Adds an event. Only the server's actor may call it. */

@@ -1,5 +1,6 @@
 package io.balsa.sim;
 
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.balsa.model.NodeId;
 import io.balsa.protocol.ClientRequest;
 import io.balsa.protocol.RaftMessage;
@@ -18,12 +19,8 @@ import java.util.function.Supplier;
 sealed interface SimEventDetails extends EventDetails {
 
     /** Something around the servers has changed: a partition, its end, a pause, a disk that will fail. */
+    @JsonTypeName("fault")
     record Fault(Supplier<String> what) implements SimEventDetails {
-        @Override
-        public String name() {
-            return "fault";
-        }
-
         @Override
         public Fields fields() {
             return new Fields().with("what", what.get());
@@ -36,17 +33,8 @@ sealed interface SimEventDetails extends EventDetails {
     }
 
     /** A server's process was killed, has lost power, or has failed. */
+    @JsonTypeName("crashed")
     record Crashed(String how) implements SimEventDetails {
-        @Override
-        public String name() {
-            return "crashed";
-        }
-
-        @Override
-        public Fields fields() {
-            return new Fields().with("how", how);
-        }
-
         @Override
         public String text(long term) {
             return "── " + how;
@@ -54,18 +42,11 @@ sealed interface SimEventDetails extends EventDetails {
     }
 
     /** A message of a server, or one copy of it, will not arrive. */
+    @JsonTypeName("lost")
     record Lost(NodeId to, RaftMessage message, String why) implements SimEventDetails {
         @Override
-        public String name() {
-            return "lost";
-        }
-
-        @Override
         public Fields fields() {
-            return new Fields()
-                    .with("to", to.name())
-                    .with("why", why)
-                    .with("message", MessageSummary.describe(message));
+            return new Fields().with("to", to).with("why", why).with("message", MessageSummary.describe(message));
         }
 
         @Override
@@ -75,17 +56,13 @@ sealed interface SimEventDetails extends EventDetails {
     }
 
     /** A client has sent a request. */
+    @JsonTypeName("invoke")
     record Invoked(NodeId to, ClientRequest request) implements SimEventDetails {
         private static final int LONGEST_WORD = 40;
 
         @Override
-        public String name() {
-            return "invoke";
-        }
-
-        @Override
         public Fields fields() {
-            Fields fields = new Fields().with("to", to.name()).with("message", MessageSummary.describe(request));
+            Fields fields = new Fields().with("to", to).with("message", MessageSummary.describe(request));
             return request instanceof ClientRequest.Submit submit ? fields.with("words", words(submit)) : fields;
         }
 
@@ -104,15 +81,11 @@ sealed interface SimEventDetails extends EventDetails {
     }
 
     /** A server has answered a client; the answer is on its way. */
+    @JsonTypeName("answer")
     record Answered(NodeId from, ClientReply reply) implements SimEventDetails {
         @Override
-        public String name() {
-            return "answer";
-        }
-
-        @Override
         public Fields fields() {
-            return new Fields().with("from", from.name()).with("message", MessageSummary.describe(reply));
+            return new Fields().with("from", from).with("message", MessageSummary.describe(reply));
         }
 
         @Override
@@ -122,30 +95,12 @@ sealed interface SimEventDetails extends EventDetails {
     }
 
     /** A server's state machine has executed a command. */
-    record Executed(long index, String word) implements SimEventDetails {
-        @Override
-        public String name() {
-            return "execute";
-        }
-
-        @Override
-        public Fields fields() {
-            return new Fields().with("index", index).with("word", word);
-        }
-    }
+    @JsonTypeName("execute")
+    record Executed(long index, String word) implements SimEventDetails {}
 
     /** A check has failed; no event follows. */
+    @JsonTypeName("violation")
     record Violated(String what) implements SimEventDetails {
-        @Override
-        public String name() {
-            return "violation";
-        }
-
-        @Override
-        public Fields fields() {
-            return new Fields().with("what", what);
-        }
-
         @Override
         public String text(long term) {
             return "══ " + what;
