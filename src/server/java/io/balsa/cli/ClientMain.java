@@ -176,7 +176,7 @@ public final class ClientMain implements Callable<Integer>, Console, AutoCloseab
     }
 
     /** Prints an answer with {@code -o json} only; other formats report the same in an error message. */
-    void printIfJson(Map<String, ?> json) {
+    void printIfJson(Object json) {
         if (format == Answer.Format.JSON) {
             output().print(Answer.of(json, ""), format);
         }

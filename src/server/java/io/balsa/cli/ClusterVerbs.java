@@ -6,16 +6,13 @@ import io.balsa.protocol.reply.AdminReply.Transferred.Refusal;
 import io.balsa.show.Answer;
 import io.balsa.show.ClusterView;
 import io.balsa.show.Followers;
-import io.balsa.show.Table;
 import io.balsa.show.diagnosis.Diagnosis;
 import io.balsa.show.diagnosis.DiagnosisCollector;
 import io.balsa.show.diagnosis.Finding;
 import io.balsa.show.diagnosis.Thresholds;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import picocli.CommandLine.Command;
@@ -150,14 +147,7 @@ final class ClusterVerbs {
         }
 
         static void show(ClientMain client, ClusterView view) {
-            String leader = view.leader().orElseThrow(() -> noLeader(view));
-            String address = view.leaderAddress().orElse(null);
-            Map<String, Object> json = new LinkedHashMap<>();
-            json.put("leader", leader);
-            json.put("address", address);
-            json.put("term", view.term());
-            Table table = new Table("LEADER", "ADDRESS", "TERM").row(leader, address, view.term());
-            print(client, Answer.of(json, leader, table.aligned().stripTrailing()));
+            print(client, view.leaderAnswer().orElseThrow(() -> noLeader(view)));
         }
     }
 
@@ -257,8 +247,6 @@ final class ClusterVerbs {
     }
 
     private static Failure noLeader(ClusterView view) {
-        return view.leader()
-                .map(silent -> Failure.unavailable("the leader " + silent + " does not answer"))
-                .orElseGet(() -> Failure.unavailable("there is no leader in term " + view.term()));
+        return Failure.unavailable(view.whyNoLeader());
     }
 }

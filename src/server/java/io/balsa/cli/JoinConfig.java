@@ -1,8 +1,6 @@
 package io.balsa.cli;
 
 import io.balsa.show.Answer;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.NavigableMap;
 
 /** Writes the configuration file of a node that is to join a cluster. */
@@ -27,16 +25,9 @@ final class JoinConfig {
      */
     static Answer of(String cluster, String group, String id, NavigableMap<String, String> peers) {
         StringBuilder file = new StringBuilder(HEAD.formatted(id, cluster, group));
-        peers.forEach((name, address) -> file.append("    \"")
-                .append(name)
-                .append("\" = \"")
-                .append(address)
-                .append("\"\n"));
+        peers.forEach((name, address) -> file.append("    \"" + name + "\" = \"" + address + "\"\n"));
         file.append("  }\n}");
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("id", id);
-        json.put("address", peers.get(id));
-        json.put("config", file.toString());
-        return Answer.of(json, file.toString());
+        record Join(String id, String address, String config) {}
+        return Answer.of(new Join(id, peers.get(id), file.toString()), file.toString());
     }
 }

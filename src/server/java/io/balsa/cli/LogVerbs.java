@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -58,10 +59,13 @@ final class LogVerbs {
 
         @Override
         void run(ClientMain client) {
-            AppliedCommand applied =
-                    AppliedCommand.submit(client, sessionOptions, new KvCommand.Append(source.of(client, text)));
-            print(client, Answer.of(applied.json(), Long.toString(applied.index()), "OK  index " + applied.index()));
+            append(client, sessionOptions, source.of(client, text));
         }
+    }
+
+    static void append(ClientMain client, SessionVerbs.SessionOptions sessionOptions, byte[] text) {
+        AppliedCommand applied = AppliedCommand.submit(client, sessionOptions, new KvCommand.Append(text));
+        client.print(Answer.of(applied.json(), Long.toString(applied.index()), "OK  index " + applied.index()));
     }
 
     @Command(name = "show", description = "Shows the log of the leader; without a leader, the most complete log.")
@@ -173,18 +177,15 @@ final class LogVerbs {
                 asked.put(member.id(), client.cluster().snapshot(member.address()));
             }
             Table table = new Table("NODE", "INDEX", "TERM");
-            List<Map<String, Object>> taken = new ArrayList<>();
+            record Taken(String node, long index, long term) {}
+            List<Taken> taken = new ArrayList<>();
             asked.forEach((id, stage) -> {
                 SnapshotTaken snapshot = await(stage);
                 snapshot.refusal().ifPresent(why -> {
                     throw Failure.unavailable(id + " took no snapshot: " + why);
                 });
                 table.row(id, snapshot.last().index(), snapshot.last().term());
-                Map<String, Object> fields = new LinkedHashMap<>();
-                fields.put("node", id);
-                fields.put("index", snapshot.last().index());
-                fields.put("term", snapshot.last().term());
-                taken.add(fields);
+                taken.add(new Taken(id, snapshot.last().index(), snapshot.last().term()));
             });
             print(client, Answer.of(Map.of("snapshots", taken), table));
         }
@@ -261,11 +262,7 @@ final class LogVerbs {
     }
 
     private static List<ClusterView.Node> answering(ClusterView view, Optional<String> wanted) {
-        return wanted.isPresent()
-                ? List.of(source(view, wanted))
-                : view.nodes().values().stream()
-                        .filter(node -> node.status().isPresent())
-                        .toList();
+        return wanted.isPresent() ? List.of(source(view, wanted)) : view.answering();
     }
 
     /**
@@ -313,30 +310,22 @@ final class LogVerbs {
         requireKept(source.id(), wanted, extent.firstIndex());
         Range range = wanted.within(extent.firstIndex(), extent.lastIndex());
         LogListing listing = new LogListing(client.format());
-        client.output().print(listing.begin(extent(source.id(), extent)));
-        long next = range.from();
-        while (next <= range.to()) {
-            LogPage page = Verb.await(cluster.log(source.address(), next, range.to()));
-            if (page.entries().isEmpty()) {
-                break;
-            }
-            client.output().print(listing.part(lines(page)));
-            next = page.entries().last().index() + 1;
-        }
+        client.output().print(listing.begin(new LogListing.Extent(source.id(), extent)));
+        read(cluster, source, range.from(), range.to(), lines -> client.output().print(listing.part(lines)));
         client.output().print(listing.end());
     }
 
-    static Map<String, Object> extent(String node, LogPage page) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("node", node);
-        json.put("firstIndex", page.firstIndex());
-        json.put("lastIndex", page.lastIndex());
-        json.put("commit", page.commitIndex());
-        return json;
-    }
-
-    static List<EntryLine> lines(LogPage page) {
-        return EntryLine.of(page.entries(), page.commitIndex());
+    /** Passes the entries of a range to the reader, page by page. */
+    static void read(Cluster cluster, ClusterView.Node source, long from, long to, Consumer<List<EntryLine>> reader) {
+        long next = from;
+        while (next <= to) {
+            LogPage page = Verb.await(cluster.log(source.address(), next, to));
+            if (page.entries().isEmpty()) {
+                break;
+            }
+            reader.accept(EntryLine.of(page.entries(), page.commitIndex()));
+            next = page.entries().last().index() + 1;
+        }
     }
 
     /** Fails if a snapshot has replaced all wanted entries. This can only happen when {@code --to} is given. */
@@ -359,9 +348,6 @@ final class LogVerbs {
             }
             return node;
         }
-        return view.leading()
-                .map(leader -> view.nodes().get(leader.node()))
-                .or(view::mostUpToDate)
-                .orElseThrow(() -> Failure.unavailable("no member answers"));
+        return view.logSource().orElseThrow(() -> Failure.unavailable("no member answers"));
     }
 }

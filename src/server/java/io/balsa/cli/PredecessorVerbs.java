@@ -1,9 +1,6 @@
 package io.balsa.cli;
 
-import io.balsa.cli.KeyValueVerbs.AppliedCommand;
-import io.balsa.kv.KvCommand;
 import io.balsa.protocol.reply.AdminReply.LogPage;
-import io.balsa.show.Answer;
 import io.balsa.show.ClusterView;
 import io.balsa.show.EntryLine;
 import io.balsa.show.LogListing;
@@ -33,9 +30,7 @@ final class PredecessorVerbs {
 
         @Override
         void run(ClientMain client) {
-            byte[] text = source.of(client, words == null ? null : String.join(" ", words));
-            AppliedCommand applied = AppliedCommand.submit(client, sessionOptions, new KvCommand.Append(text));
-            print(client, Answer.of(applied.json(), Long.toString(applied.index()), "OK  index " + applied.index()));
+            LogVerbs.append(client, sessionOptions, source.of(client, words == null ? null : String.join(" ", words)));
         }
     }
 
@@ -62,28 +57,15 @@ final class PredecessorVerbs {
             ClusterView.Node source = LogVerbs.source(client.cluster().view(), Optional.empty());
             LogPage extent = await(client.cluster().log(source.address(), 1, 1));
             LogListing listing = new LogListing(client.format());
-            client.output().print(listing.begin(LogVerbs.extent(source.id(), extent)));
+            client.output().print(listing.begin(new LogListing.Extent(source.id(), extent)));
             long first = Math.max(extent.firstIndex(), extent.lastIndex() - count + 1);
             for (long end = extent.lastIndex(); end >= first; end -= WINDOW) {
-                List<EntryLine> window = read(client, source.address(), Math.max(first, end - WINDOW + 1), end);
+                List<EntryLine> window = new ArrayList<>();
+                LogVerbs.read(client.cluster(), source, Math.max(first, end - WINDOW + 1), end, window::addAll);
                 Collections.reverse(window);
                 client.output().print(listing.part(window));
             }
             client.output().print(listing.end());
-        }
-
-        private static List<EntryLine> read(ClientMain client, String address, long from, long to) {
-            List<EntryLine> lines = new ArrayList<>();
-            long next = from;
-            while (next <= to) {
-                LogPage page = await(client.cluster().log(address, next, to));
-                if (page.entries().isEmpty()) {
-                    break;
-                }
-                lines.addAll(LogVerbs.lines(page));
-                next = page.entries().last().index() + 1;
-            }
-            return lines;
         }
     }
 

@@ -12,7 +12,6 @@ import io.balsa.show.MemberList;
 import io.balsa.threads.TimerThread;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -202,11 +201,7 @@ final class AdminRoutes {
                             "the leadership has moved, but " + leader + " leads instead of " + id)
                     .repeatable();
         });
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("leader", leader);
-        json.put("address", view.leaderAddress().orElse(null));
-        json.put("term", view.term());
-        return Responses.json(json);
+        return Responses.json(view.leaderAnswer().orElseThrow().json());
     }
 
     /** Takes a snapshot on one member, or on all that answer. */
@@ -214,10 +209,8 @@ final class AdminRoutes {
         return gateway.view().thenCompose(view -> {
             List<ClusterView.Node> members = routed.query("node")
                     .map(id -> List.of(ClusterRoutes.answering(view, id)))
-                    .orElseGet(() -> view.nodes().values().stream()
-                            .filter(node -> node.status().isPresent())
-                            .toList());
-            CompletionStage<List<Map<String, Object>>> all = CompletableFuture.completedFuture(new ArrayList<>());
+                    .orElseGet(view::answering);
+            CompletionStage<List<Record>> all = CompletableFuture.completedFuture(new ArrayList<>());
             for (ClusterView.Node member : members) {
                 CompletionStage<SnapshotTaken> taken = unavailableIsUnknown(gateway.snapshot(member.address()));
                 all = all.thenCombine(taken, (list, one) -> {
@@ -233,19 +226,16 @@ final class AdminRoutes {
      * @param others whether further members were asked; then a refusal is part of the answer, so that their answers are
      *     not lost
      */
-    private static Map<String, Object> fields(String node, SnapshotTaken taken, boolean others) {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("node", node);
-        if (taken.refusal().isPresent()) {
-            String why = taken.refusal().get();
-            if (!others) {
-                throw HttpProblem.of(ProblemType.UNAVAILABLE, node + " took no snapshot: " + why);
-            }
-            fields.put("refusal", why);
-            return fields;
+    private static Record fields(String node, SnapshotTaken taken, boolean others) {
+        record Taken(String node, long index, long term) {}
+        record Refused(String node, String refusal) {}
+        if (taken.refusal().isEmpty()) {
+            return new Taken(node, taken.last().index(), taken.last().term());
+        } else if (others) {
+            return new Refused(node, taken.refusal().get());
         }
-        fields.put("index", taken.last().index());
-        fields.put("term", taken.last().term());
-        return fields;
+        throw HttpProblem.of(
+                ProblemType.UNAVAILABLE,
+                node + " took no snapshot: " + taken.refusal().get());
     }
 }

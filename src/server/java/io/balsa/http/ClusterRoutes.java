@@ -7,16 +7,13 @@ import io.balsa.show.ClusterView;
 import io.balsa.show.EffectiveConfig;
 import io.balsa.show.EntryLine;
 import io.balsa.show.Followers;
+import io.balsa.show.Json;
+import io.balsa.show.LogListing;
 import io.balsa.show.MemberList;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -34,7 +31,7 @@ final class ClusterRoutes {
 
     private final Gateway gateway;
     private final Config config;
-    private final byte[] description = description();
+    private final byte[] description = Responses.resource("openapi.json");
 
     /**
      * @param config the whole configuration of this node
@@ -71,10 +68,7 @@ final class ClusterRoutes {
     }
 
     static Supplier<HttpProblem> noLeader(ClusterView view) {
-        String detail = view.leader()
-                .map(silent -> "the leader " + silent + " does not answer")
-                .orElse("there is no leader in term " + view.term());
-        return () -> HttpProblem.of(ProblemType.UNAVAILABLE, detail);
+        return () -> HttpProblem.of(ProblemType.UNAVAILABLE, view.whyNoLeader());
     }
 
     /** Returns one page of a log: the newest entries, or those from an index on. */
@@ -107,11 +101,7 @@ final class ClusterRoutes {
         if (newestFirst) {
             Collections.reverse(entries);
         }
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("node", node);
-        json.put("firstIndex", page.firstIndex());
-        json.put("lastIndex", page.lastIndex());
-        json.put("commit", page.commitIndex());
+        Map<String, Object> json = Json.fields(new LogListing.Extent(node, page));
         json.put("entries", entries);
         return json;
     }
@@ -119,8 +109,7 @@ final class ClusterRoutes {
     /** Returns the named member; by default the leader, or without one the member with the most complete log. */
     static ClusterView.Node source(ClusterView view, Optional<String> wanted) {
         return wanted.map(id -> answering(view, id))
-                .or(() -> view.leading().map(leader -> view.nodes().get(leader.node())))
-                .or(view::mostUpToDate)
+                .or(view::logSource)
                 .orElseThrow(() -> HttpProblem.of(ProblemType.UNAVAILABLE, "no member answers"));
     }
 
@@ -146,14 +135,5 @@ final class ClusterRoutes {
     private CompletionStage<HttpResponse> describe(RoutedRequest routed) {
         return CompletableFuture.completedFuture(
                 Responses.bytes(Responses.OK, ContentTypes.APPLICATION_JSON, description));
-    }
-
-    private static byte[] description() {
-        try (InputStream file = ClusterRoutes.class.getResourceAsStream("openapi.json")) {
-            return Objects.requireNonNull(file, "openapi.json is not in the jar")
-                    .readAllBytes();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 }

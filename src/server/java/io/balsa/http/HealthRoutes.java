@@ -3,9 +3,9 @@ package io.balsa.http;
 import io.balsa.protocol.reply.AdminReply.Status;
 import io.balsa.role.NodeView;
 import java.nio.charset.StandardCharsets;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.apache.pekko.http.javadsl.model.ContentType;
@@ -20,6 +20,11 @@ final class HealthRoutes {
     private final Health health;
     private final NodeMeters meters;
     private final NodeView view;
+
+    private record Readiness(boolean ready, List<String> reasons) {}
+
+    private record Report(
+            String node, String role, long term, Optional<String> leader, boolean ready, List<Health.Check> checks) {}
 
     HealthRoutes(Gateway gateway, Health health, NodeMeters meters, NodeView view) {
         this.gateway = gateway;
@@ -58,17 +63,16 @@ final class HealthRoutes {
                     .filter(check -> !check.ok())
                     .map(Health.Check::detail)
                     .toList();
-            Map<String, Object> json = new LinkedHashMap<>();
-            json.put("ready", reasons.isEmpty());
-            json.put("reasons", reasons);
-            return Responses.json(status(checks), json);
+            return Responses.json(status(checks), new Readiness(reasons.isEmpty(), reasons));
         });
     }
 
     private CompletionStage<HttpResponse> healthOf(RoutedRequest routed) {
         return gateway.self().thenApply(status -> {
             List<Health.Check> checks = checks(status);
-            return Responses.json(status(checks), json(status, checks));
+            boolean ready = status(checks) == Responses.OK;
+            Report report = new Report(status.node(), status.role(), status.term(), status.leader(), ready, checks);
+            return Responses.json(status(checks), report);
         });
     }
 
@@ -79,25 +83,6 @@ final class HealthRoutes {
 
     private static int status(List<Health.Check> checks) {
         return checks.stream().allMatch(Health.Check::ok) ? Responses.OK : ProblemType.NOT_READY.status();
-    }
-
-    private static Map<String, Object> json(Status status, List<Health.Check> checks) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("node", status.node());
-        json.put("role", status.role());
-        json.put("term", status.term());
-        json.put("leader", status.leader().orElse(null));
-        json.put("ready", checks.stream().allMatch(Health.Check::ok));
-        json.put("checks", checks.stream().map(HealthRoutes::json).toList());
-        return json;
-    }
-
-    private static Map<String, Object> json(Health.Check check) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("name", check.name());
-        json.put("ok", check.ok());
-        json.put("detail", check.detail());
-        return json;
     }
 
     private CompletionStage<HttpResponse> metrics(RoutedRequest routed) {

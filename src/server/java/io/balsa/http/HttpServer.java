@@ -18,7 +18,6 @@ import io.balsa.role.NodeView;
 import io.balsa.tls.Credentials;
 import io.balsa.tls.RateLimitedLogger;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -263,17 +262,13 @@ public final class HttpServer {
     }
 
     private static CompletionStage<HttpResponse> directory(Settings settings, HttpAddresses httpAddresses) {
-        return httpAddresses.look().thenApply(addresses -> {
-            Map<String, Object> json = new LinkedHashMap<>();
-            json.put("clusterId", settings.clusterId());
-            json.put("group", settings.group());
-            json.put("node", settings.nodeId().name());
-            json.put("electionTimeoutMax", settings.timing().electionMax().toMillis());
-            Map<String, Object> http = new LinkedHashMap<>();
-            addresses.forEach((name, address) -> http.put(name, address.orElse(null)));
-            json.put("http", http);
-            return Responses.json(json);
-        });
+        record Directory(String clusterId, String group, String node, long electionTimeoutMax, Map<String, ?> http) {}
+        String node = settings.nodeId().name();
+        long timeout = settings.timing().electionMax().toMillis();
+        return httpAddresses
+                .look()
+                .thenApply(http ->
+                        Responses.json(new Directory(settings.clusterId(), settings.group(), node, timeout, http)));
     }
 
     /**

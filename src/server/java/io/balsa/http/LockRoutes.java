@@ -10,9 +10,9 @@ import io.balsa.lock.LockFormatException;
 import io.balsa.lock.LockQuery;
 import io.balsa.lock.LockState;
 import io.balsa.show.Answer;
+import io.balsa.show.Json;
 import io.balsa.show.LockList;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -56,7 +56,7 @@ final class LockRoutes {
                 .thenApply(answer -> {
                     LockState.Page page = decoded(() -> LockState.Page.decode(answer));
                     Map<String, Object> json =
-                            new LinkedHashMap<>(LockList.of(page.states()).json());
+                            Json.fields(LockList.of(page.states()).json());
                     json.put(PageToken.NEXT, page.next().map(PageToken::of).orElse(null));
                     return Responses.json(json);
                 });
@@ -85,18 +85,13 @@ final class LockRoutes {
                             claim.name(), claim.owner(), limit, permits, waits, requireText(value)));
                     return waiting.handle(routed, waitLimit -> claim.acquire(command, waitLimit));
                 })
-                .thenApply(fence -> Responses.json(fields(fence)))
+                .thenApply(fence -> Responses.json(new Acquired(true, fence)))
                 .exceptionally(failure -> {
                     throw HttpProblem.of(failure).repeatable();
                 });
     }
 
-    private static Map<String, Object> fields(long fence) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("ok", true);
-        json.put("fence", fence);
-        return json;
-    }
+    private record Acquired(boolean ok, long fence) {}
 
     private CompletionStage<HttpResponse> release(RoutedRequest routed) {
         return claim(routed).release().thenApply(released -> Responses.json(Map.of("ok", true)));

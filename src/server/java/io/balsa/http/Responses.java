@@ -1,8 +1,11 @@
 package io.balsa.http;
 
 import io.balsa.show.Json;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.util.Map;
+import java.util.Objects;
 import org.apache.pekko.http.javadsl.model.ContentType;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
@@ -20,15 +23,15 @@ final class Responses {
 
     private Responses() {}
 
-    static HttpResponse json(Map<String, ?> document) {
+    static HttpResponse json(Object document) {
         return json(OK, document);
     }
 
-    static HttpResponse json(int status, Map<String, ?> document) {
+    static HttpResponse json(int status, Object document) {
         return bytes(status, ContentTypes.APPLICATION_JSON, Json.encode(document));
     }
 
-    static HttpResponse problem(int status, Map<String, ?> document) {
+    static HttpResponse problem(int status, Object document) {
         return bytes(status, PROBLEM, Json.encode(document));
     }
 
@@ -42,6 +45,15 @@ final class Responses {
 
     static HttpResponse bytes(int status, ContentType type, byte[] body) {
         return empty(status).withEntity(HttpEntities.create(type, body));
+    }
+
+    /** Returns a file of the jar, by its path from this package. */
+    static byte[] resource(String name) {
+        try (InputStream file = Responses.class.getResourceAsStream(name)) {
+            return Objects.requireNonNull(file, name + " is not in the jar").readAllBytes();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     static HttpResponse empty(int status) {

@@ -13,11 +13,11 @@ import java.util.function.Supplier;
  * value. Only the format that is asked for is built.
  */
 public final class Answer {
-    private final Map<String, ?> json;
+    private final Object json;
     private final Supplier<byte[]> text;
     private final Supplier<byte[]> table;
 
-    private Answer(Map<String, ?> json, Supplier<byte[]> text, Supplier<byte[]> table) {
+    private Answer(Object json, Supplier<byte[]> text, Supplier<byte[]> table) {
         this.json = json;
         this.text = text;
         this.table = table;
@@ -37,33 +37,31 @@ public final class Answer {
     }
 
     /** Returns an answer of one line, the same for people and scripts. */
-    public static Answer of(Map<String, ?> json, String line) {
+    public static Answer of(Object json, String line) {
         return of(json, line, line);
     }
 
     /** Returns an answer of one value. Scripts get its bytes only, people also a line feed. */
-    public static Answer of(Map<String, ?> json, byte[] value) {
+    public static Answer of(Object json, byte[] value) {
         return new Answer(json, () -> value, () -> line(value));
     }
 
     /** Returns an answer with one line for scripts and another for people. */
-    public static Answer of(Map<String, ?> json, String text, String people) {
+    public static Answer of(Object json, String text, String people) {
         return new Answer(json, () -> utf8(text + "\n"), () -> utf8(people + "\n"));
     }
 
-    public static Answer of(Map<String, ?> json, Table table) {
+    public static Answer of(Object json, Table table) {
         return new Answer(json, () -> utf8(table.tabbed()), () -> utf8(table.aligned()));
     }
 
     /** Returns a table below a title, which scripts do not get. */
-    public static Answer of(Map<String, ?> json, String title, Table table) {
+    public static Answer of(Object json, String title, Table table) {
         return new Answer(json, () -> utf8(table.tabbed()), () -> utf8(title + "\n" + table.aligned()));
     }
 
-    /**
-     * Returns the answer as a JSON object. Field names are in camelCase, values of the types that {@link Json} writes.
-     */
-    public Map<String, ?> json() {
+    /** Returns the answer as a map or a record for {@link Json}. Field names are in camelCase. */
+    public Object json() {
         return json;
     }
 

@@ -135,12 +135,38 @@ public record ClusterView(
      */
     public Optional<Node> mostUpToDate() {
         Comparator<Node> byLog = Comparator.comparing(node -> node.status().orElseThrow(), ClusterView::compareLogs);
-        return nodes.values().stream().filter(node -> node.status().isPresent()).max(byLog);
+        return answering().stream().max(byLog);
     }
 
     /** Returns the leader's address, if a member knows it. */
     public Optional<String> leaderAddress() {
         return leader.map(nodes::get).map(Node::address);
+    }
+
+    /** Returns the members that answered. */
+    public List<Node> answering() {
+        return nodes.values().stream().filter(node -> node.status().isPresent()).toList();
+    }
+
+    /** Returns the member whose log to show: the leader, or without one the {@link #mostUpToDate} member. */
+    public Optional<Node> logSource() {
+        return leading().map(status -> nodes.get(status.node())).or(this::mostUpToDate);
+    }
+
+    /** Returns the reason why {@link #leading} is empty. */
+    public String whyNoLeader() {
+        return leader.map(silent -> "the leader " + silent + " does not answer")
+                .orElse("there is no leader in term " + term);
+    }
+
+    /** Returns the answer that names the leader; empty when no member knows one. */
+    public Optional<Answer> leaderAnswer() {
+        record Leader(String leader, String address, long term) {}
+        String address = leaderAddress().orElse(null);
+        return leader.map(id -> {
+            Table table = new Table("LEADER", "ADDRESS", "TERM").row(id, address, term);
+            return Answer.of(new Leader(id, address, term), id, table.aligned().stripTrailing());
+        });
     }
 
     public Answer toAnswer() {

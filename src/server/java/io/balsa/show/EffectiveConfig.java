@@ -6,8 +6,6 @@ import com.typesafe.config.ConfigRenderOptions;
 import com.typesafe.config.ConfigValue;
 import io.balsa.config.ClassPath;
 import io.balsa.config.Problem;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -35,15 +33,10 @@ public final class EffectiveConfig {
 
     /** Returns a JSON object with the key, the value in HOCON and the place of each setting. */
     public static Map<String, ?> json(Config config) {
-        List<Map<String, Object>> settings = new ArrayList<>();
-        entries(config).forEach(entry -> {
-            Map<String, Object> setting = new LinkedHashMap<>();
-            setting.put("key", entry.getKey());
-            setting.put("value", rendered(entry));
-            setting.put("place", place(entry));
-            settings.add(setting);
-        });
-        return Map.of("settings", settings);
+        record Setting(String key, String value, String place) {}
+        Stream<Setting> settings =
+                entries(config).map(entry -> new Setting(entry.getKey(), rendered(entry), place(entry)));
+        return Map.of("settings", settings.toList());
     }
 
     private static Stream<Map.Entry<String, ConfigValue>> entries(Config config) {

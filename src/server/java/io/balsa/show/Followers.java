@@ -3,45 +3,32 @@ package io.balsa.show;
 import io.balsa.protocol.reply.AdminReply.Peer;
 import io.balsa.protocol.reply.AdminReply.Status;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 
 /** The progress of each follower, as the leader reports it. */
 public final class Followers {
     private Followers() {}
 
+    private record Replication(String leader, long term, long last, long commit, List<Follower> followers) {}
+
+    private record Follower(String id, long nextIndex, Long matchIndex, Long trails, Long lastContact, String state) {}
+
     public static Answer of(Status leader) {
         Table table = new Table("NODE", "NEXT", "MATCH", "TRAILS", "CONTACT", "STATE");
-        List<Map<String, Object>> followers = new ArrayList<>();
+        List<Follower> followers = new ArrayList<>();
         for (Peer peer : followersOf(leader)) {
             // A new leader does not know what is on a follower's disk before the follower has answered.
             Long match = peer.matchIndex() > 0 ? peer.matchIndex() : null;
             Long trails = match == null ? null : Math.max(0, leader.last().index() - match);
             Long contact = peer.lastContactMs() < 0 ? null : peer.lastContactMs();
             table.row(peer.node(), peer.nextIndex(), match, trails, contact(contact), peer.state());
-            followers.add(fields(peer, match, trails, contact));
+            followers.add(new Follower(peer.node(), peer.nextIndex(), match, trails, contact, peer.state()));
         }
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("leader", leader.node());
-        json.put("term", leader.term());
-        json.put("last", leader.last().index());
-        json.put("commit", leader.commitIndex());
-        json.put("followers", followers);
-        String title = "leader " + leader.node() + "  term " + leader.term() + "  last "
-                + leader.last().index() + "  commit " + leader.commitIndex();
-        return Answer.of(json, title, table);
-    }
-
-    private static Map<String, Object> fields(Peer peer, Long match, Long trails, Long contact) {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("id", peer.node());
-        fields.put("nextIndex", peer.nextIndex());
-        fields.put("matchIndex", match);
-        fields.put("trails", trails);
-        fields.put("lastContact", contact);
-        fields.put("state", peer.state());
-        return fields;
+        long last = leader.last().index();
+        String title = "leader " + leader.node() + "  term " + leader.term() + "  last " + last + "  commit "
+                + leader.commitIndex();
+        return Answer.of(
+                new Replication(leader.node(), leader.term(), last, leader.commitIndex(), followers), title, table);
     }
 
     /** Leaves out the leader, because servers list themselves among their peers. */

@@ -1,61 +1,64 @@
 package io.balsa.show;
 
-import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
-import java.io.ByteArrayOutputStream;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.type.TypeReference;
+import com.fasterxml.jackson.databind.JsonSerializer;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.SerializerProvider;
+import com.fasterxml.jackson.databind.module.SimpleModule;
+import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
+import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
+import io.balsa.model.Configuration;
+import io.balsa.model.NodeId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.List;
+import java.time.Duration;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
 
-/** Writes maps, lists, strings, numbers, booleans and null as one line of JSON in UTF-8. */
+/**
+ * Writes answers as JSON. An object is a map or a record; the components of a record are its fields, in their order. An
+ * empty {@code Optional} is null, a {@link NodeId} is its name, a {@link Duration} is in milliseconds, and a
+ * {@link Configuration} has the names of its members.
+ */
 public final class Json {
-    private static final JsonFactory FACTORY = new JsonFactory();
+    private static final ObjectMapper MAPPER = new ObjectMapper()
+            .registerModule(new Jdk8Module())
+            .registerModule(new SimpleModule()
+                    .addSerializer(NodeId.class, ToStringSerializer.instance)
+                    .addSerializer(Duration.class, as(Duration::toMillis))
+                    .addSerializer(Configuration.class, as(Members::new)));
 
     private Json() {}
 
-    public static byte[] encode(Map<String, ?> document) {
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
-        try (JsonGenerator json = FACTORY.createGenerator(out)) {
-            write(json, document);
-        } catch (IOException e) {
+    private record Members(Set<NodeId> members, Set<NodeId> voters, Set<NodeId> outgoing) {
+        Members(Configuration configuration) {
+            this(configuration.members().keySet(), configuration.voters(), configuration.outgoing());
+        }
+    }
+
+    private static <T> JsonSerializer<T> as(Function<T, Object> shown) {
+        return new JsonSerializer<>() {
+            @Override
+            public void serialize(T value, JsonGenerator json, SerializerProvider provider) throws IOException {
+                provider.defaultSerializeValue(shown.apply(value), json);
+            }
+        };
+    }
+
+    /** Returns one line in UTF-8, without a line feed. */
+    public static byte[] encode(Object document) {
+        try {
+            return MAPPER.writeValueAsBytes(document);
+        } catch (JsonProcessingException e) {
             throw new UncheckedIOException(e);
         }
-        return out.toByteArray();
     }
 
-    private static void write(JsonGenerator json, Object value) throws IOException {
-        if (value == null) {
-            json.writeNull();
-        } else if (value instanceof Map<?, ?> map) {
-            writeMap(json, map);
-        } else if (value instanceof List<?> list) {
-            writeList(json, list);
-        } else if (value instanceof Boolean truth) {
-            json.writeBoolean(truth);
-        } else if (value instanceof Double number) {
-            json.writeNumber(number);
-        } else if (value instanceof Number number) {
-            json.writeNumber(number.longValue());
-        } else {
-            json.writeString(value.toString());
-        }
-    }
-
-    private static void writeMap(JsonGenerator json, Map<?, ?> map) throws IOException {
-        json.writeStartObject();
-        for (Map.Entry<?, ?> field : map.entrySet()) {
-            json.writeFieldName(field.getKey().toString());
-            write(json, field.getValue());
-        }
-        json.writeEndObject();
-    }
-
-    private static void writeList(JsonGenerator json, List<?> list) throws IOException {
-        json.writeStartArray();
-        for (Object item : list) {
-            write(json, item);
-        }
-        json.writeEndArray();
+    /** Returns the fields of an object in a new map, to which the caller may add more. */
+    public static Map<String, Object> fields(Object document) {
+        return MAPPER.convertValue(document, new TypeReference<>() {});
     }
 }

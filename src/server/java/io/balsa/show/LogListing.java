@@ -1,8 +1,8 @@
 package io.balsa.show;
 
+import io.balsa.protocol.reply.AdminReply.LogPage;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
@@ -18,16 +18,19 @@ public final class LogListing {
         this.format = format;
     }
 
-    /**
-     * Returns the output before the first entry.
-     *
-     * @param fields the fields of the document besides its entries
-     */
-    public byte[] begin(Map<String, ?> fields) {
+    /** Which member's log is shown, and how far it reaches: the fields of the JSON document besides its entries. */
+    public record Extent(String node, long firstIndex, long lastIndex, long commit) {
+        public Extent(String node, LogPage page) {
+            this(node, page.firstIndex(), page.lastIndex(), page.commitIndex());
+        }
+    }
+
+    /** Returns the output before the first entry. */
+    public byte[] begin(Extent extent) {
         if (format != Answer.Format.JSON) {
             return new byte[0];
         }
-        String document = new String(Json.encode(fields), StandardCharsets.UTF_8);
+        String document = new String(Json.encode(extent), StandardCharsets.UTF_8);
         return utf8(document.substring(0, document.length() - 1) + ",\"entries\":[");
     }
 

@@ -12,6 +12,7 @@ import io.balsa.show.Table;
 import io.balsa.storage.CorruptionException;
 import io.balsa.storage.StorageOptions;
 import io.balsa.storage.offline.Backup;
+import io.balsa.storage.offline.BackupHead;
 import io.balsa.storage.offline.FolderCheck;
 import io.balsa.storage.offline.ForcedConfiguration;
 import java.nio.file.Path;
@@ -126,14 +127,9 @@ public final class BackupTools {
             DraftFolder folder = DraftFolder.at(data, self, summary.head().group());
             EntryId entry = ForcedConfiguration.restore(backup, folder.disk(), options, members);
             folder.publish();
-            Map<String, Object> json = new LinkedHashMap<>();
-            json.put("folder", folder.toString());
-            json.put("cluster", clusterId);
-            json.put("node", node);
-            json.put("lastIndex", entry.index());
-            json.put("term", entry.term());
+            record Restored(String folder, String cluster, String node, long lastIndex, long term) {}
             console.print(Answer.of(
-                    json,
+                    new Restored(folder.toString(), clusterId, node, entry.index(), entry.term()),
                     "restored " + contents(summary) + " into " + folder + ", and added the voters " + members.voters()
                             + " as entry " + entry));
         }
@@ -202,32 +198,27 @@ public final class BackupTools {
     }
 
     private static Answer answer(Path file, Backup.Summary summary) {
-        EntryId base = summary.head().base();
+        BackupHead head = summary.head();
+        Map<NodeId, String> members =
+                summary.configuration().map(Configuration::members).orElse(null);
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("file", file.toString());
         json.put("bytes", summary.bytes());
-        json.put("cluster", summary.head().cluster());
-        json.put("group", summary.head().group());
-        json.put("node", summary.head().node());
-        json.put("term", summary.head().term());
-        json.put("snapshotIndex", base.index());
+        json.put("cluster", head.cluster());
+        json.put("group", head.group());
+        json.put("node", head.node());
+        json.put("term", head.term());
+        json.put("snapshotIndex", head.base().index());
         json.put("entries", summary.entries());
-        json.put("lastIndex", summary.head().last().index());
-        json.put("lastTerm", summary.head().last().term());
-        json.put("members", summary.configuration().map(Configuration::members).orElse(null));
+        json.put("lastIndex", head.last().index());
+        json.put("lastTerm", head.last().term());
+        json.put("members", members);
         Table table = new Table("WHAT", "FOUND")
                 .row("file", file + ", " + summary.bytes() + " bytes")
-                .row(
-                        "of",
-                        summary.head().node() + " of cluster " + summary.head().cluster())
-                .row("snapshot", base.index() == 0 ? "none: the log is whole" : "up to " + base)
-                .row(
-                        "log",
-                        summary.entries() + " entries, the last "
-                                + summary.head().last())
-                .row(
-                        "members",
-                        summary.configuration().map(Configuration::members).orElse(null))
+                .row("of", head.node() + " of cluster " + head.cluster())
+                .row("snapshot", head.base().index() == 0 ? "none: the log is whole" : "up to " + head.base())
+                .row("log", summary.entries() + " entries, the last " + head.last())
+                .row("members", members)
                 .row("verdict", "intact");
         return Answer.of(json, table);
     }

@@ -9,8 +9,6 @@ import io.balsa.storage.Disk;
 import io.balsa.storage.Storage;
 import io.balsa.storage.offline.FolderCheck;
 import java.nio.charset.StandardCharsets;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -95,6 +93,13 @@ public final class LogTools {
         @Option(names = "--dry-run", description = "Only shows what would be removed.")
         private boolean dryRun;
 
+        private record Repaired(
+                String folder,
+                boolean changed,
+                long lastIndex,
+                boolean truncation,
+                Optional<Storage.TornTail> tornTail) {}
+
         @Override
         void run(Console console) {
             Disk disk = data.disk();
@@ -110,12 +115,7 @@ public final class LogTools {
             if (needed && !dryRun) {
                 FolderCheck.open(disk).close();
             }
-            Map<String, Object> json = new LinkedHashMap<>();
-            json.put("folder", disk.toString());
-            json.put("changed", needed && !dryRun);
-            json.put("lastIndex", last);
-            json.put("truncation", truncates);
-            json.put("tornTail", tail.map(VerifyReport::fields).orElse(null));
+            Repaired json = new Repaired(disk.toString(), needed && !dryRun, last, truncates, tail);
             console.print(Answer.of(json, describe(tail, truncates) + "; the log ends at index " + last));
         }
 

@@ -95,8 +95,8 @@ public final class Recover extends OfflineVerb {
         json.put("term", found.hardState().currentTerm());
         json.put("membersBefore", before.members());
         json.put("membersAfter", after.members());
-        json.put("forgotten", forgotten.stream().map(Object::toString).toList());
-        json.put("tornTail", found.tornTail().map(VerifyReport::fields).orElse(null));
+        json.put("forgotten", forgotten);
+        json.put("tornTail", found.tornTail());
         table.row("folder", found)
                 .row(
                         "kept",

@@ -7,12 +7,10 @@ import io.balsa.model.Snapshot;
 import io.balsa.show.Answer;
 import io.balsa.show.Table;
 import io.balsa.storage.CorruptionException;
-import io.balsa.storage.Storage;
 import io.balsa.storage.hardstate.HardState;
 import io.balsa.storage.offline.FolderCheck;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -25,22 +23,9 @@ record VerifyReport(FolderCheck found, FolderCheck.Contents contents) {
     }
 
     static Answer corrupt(String folder, CorruptionException damage) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("folder", folder);
-        json.put("intact", false);
-        json.put("file", damage.file());
-        json.put("offset", damage.offset());
-        json.put("reason", damage.reason());
-        return Answer.of(json, damage.getMessage());
-    }
-
-    static Map<String, Object> fields(Storage.TornTail tail) {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("file", tail.file());
-        fields.put("offset", tail.offset());
-        fields.put("reason", tail.reason());
-        fields.put("firstLost", tail.firstLost());
-        return fields;
+        record Damage(String folder, boolean intact, String file, long offset, String reason) {}
+        return Answer.of(
+                new Damage(folder, false, damage.file(), damage.offset(), damage.reason()), damage.getMessage());
     }
 
     private Map<String, Object> json() {
@@ -53,34 +38,24 @@ record VerifyReport(FolderCheck found, FolderCheck.Contents contents) {
         json.put("node", found.identity().nodeId());
         json.put("storageId", storageId());
         json.put("term", hardState.currentTerm());
-        json.put("votedFor", hardState.votedFor().map(NodeId::name).orElse(null));
+        json.put("votedFor", hardState.votedFor());
         json.put("firstIndex", found.firstIndex());
         json.put("lastIndex", found.last().index());
         json.put("lastTerm", found.last().term());
         json.put("entries", contents.entries());
         json.put("bytes", contents.bytes());
         json.put("syncedThrough", found.syncedThrough());
-        json.put(
-                "snapshotIndex",
-                found.snapshot().map(Snapshot::last).map(EntryId::index).orElse(null));
-        json.put(
-                "configuration", found.configuration().map(VerifyReport::fields).orElse(null));
+        json.put("snapshotIndex", found.snapshot().map(Snapshot::last).map(EntryId::index));
+        json.put("configuration", found.configuration().map(at -> new Members(at.getKey(), at.getValue())));
         json.put("truncation", found.finishesTruncation());
-        json.put("tornTail", found.tornTail().map(VerifyReport::fields).orElse(null));
+        json.put("tornTail", found.tornTail());
         return json;
     }
 
-    private static Map<String, Object> fields(Map.Entry<Long, Configuration> configuration) {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("index", configuration.getKey());
-        fields.put("members", configuration.getValue().members());
-        fields.put("voters", names(configuration.getValue().voters()));
-        fields.put("outgoing", names(configuration.getValue().outgoing()));
-        return fields;
-    }
-
-    private static List<String> names(Set<NodeId> nodes) {
-        return nodes.stream().map(NodeId::name).toList();
+    private record Members(long index, Map<NodeId, String> members, Set<NodeId> voters, Set<NodeId> outgoing) {
+        Members(long index, Configuration configuration) {
+            this(index, configuration.members(), configuration.voters(), configuration.outgoing());
+        }
     }
 
     private Table table() {

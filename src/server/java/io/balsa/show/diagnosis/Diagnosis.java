@@ -8,7 +8,6 @@ import io.balsa.show.diagnosis.Finding.Kind;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -66,11 +65,9 @@ public record Diagnosis(Optional<ClusterView> view, List<Finding> findings) {
     }
 
     public Answer toAnswer() {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("clusterId", view.map(ClusterView::cluster).orElse(null));
-        json.put("group", view.map(ClusterView::group).orElse(null));
-        json.put("ok", findings.isEmpty());
-        json.put("findings", findings.stream().map(Finding::fields).toList());
+        record Report(Optional<String> clusterId, Optional<String> group, boolean ok, List<Finding.Fields> findings) {}
+        List<Finding.Fields> all = findings.stream().map(Finding::fields).toList();
+        Report json = new Report(view.map(ClusterView::cluster), view.map(ClusterView::group), all.isEmpty(), all);
         if (findings.isEmpty()) {
             return Answer.of(json, "ok", "nothing looks wrong: " + summary());
         }
@@ -80,15 +77,9 @@ public record Diagnosis(Optional<ClusterView> view, List<Finding> findings) {
     }
 
     private String summary() {
-        return view.map(seen -> answering(seen) + " of " + seen.nodes().size() + " members answer, and "
+        return view.map(seen -> seen.answering().size() + " of " + seen.nodes().size() + " members answer, and "
                         + seen.leader().orElse("no member") + " leads in term " + seen.term() + ", at format level "
                         + seen.formatLevel())
                 .orElse("no member answers");
-    }
-
-    private static long answering(ClusterView seen) {
-        return seen.nodes().values().stream()
-                .filter(node -> node.status().isPresent())
-                .count();
     }
 }

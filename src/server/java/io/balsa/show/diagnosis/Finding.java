@@ -1,9 +1,7 @@
 package io.balsa.show.diagnosis;
 
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -48,14 +46,11 @@ public record Finding(Kind kind, String where, Optional<Duration> since, String 
         return new Finding(kind, where, Optional.of(Duration.ofMillis(millis)), what, next);
     }
 
-    Map<String, Object> fields() {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("kind", kind.toString());
-        fields.put("where", where);
-        fields.put("sinceMs", since.map(Duration::toMillis).orElse(null));
-        fields.put("what", what);
-        fields.put("next", next);
-        return fields;
+    /** A finding in JSON. */
+    record Fields(String kind, String where, Optional<Long> sinceMs, String what, String next) {}
+
+    Fields fields() {
+        return new Fields(kind.toString(), where, since.map(Duration::toMillis), what, next);
     }
 
     /** Returns the age, such as {@code 12 s}; null when it is unknown. */
