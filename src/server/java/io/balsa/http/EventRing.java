@@ -6,7 +6,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -134,7 +133,7 @@ final class EventRing {
                 return CompletableFuture.completedFuture(new Batch(false, List.of(), place, true));
             }
             if (place < last) {
-                return CompletableFuture.completedFuture(behind(place));
+                return CompletableFuture.completedFuture(storedAfter(place));
             }
             ticket = ++readers;
             waiting.put(ticket, reader);
@@ -152,10 +151,10 @@ final class EventRing {
         result.whenComplete((batch, failure) -> reader.cancel(false));
     }
 
-    private Batch behind(long place) {
-        List<Numbered> behind = new ArrayList<>();
-        events.stream().filter(event -> event.number() > place).forEach(behind::add);
-        return new Batch(behind.get(0).number() > place + 1, behind, last, false);
+    private Batch storedAfter(long place) {
+        List<Numbered> newer =
+                events.stream().filter(event -> event.number() > place).toList();
+        return new Batch(newer.get(0).number() > place + 1, newer, last, false);
     }
 
     private List<CompletableFuture<Batch>> takeWaiting() {

@@ -50,7 +50,6 @@ final class NodeMeters {
     private final Map<Class<? extends RaftEvent>, Counter> counters = new HashMap<>();
     private final PeerMeters peers;
     private final HistogramExporter histogramExporter;
-    private final CounterExporter counterExporter;
     private volatile Status status;
     private volatile long snapshotBytes;
 
@@ -75,7 +74,6 @@ final class NodeMeters {
                 () -> snapshotBytes);
         this.peers = new PeerMeters(registry);
         this.histogramExporter = new HistogramExporter(node, registry.getPrometheusRegistry());
-        this.counterExporter = new CounterExporter(node, registry.getPrometheusRegistry());
         new JvmMemoryMetrics().bindTo(registry);
         new JvmThreadMetrics().bindTo(registry);
         new ProcessorMetrics().bindTo(registry);
@@ -194,7 +192,7 @@ final class NodeMeters {
     /** Registers the measurements that the node keeps itself. */
     void measures(Measures measures) {
         histogramExporter.register(measures);
-        counterExporter.register(measures);
+        CounterExporter.register(measures, registry);
     }
 
     /** Registers the size of the requests that the node's client has accepted and not yet answered. */
