@@ -50,14 +50,14 @@ final class Verbs {
             Help.class,
             Help.Version.class);
 
-    /** Names of verbs in the systems before this one. They work, and the help does not list them. */
+    /** Other names of verbs. The help has them in its footer, not among the verbs. */
     private static final Map<String, Class<? extends Verb>> ALIASES = Map.of(
             "currentLeader", ClusterVerbs.LeaderShow.class,
-            "goLeader", PredecessorVerbs.GoLeader.class,
-            "addLog", PredecessorVerbs.AddLog.class,
-            "commit", PredecessorVerbs.AddLog.class,
+            "goLeader", AliasVerbs.GoLeader.class,
+            "addLog", AliasVerbs.AddLog.class,
+            "commit", AliasVerbs.AddLog.class,
             "showLog", LogVerbs.Show.class,
-            "logs", PredecessorVerbs.Logs.class,
+            "logs", AliasVerbs.Logs.class,
             "showPrevLogIndex", ClusterVerbs.Replication.class,
             "nodes", MemberVerbs.ShowList.class,
             "info", ClusterVerbs.ShowStatus.class);

@@ -223,7 +223,7 @@ public final class HttpServer {
                         new CommandRoutes(gateway, setup.keyValues()).routes(),
                         new LockRoutes(gateway, waiting).routes(),
                         config.http().courtesy()
-                                ? new CourtesyRoutes(gateway, setup.keyValues()).routes()
+                                ? new AliasRoutes(gateway, setup.keyValues()).routes()
                                 : List.<Route>of(),
                         new ClusterRoutes(gateway, config.actorSystemConfig()).routes(),
                         page(config.settings(), httpAddresses),

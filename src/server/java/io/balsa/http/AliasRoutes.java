@@ -12,10 +12,10 @@ import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /**
- * Routes for the address line of a browser, as the systems before this one had them. Some append to the log with GET,
- * so these routes exist only with {@code raft.http.courtesy}.
+ * Short aliases of routes, for the address line of a browser. Some append to the log with GET, so they exist only with
+ * {@code raft.http.courtesy}.
  */
-final class CourtesyRoutes {
+final class AliasRoutes {
     private static final long MAX_ENTRIES = 1000;
 
     private final Gateway gateway;
@@ -24,7 +24,7 @@ final class CourtesyRoutes {
     /**
      * @param keyValues whether the state machine is the built-in one, which can append a text
      */
-    CourtesyRoutes(Gateway gateway, boolean keyValues) {
+    AliasRoutes(Gateway gateway, boolean keyValues) {
         this.gateway = gateway;
         this.keyValues = keyValues;
     }

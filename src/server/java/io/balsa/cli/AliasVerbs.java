@@ -13,9 +13,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** Verbs of the systems before this one that have no exact counterpart. {@link Verbs} has the plain aliases. */
-final class PredecessorVerbs {
-    private PredecessorVerbs() {}
+/** Aliases that take other arguments than the verbs that they name. {@link Verbs} lists all aliases. */
+final class AliasVerbs {
+    private AliasVerbs() {}
 
     @Command(name = "addLog", description = "Appends the words as one text, and ends when a majority has it on disk.")
     static final class AddLog extends Verb {
