@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
 final class AliasVerbs {
     private AliasVerbs() {}
 
-    @Command(name = "addLog", description = "Appends the words as one text, and ends when a majority has it on disk.")
+    @Command(name = "addLog", description = "Appends the words as one text, and waits until a majority has it on disk.")
     static final class AddLog extends Verb {
         @Parameters(paramLabel = "WORD", arity = "0..*")
         private List<String> words;

@@ -33,7 +33,7 @@ import picocli.CommandLine.Spec;
         sortOptions = false,
         footer = {
             "",
-            "Without a verb: a prompt with history and completion. If standard input is no terminal, the client",
+            "Without a verb: a prompt with history and completion. If standard input is not a terminal, it",
             "         runs the verbs that it reads there, one on each line, until one fails.",
             "Aliases: currentLeader (leader show), goLeader (leader transfer to the first member named),",
             "         addLog and commit (log append), showLog and logs (log show), info (status),",

@@ -32,9 +32,9 @@ import picocli.CommandLine.Parameters;
         description = {
             "Runs a program on one of several machines at a time, or shows on which one it runs.",
             "Each machine calls this with the same NAME. The program runs where the client leads the election, and"
-                    + " finds its fence in BALSA_FENCE, as with lock. When the program ends, another client can lead."
-                    + " This one takes part again after 1s, or up to 1m if the program ends soon each time, until it is"
-                    + " interrupted. The program is started and ended as with lock.",
+                    + " finds its fence in BALSA_FENCE, as with lock. When the program exits, another client can lead."
+                    + " This one takes part again after 1s, or up to 1m if the program exits soon each time, until it"
+                    + " is interrupted. The program is started and stopped as with lock.",
             "Without a program: shows the leader; exit code 1 when there is none."
         },
         footer = {"", "Example: client.sh elect scheduler --value \"$(hostname)\" -- ./scheduler.sh"})
@@ -134,7 +134,7 @@ final class ElectVerb extends Verb {
             OptionalInt exitCode = program.run(fence, lost);
             Duration run = Duration.ofNanos(System.nanoTime() - begin);
             return exitCode.isPresent()
-                    ? new End("the program has ended with code " + exitCode.getAsInt(), run)
+                    ? new End("the program has exited with code " + exitCode.getAsInt(), run)
                     : new End("the leadership was lost, and the program was ended: " + lost.join(), run);
         } finally {
             candidacy.close();

@@ -98,8 +98,8 @@ final class GuardedProgram {
             ProgramProcesses all = new ProgramProcesses(mark, Stream.of(process.toHandle()));
             List<ProcessHandle> rest =
                     lost.isDone() ? all.end(graceAfterLoss, () -> false) : all.end(GRACE, lost::isDone);
-            rest.forEach(one -> remarks.accept(
-                    "warning: process " + one.pid() + " of the program cannot be ended, and runs on without the lock"));
+            rest.forEach(one -> remarks.accept("warning: process " + one.pid()
+                    + " of the program cannot be ended, and continues without the lock"));
         }
     }
 

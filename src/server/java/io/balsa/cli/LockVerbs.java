@@ -31,18 +31,18 @@ final class LockVerbs {
             name = "lock",
             customSynopsis = "client.sh lock [--wait=TIME] [--ttl=TIME] [--permits=N --of=M] NAME -- COMMAND [ARG…]",
             description = {
-                "Runs a program while this client holds a lock, and ends with the exit code of the program.",
+                "Runs a program while this client holds a lock, and exits with the exit code of the program.",
                 "The program finds the fence of the lock in BALSA_FENCE. This number is larger than those of all"
-                        + " earlier holders: a storage that refuses smaller ones is safe from a holder that was"
+                        + " earlier holders: a database that rejects smaller ones is safe from a holder that was"
                         + " paused.",
-                "When the program ends, the lock is lost, or this client ends, all processes of the program are"
-                        + " ended, also those in the background."
+                "When the program exits, the lock is lost, or this client exits, all processes of the program are"
+                        + " stopped, including those in the background."
             },
             footer = {
                 "",
                 "Exit codes of its own, if the program has not run: 1 another client holds the lock, 3 the",
                 "cluster was unavailable, 127 the program cannot be started. 10: the lock was lost, and the",
-                "program was ended.",
+                "program was stopped.",
                 "Example: client.sh lock backup --wait 0 -- ./backup.sh --full"
             })
     static final class Lock extends Verb {

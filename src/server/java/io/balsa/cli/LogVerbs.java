@@ -46,7 +46,7 @@ import picocli.CommandLine.Parameters;
         })
 final class LogVerbs {
 
-    @Command(name = "append", description = "Appends a text, and ends when a majority has it on disk.")
+    @Command(name = "append", description = "Appends a text, and waits until a majority has it on disk.")
     static final class Append extends Verb {
         @Parameters(paramLabel = "TEXT", arity = "0..1")
         private String text;

@@ -75,7 +75,7 @@ final class ProgramProcesses {
 
     /**
      * Signals the processes, and then those that they have left behind. Returns false when the time is over first. A
-     * search reads the environment of every process on the machine, so none stands before the signal that follows.
+     * search reads the environment of every process on the machine, so none comes before the signal that follows.
      */
     private boolean signalAndAwait(Consumer<ProcessHandle> signal, BooleanSupplier over) {
         for (last = findTwice(); !last.isEmpty(); last = findTwice()) {

@@ -136,7 +136,7 @@ final class Prompt {
         return !ends;
     }
 
-    /** Removes the leading {@code client.sh}, which stands in all hints and manuals. */
+    /** Removes the leading {@code client.sh}, which is in all hints and manuals. */
     private static List<String> withoutProgramName(List<String> words) {
         boolean isCalled = !words.isEmpty() && words.get(0).matches("(.*/)?client\\.sh");
         return isCalled ? words.subList(1, words.size()) : words;
@@ -148,7 +148,7 @@ final class Prompt {
         }
     }
 
-    /** Offers the words that may stand at the cursor: verbs, options, their values, members. */
+    /** Offers the words that fit at the cursor: verbs, options, their values, members. */
     void complete(ParsedLine line, List<Candidate> candidates) {
         List<String> before = line.words().subList(0, line.wordIndex());
         suggestions.at(before, line.word()).forEach(word -> candidates.add(new Candidate(word)));

@@ -15,7 +15,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
-/** Suggests the words that may stand next in a command line, for completion with Tab. */
+/** Suggests the words that may come next in a command line, for completion with Tab. */
 final class Suggestions {
     /** The labels of parameters that take the id of a member. */
     private static final Set<String> MEMBER_LABELS = Set.of("ID", "OLD");
@@ -26,8 +26,8 @@ final class Suggestions {
 
     /**
      * @param verbs all verbs, as the parser knows them
-     * @param extraVerbs further words that may stand in the place of a verb
-     * @param members returns the ids of the members; called only when one of them may stand at the cursor
+     * @param extraVerbs further words that may be in the place of a verb
+     * @param members returns the ids of the members; called only when one of them fits at the cursor
      */
     Suggestions(CommandSpec verbs, List<String> extraVerbs, Supplier<? extends Collection<String>> members) {
         this.verbs = verbs;
@@ -36,7 +36,7 @@ final class Suggestions {
     }
 
     /**
-     * Returns the words that may stand at the cursor.
+     * Returns the words that fit at the cursor.
      *
      * @param before the words before the one at the cursor
      * @param word the beginning of the word at the cursor

@@ -53,7 +53,7 @@ final class UsageErrors {
             throw new ParameterException(
                     verb.commandSpec().commandLine(),
                     ((OptionSpec) option.get()).shortestName()
-                            + " stands among the words of the program; put the client's options first, then --");
+                            + " is among the words of the program; put the client's options first, then --");
         }
     }
 

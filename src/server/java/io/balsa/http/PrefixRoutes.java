@@ -81,7 +81,7 @@ final class PrefixRoutes {
                     : "the cluster no longer has all changes after " + after;
             throw HttpProblem.of(
                     ProblemType.OUT_OF_RANGE,
-                    why + "; list the keys again without after=, and go on from the index of that answer");
+                    why + "; list the keys again without after=, and continue from the index of that answer");
         }
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("index", changes.next());

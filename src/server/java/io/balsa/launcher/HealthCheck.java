@@ -6,7 +6,7 @@ import java.net.URI;
 
 /**
  * The health check of the container image, which has a JVM but perhaps no {@code curl}. Asks for the URL in its only
- * argument, and ends with 0 when the answer is 200, and with 1 otherwise.
+ * argument, and exits with 0 when the answer is 200, and with 1 otherwise.
  */
 public final class HealthCheck {
     /** Longer than {@code raft.client.timeout}, after which a node reports that it does not answer itself. */

@@ -24,7 +24,7 @@ final class CliPageTest {
 
             `bin/client.sh` sends requests to a cluster and finds the leader by itself.
 
-            - **With a verb** it runs the verb and ends with an [exit code](exit-codes.md#client).
+            - **With a verb** it runs the verb and exits with an [exit code](exit-codes.md#client).
             - **Without a verb, at a terminal,** it opens a prompt. Tab completes verbs, options and members, and
               `help VERB` shows how to use a verb. Ctrl-C drops a line or ends the verb that runs, Ctrl-D or `exit`
               leaves the prompt. `~/.balsa_history` keeps the history.
@@ -55,8 +55,8 @@ final class CliPageTest {
 
             - It misses a process whose parent has ended, if that process has cleared or overwritten its environment
               or belongs to another user. On other systems than Linux it misses every process whose parent has ended.
-            - It cannot end a process of another user. It waits 2 s after SIGKILL, prints a warning, and goes on.
-            - While the client is paused, its program runs on. Only the fence protects against that.
+            - It cannot end a process of another user. It waits 2 s after SIGKILL, prints a warning, and continues.
+            - While the client is paused, its program keeps running. Only the fence protects against that.
             - It passes no signal on. SIGUSR1 kills the client, and so ends the program. Signal the program itself.
             - Descriptors above 2, and arguments that are not text in the locale, need Linux and bash. Without them
               the descriptors are closed and such bytes are replaced.

@@ -125,8 +125,8 @@ final class FirstWordsTest {
                     backup save --dta d f   | there is no option --dta                | did you mean --data? client.sh
                     put --sesion 5          | there is no option --sesion             | did you mean --session?
                     put k -v                | there is no option -v                   | put -- before a value
-                    lock a df -h            | -h stands among the words of the program | client.sh lock --help
-                    elect a job --ttl 9s    | --ttl stands among the words            | client.sh elect --help
+                    lock a df -h            | -h is among the words of the program     | client.sh lock --help
+                    elect a job --ttl 9s    | --ttl is among the words                | client.sh elect --help
                     """)
     void aMistakeIsExplainedWithAHint(String line, String error, String hint) {
         Result result = clientProcess.run(line.split(" +"));

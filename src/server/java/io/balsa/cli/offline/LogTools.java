@@ -24,7 +24,7 @@ public final class LogTools {
             description = {
                 "Prints the log of a stopped node, entry by entry. Changes nothing.",
                 "With -o json there is one document for each entry. A data folder does not say which entries are"
-                        + " committed. TIME is log time, in ms. It stands still while there is no leader."
+                        + " committed. TIME is log time, in ms. It does not advance without a leader."
             })
     public static final class Dump extends OfflineVerb {
         @Mixin
@@ -84,7 +84,7 @@ public final class LogTools {
             name = "repair",
             description = {
                 "Removes a torn tail from the log of a stopped node, as its next start would, and shows it.",
-                "Never removes bytes that were known to be synced: if those are damaged, it ends with exit code 5."
+                "Never removes bytes that were known to be synced: if those are damaged, it exits with 5."
             })
     public static final class Repair extends OfflineVerb {
         @Mixin

@@ -32,7 +32,7 @@ import picocli.CommandLine.Option;
             "Makes raft.peers of --config the members in the log of a stopped node, after a majority is lost.",
             "Use it on one node only, the one with the most complete log. All others start with an empty data"
                     + " folder and raft.join = on. Without --i-accept-data-loss it only shows what would be lost"
-                    + " and kept, and ends with 7."
+                    + " and kept, and exits with 7."
         })
 public final class Recover extends OfflineVerb {
     @Mixin

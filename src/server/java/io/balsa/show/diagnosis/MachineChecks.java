@@ -45,7 +45,7 @@ final class MachineChecks {
                             Kind.DISK_FULL,
                             id,
                             "its disk has no room for more of the log",
-                            "free space in its raft.data-dir; it goes on by itself")
+                            "free space in its raft.data-dir; it continues by itself")
                     .since(condition.fullMillis()));
         }
         long limit = thresholds.sync().toNanos() / 1000;
