@@ -49,19 +49,12 @@ final class Authenticator {
      * The result for one request.
      *
      * @param who the sender, as far as it is known
-     * @param kind whether the request is admitted
-     * @param why the reason for a refusal, for people
+     * @param refusal empty if the request is admitted
      */
-    record Decision(Optional<CertificateIdentity> who, Kind kind, String why) {}
-
-    /** Whether a request is admitted. */
-    enum Kind {
-        /** The sender has the necessary role, or none is necessary. */
-        ADMITTED,
-        /** The sender is not authenticated. */
-        UNKNOWN,
-        /** The sender is authenticated and does not have the necessary role. */
-        FORBIDDEN
+    record Decision(Optional<CertificateIdentity> who, Optional<HttpProblem> refusal) {
+        Decision(Optional<CertificateIdentity> who, ProblemType type, String why) {
+            this(who, Optional.of(HttpProblem.of(type, why)));
+        }
     }
 
     /**
@@ -69,18 +62,19 @@ final class Authenticator {
      */
     Decision authenticate(HttpRequest request, Optional<CertificateIdentity.Kind> least) {
         if (least.isEmpty() || !access.asks()) {
-            return new Decision(Optional.empty(), Kind.ADMITTED, "");
+            return new Decision(Optional.empty(), Optional.empty());
         }
         Optional<String> header = request.getHeader("Authorization").map(HttpHeader::value);
         Optional<CertificateIdentity> who = header.isPresent() ? byToken(header.get()) : byCertificate(request);
         if (who.isEmpty() && (header.isPresent() || needsAuthentication(least.get()))) {
-            return new Decision(who, Kind.UNKNOWN, reason(header.isPresent()));
+            return new Decision(who, ProblemType.UNAUTHENTICATED, reason(header.isPresent()));
         }
         if (!needsAuthentication(least.get()) || who.orElseThrow().kind().compareTo(least.get()) >= 0) {
-            return new Decision(who, Kind.ADMITTED, "");
+            return new Decision(who, Optional.empty());
         }
         String role = CertificateIdentity.word(least.get());
-        return new Decision(who, Kind.FORBIDDEN, who.get() + " may not do this; the request needs the role " + role);
+        return new Decision(
+                who, ProblemType.FORBIDDEN, who.get() + " may not do this; the request needs the role " + role);
     }
 
     /** Returns true if this role needs authentication. Reading needs it only when the configuration says so. */

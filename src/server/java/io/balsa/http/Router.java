@@ -112,14 +112,13 @@ final class Router {
     /** Authenticates the client. Returns its identity, if the route needs one. */
     private Optional<CertificateIdentity> admit(HttpRequest request, Route route) {
         Authenticator.Decision decision = authenticator.authenticate(request, route.least());
-        if (decision.kind() == Authenticator.Kind.ADMITTED) {
+        if (decision.refusal().isEmpty()) {
             return decision.who();
         }
+        HttpProblem refusal = decision.refusal().get();
         request.discardEntityBytes(system);
-        ProblemType type =
-                decision.kind() == Authenticator.Kind.UNKNOWN ? ProblemType.UNAUTHENTICATED : ProblemType.FORBIDDEN;
-        audit.refused(decision.who(), target(request), type.code());
-        throw HttpProblem.of(type, decision.why());
+        audit.refused(decision.who(), target(request), refusal.type().code());
+        throw refusal;
     }
 
     /**

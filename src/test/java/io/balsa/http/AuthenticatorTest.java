@@ -38,14 +38,14 @@ final class AuthenticatorTest {
 
         assertThat(authenticator
                         .authenticate(request, Optional.of(CertificateIdentity.Kind.ADMIN))
-                        .kind())
-                .isEqualTo(Authenticator.Kind.ADMITTED);
+                        .refusal())
+                .isEmpty();
         now.set(now.get().plus(Duration.ofDays(1)));
 
         Authenticator.Decision expired =
                 authenticator.authenticate(request, Optional.of(CertificateIdentity.Kind.ADMIN));
-        assertThat(expired.kind()).isEqualTo(Authenticator.Kind.UNKNOWN);
-        assertThat(expired.why()).contains("has not expired");
+        assertThat(expired.refusal().orElseThrow().type()).isEqualTo(ProblemType.UNAUTHENTICATED);
+        assertThat(expired.refusal().orElseThrow().getMessage()).contains("has not expired");
     }
 
     /** Returns the server's TLS session of a connection with an administrator's certificate. */

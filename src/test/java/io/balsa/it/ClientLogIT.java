@@ -24,10 +24,10 @@ final class ClientLogIT {
     @Test
     void onlyErrorsAreLoggedAndNeverAmongTheAnswers() throws Exception {
         List<String> options = List.of("-Dlogback.configurationFile=" + SHIPPED);
-        Shell.Result result = Shell.run(JavaPrograms.command(Program.class, options).toArray(String[]::new));
+        Shell.Result result =
+                Shell.run(JavaPrograms.command(Program.class, options).toArray(String[]::new));
 
         assertThat(result.text()).isEmpty();
         assertThat(result.err()).contains("ERROR some: error 1", "its cause").doesNotContain("a warning", "SLF4J");
     }
-
 }
