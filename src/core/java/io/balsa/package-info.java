@@ -89,7 +89,7 @@
  *                                               servers and repeats requests
  *   a repeated command is applied once          machine.Sessions#apply
  *   a session ends                              machine.Sessions: closed, expired, or too many
- *   a command finds its named machine           machine.NamedMachines, protocol.MachineAddress
+ *   a command finds its named machine           machine.NamedMachines, model.MachineAddress
  *   a subscriber gets entries                   machine.Subscriptions
  *   a watch learns of a change                  coordination.Watch sends a query that waits in machine.WaitingQueries;
  *                                               kv.ChangeLog has the changes, machine.Watchable is the interface
@@ -108,13 +108,13 @@
  *   TLS identity: a certificate names a node    config.access.CertificateIdentity reads the name,
  *                                               tls.VerifiedAddresses#verify binds it to an address
  *   a peer's message is refused                 role.PeerAdmission: other cluster, other data folder, or forged sender
- *   an HTTP request finds its route             http.RouteTable; http.access.Authenticator checks tokens
+ *   an HTTP request finds its route             http.RouteTable; http.Authenticator checks tokens
  *   diagnose finds a problem                    show.diagnosis.Diagnosis
  *
  * Changes; src/site/markdown/contributing.md has the steps
  *   add a verb to the command line              cli.Verbs has the list; cli.KeyValueVerbs is an example
  *   add a key-value operation                   kv.KvCommand
- *   add a metric                                http.metrics.NodeMeters; measure.Measures if the core must measure it
+ *   add a metric                                http.NodeMeters; measure.Measures if the core must measure it
  *   add a field to a message                    the records in protocol; protocol.GrowingMessagesTest has the rules
  *   add a kind of entry                         model.Payload, model.EntryCodec, model.FormatLevel
  *   add a setting                               reference.conf, config.SettingsReader, config.Settings

@@ -1,14 +1,12 @@
 package io.balsa.cli;
 
-import io.balsa.cli.logging.DeferredLog;
-import io.balsa.cli.show.Console;
-import io.balsa.cli.show.Durations;
-import io.balsa.cli.show.Output;
 import io.balsa.config.ClientConfig;
 import io.balsa.config.InstalledFile;
 import io.balsa.config.host.NameCache;
 import io.balsa.config.system.Preloading;
 import io.balsa.show.Answer;
+import io.balsa.show.Console;
+import io.balsa.show.Output;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,6 +14,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -34,7 +33,7 @@ import picocli.CommandLine.Spec;
         sortOptions = false,
         footer = {
             "",
-            "Without a verb: a prompt with history and completion. If standard input is no terminal, the client",
+            "Without a verb: a prompt with history and completion. If standard input is not a terminal, it",
             "         runs the verbs that it reads there, one on each line, until one fails.",
             "Aliases: currentLeader (leader show), goLeader (leader transfer to the first member named),",
             "         addLog and commit (log append), showLog and logs (log show), info (status),",
@@ -120,7 +119,8 @@ public final class ClientMain implements Callable<Integer>, Console, AutoCloseab
     public static void main(String... args) {
         Preloading.start();
         NameCache.keepShort();
-        DeferredLog.start();
+        // Before any other thread logs: otherwise SLF4J holds its lines back and prints a warning on standard error.
+        LoggerFactory.getILoggerFactory();
         ClientMain client = ClientMain.of(TerminalContext.ofProcess());
         int code = Verbs.execute(client, args);
         client.close();
@@ -176,7 +176,7 @@ public final class ClientMain implements Callable<Integer>, Console, AutoCloseab
     }
 
     /** Prints an answer with {@code -o json} only; other formats report the same in an error message. */
-    void printIfJson(Map<String, ?> json) {
+    void printIfJson(Object json) {
         if (format == Answer.Format.JSON) {
             output().print(Answer.of(json, ""), format);
         }

@@ -2,9 +2,8 @@ package io.balsa.cli;
 
 import io.balsa.cli.offline.BackupTools;
 import io.balsa.cli.offline.Recover;
-import io.balsa.cli.show.Output;
-import io.balsa.cli.typing.UnknownOption;
 import io.balsa.measure.ProgramInfo;
+import io.balsa.show.Output;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
@@ -48,14 +47,14 @@ final class Verbs {
     private static final List<Class<?>> VERBS =
             Stream.concat(KeyValueVerbs.ALL.stream(), OTHER_VERBS.stream()).toList();
 
-    /** Names of verbs in the systems before this one. They work, and the help does not list them. */
+    /** Other names of verbs. The help has them in its footer, not among the verbs. */
     private static final Map<String, Class<? extends Verb>> ALIASES = Map.of(
             "currentLeader", ClusterVerbs.LeaderShow.class,
-            "goLeader", PredecessorVerbs.GoLeader.class,
-            "addLog", PredecessorVerbs.AddLog.class,
-            "commit", PredecessorVerbs.AddLog.class,
+            "goLeader", AliasVerbs.GoLeader.class,
+            "addLog", AliasVerbs.AddLog.class,
+            "commit", AliasVerbs.AddLog.class,
             "showLog", LogVerbs.Show.class,
-            "logs", PredecessorVerbs.Logs.class,
+            "logs", AliasVerbs.Logs.class,
             "showPrevLogIndex", ClusterVerbs.Replication.class,
             "nodes", MemberVerbs.ShowList.class,
             "info", ClusterVerbs.ShowStatus.class);

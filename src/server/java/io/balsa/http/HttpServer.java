@@ -11,14 +11,6 @@ import io.balsa.config.HttpSettings;
 import io.balsa.config.NodeConfig;
 import io.balsa.config.Settings;
 import io.balsa.config.access.TlsSettings;
-import io.balsa.http.browser.CrossOriginPolicy;
-import io.balsa.http.browser.HttpAddresses;
-import io.balsa.http.browser.Page;
-import io.balsa.http.connection.ConnectionStage;
-import io.balsa.http.connection.ConnectionTable;
-import io.balsa.http.connection.PekkoStages;
-import io.balsa.http.event.EventListener;
-import io.balsa.http.metrics.NodeMeters;
 import io.balsa.protocol.RaftMessage;
 import io.balsa.protocol.Target;
 import io.balsa.role.HttpProvider;
@@ -26,7 +18,6 @@ import io.balsa.role.NodeView;
 import io.balsa.tls.Credentials;
 import io.balsa.tls.RateLimitedLogger;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -231,7 +222,7 @@ public final class HttpServer {
                         new CommandRoutes(gateway, setup.keyValues()).routes(),
                         new LockRoutes(gateway, waiting).routes(),
                         config.http().courtesy()
-                                ? new CourtesyRoutes(gateway, setup.keyValues()).routes()
+                                ? new AliasRoutes(gateway, setup.keyValues()).routes()
                                 : List.<Route>of(),
                         new ClusterRoutes(gateway, config.actorSystemConfig()).routes(),
                         page(config.settings(), httpAddresses),
@@ -270,17 +261,13 @@ public final class HttpServer {
     }
 
     private static CompletionStage<HttpResponse> directory(Settings settings, HttpAddresses httpAddresses) {
-        return httpAddresses.look().thenApply(addresses -> {
-            Map<String, Object> json = new LinkedHashMap<>();
-            json.put("clusterId", settings.clusterId());
-            json.put("group", settings.group());
-            json.put("node", settings.nodeId().name());
-            json.put("electionTimeoutMax", settings.timing().electionMax().toMillis());
-            Map<String, Object> http = new LinkedHashMap<>();
-            addresses.forEach((name, address) -> http.put(name, address.orElse(null)));
-            json.put("http", http);
-            return Responses.json(json);
-        });
+        record Directory(String clusterId, String group, String node, long electionTimeoutMax, Map<String, ?> http) {}
+        String node = settings.nodeId().name();
+        long timeout = settings.timing().electionMax().toMillis();
+        return httpAddresses
+                .look()
+                .thenApply(http ->
+                        Responses.json(new Directory(settings.clusterId(), settings.group(), node, timeout, http)));
     }
 
     /**

@@ -1,16 +1,14 @@
 package io.balsa.cli.offline;
 
 import io.balsa.cli.offline.OfflineFailure.Kind;
-import io.balsa.cli.show.Console;
 import io.balsa.show.Answer;
+import io.balsa.show.Console;
 import io.balsa.show.EntryLine;
 import io.balsa.storage.CorruptionException;
 import io.balsa.storage.Disk;
 import io.balsa.storage.Storage;
 import io.balsa.storage.offline.FolderCheck;
 import java.nio.charset.StandardCharsets;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -26,7 +24,7 @@ public final class LogTools {
             description = {
                 "Prints the log of a stopped node, entry by entry. Changes nothing.",
                 "With -o json there is one document for each entry. A data folder does not say which entries are"
-                        + " committed. TIME is log time, in ms. It stands still while there is no leader."
+                        + " committed. TIME is log time, in ms. It does not advance without a leader."
             })
     public static final class Dump extends OfflineVerb {
         @Mixin
@@ -86,7 +84,7 @@ public final class LogTools {
             name = "repair",
             description = {
                 "Removes a torn tail from the log of a stopped node, as its next start would, and shows it.",
-                "Never removes bytes that were known to be synced: if those are damaged, it ends with exit code 5."
+                "Never removes bytes that were known to be synced: if those are damaged, it exits with 5."
             })
     public static final class Repair extends OfflineVerb {
         @Mixin
@@ -94,6 +92,13 @@ public final class LogTools {
 
         @Option(names = "--dry-run", description = "Only shows what would be removed.")
         private boolean dryRun;
+
+        private record Repaired(
+                String folder,
+                boolean changed,
+                long lastIndex,
+                boolean truncation,
+                Optional<Storage.TornTail> tornTail) {}
 
         @Override
         void run(Console console) {
@@ -110,12 +115,7 @@ public final class LogTools {
             if (needed && !dryRun) {
                 FolderCheck.open(disk).close();
             }
-            Map<String, Object> json = new LinkedHashMap<>();
-            json.put("folder", disk.toString());
-            json.put("changed", needed && !dryRun);
-            json.put("lastIndex", last);
-            json.put("truncation", truncates);
-            json.put("tornTail", tail.map(VerifyReport::fields).orElse(null));
+            Repaired json = new Repaired(disk.toString(), needed && !dryRun, last, truncates, tail);
             console.print(Answer.of(json, describe(tail, truncates) + "; the log ends at index " + last));
         }
 

@@ -1,12 +1,12 @@
 package io.balsa.cli.offline;
 
 import io.balsa.cli.offline.OfflineFailure.Kind;
-import io.balsa.cli.show.Console;
 import io.balsa.config.NodeConfig;
 import io.balsa.config.Settings;
 import io.balsa.model.Configuration;
 import io.balsa.model.EntryId;
 import io.balsa.show.Answer;
+import io.balsa.show.Console;
 import io.balsa.show.Table;
 import io.balsa.storage.Disk;
 import io.balsa.storage.StorageOptions;
@@ -32,7 +32,7 @@ import picocli.CommandLine.Option;
             "Makes raft.peers of --config the members in the log of a stopped node, after a majority is lost.",
             "Use it on one node only, the one with the most complete log. All others start with an empty data"
                     + " folder and raft.join = on. Without --i-accept-data-loss it only shows what would be lost"
-                    + " and kept, and ends with 7."
+                    + " and kept, and exits with 7."
         })
 public final class Recover extends OfflineVerb {
     @Mixin
@@ -95,8 +95,8 @@ public final class Recover extends OfflineVerb {
         json.put("term", found.hardState().currentTerm());
         json.put("membersBefore", before.members());
         json.put("membersAfter", after.members());
-        json.put("forgotten", forgotten.stream().map(Object::toString).toList());
-        json.put("tornTail", found.tornTail().map(VerifyReport::fields).orElse(null));
+        json.put("forgotten", forgotten);
+        json.put("tornTail", found.tornTail());
         table.row("folder", found)
                 .row(
                         "kept",
