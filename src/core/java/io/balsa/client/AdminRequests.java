@@ -132,8 +132,6 @@ final class AdminRequests implements RequestDispatcher.Context {
     }
 
     private void onStatus(Endpoint endpoint, AdminReply.Status status) {
-        endpoint.readsBundles(
-                status.formats().flatMap(AdminReply.FormatLevels::bundles).orElse(false));
         if (status.leader().equals(Optional.of(status.node()))) {
             endpoints.leadershipClaimed(endpoint, status.term(), status.quorum());
         } else {

@@ -6,8 +6,8 @@
  *       for programs without actors.
  *   <li>{@link io.balsa.client.RequestQueue} passes commands and queries from any thread to the actor, and {@code
  *       CallbackThread} passes the answers to the program.
- *   <li>{@link io.balsa.client.delivery} batches and repeats requests, {@link io.balsa.client.link} finds the servers
- *       and the leader, and {@code io.balsa.client.bundle} joins the messages of several clients.
+ *   <li>{@link io.balsa.client.delivery} batches and repeats requests, and {@link io.balsa.client.link} finds the
+ *       servers and the leader.
  * </ul>
  *
  * <p>The client numbers its commands in a session, so that the cluster applies a command once even if the client sends

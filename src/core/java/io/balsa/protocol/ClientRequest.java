@@ -50,8 +50,8 @@ public sealed interface ClientRequest extends RaftMessage {
 
     /**
      * Commands of several sessions, in place of a {@link Submit} for each; answered together by {@link
-     * ClientReply.Submitted}. Each array has one element for each command. Only for servers whose status says that they
-     * can read it.
+     * ClientReply.Submitted}. Each array has one element for each command. Only clients of an earlier release send it,
+     * to servers whose status says that they can read it.
      */
     @InternalApi
     record Bundle(

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Many client actors in one actor system, whose commands travel in bundles. */
+/** Many client actors in one actor system, each with a session of its own. */
 final class ManyClientsIT {
     private static final int CLIENTS = 50;
     private static final int ROUNDS = 10;

@@ -69,6 +69,7 @@ final class LeaderTest {
         assertThat(done.indexes()).containsExactly(3);
     }
 
+    /** Clients of the release f1cf063 send bundles. */
     @Test
     void theCommandsOfABundleKeepTheirSessions() {
         follow(N2, 2);
@@ -84,6 +85,21 @@ final class LeaderTest {
                 .usingRecursiveFieldByFieldElementComparator()
                 .containsExactly(
                         new Payload.Command(10, 5, 3, commands[0]), new Payload.Command(20, 6, 4, commands[1]));
+    }
+
+    @Test
+    void aBundleGetsOneAnswerForAllItsCommands() {
+        follow(N2, 2);
+        Client both = new Client(client.getRef(), client.getRef());
+
+        server.tell(new ClientRequest.Bundle(
+                TARGET, 7, both, new long[] {0, 20}, new long[] {0, 6}, new long[2], new byte[][] {{1}, {2}}));
+        follow(N2, 4);
+
+        ClientReply.Submitted answer = (ClientReply.Submitted) client.receiveMessage();
+        assertThat(answer.request()).isEqualTo(7);
+        assertThat(answer.indexes()[0]).isEqualTo(3);
+        assertThat(answer.statuses()).containsExactly(ClientReply.Status.DONE, ClientReply.Status.SESSION_EXPIRED);
     }
 
     @Test

@@ -2,7 +2,6 @@ package io.balsa.client.delivery;
 
 import io.balsa.client.link.Endpoint;
 import io.balsa.protocol.Client;
-import io.balsa.protocol.ClientRequest;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.WaitingList;
 import java.security.SecureRandom;
@@ -20,14 +19,10 @@ import org.apache.pekko.annotation.InternalApi;
 /** The open requests, in the order in which they were accepted, and every attempt that may still be answered. */
 @InternalApi
 public final class InFlightRequests {
-    /** The replies of a full bundle fit into one message if none has more bytes. */
-    private static final int SMALL_REPLY = 2048;
-
     private final Client client;
     private final Set<PendingRequest> open = new LinkedHashSet<>();
     private final Map<Long, Attempt> attempts = new HashMap<>();
     private long requests;
-    private boolean repliesAreLarge;
 
     /** One message to one server for a request. */
     record Attempt(PendingRequest pending, Endpoint endpoint, int number, long sentAt) {
@@ -60,29 +55,15 @@ public final class InFlightRequests {
 
     void send(PendingRequest pending, Endpoint endpoint, Target target, long now) {
         long request = ++requests;
-        boolean first = pending.attempts() == 0 && !pending.mayBeApplied();
         pending.sent(request, endpoint, now);
         attempts.put(request, new Attempt(pending, endpoint, pending.attempts(), now));
-        ClientRequest message = pending.message(new PendingRequest.RequestHeader(target, request, client));
-        if (first && !repliesAreLarge) {
-            endpoint.sendFirst(message, pending.bytes());
-        } else {
-            endpoint.send(message, pending.bytes());
-        }
+        endpoint.send(pending.message(new PendingRequest.RequestHeader(target, request, client)), pending.bytes());
     }
 
     /** Asks a server which queries of this client wait there. Returns the request number. */
     long askForWaitingList(Endpoint endpoint, Target target) {
         endpoint.send(WaitingList.question(target, ++requests, client), 0);
         return requests;
-    }
-
-    /** Keeps commands out of bundles while their replies are large. */
-    void noteReplies(byte[][] replies) {
-        repliesAreLarge = false;
-        for (byte[] reply : replies) {
-            repliesAreLarge |= reply != null && reply.length > SMALL_REPLY;
-        }
     }
 
     /** Removes and returns the attempt with this request number; none if its request has ended. */

@@ -286,9 +286,6 @@ public final class RequestDispatcher implements CommandBatch.Origin {
 
     private void onAnswer(InFlightRequests.Attempt attempt, ClientReply reply, long now) {
         PendingRequest pending = attempt.pending();
-        if (reply instanceof ClientReply.Submitted submitted) {
-            inFlight.noteReplies(submitted.replies());
-        }
         if (!(pending instanceof WaitingQuery)) {
             attempt.endpoint().tookNanos(now - attempt.sentAt());
         }

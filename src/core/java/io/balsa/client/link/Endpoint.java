@@ -1,8 +1,6 @@
 package io.balsa.client.link;
 
-import io.balsa.client.bundle.BundlingLink;
 import io.balsa.protocol.Client;
-import io.balsa.protocol.ClientRequest;
 import io.balsa.protocol.RaftMessage;
 import io.balsa.protocol.link.Link;
 import java.time.Duration;
@@ -49,7 +47,6 @@ public final class Endpoint {
     private final Link link;
     private boolean answering;
     private boolean foreign;
-    private boolean readsBundles;
     private long heardAt = Long.MIN_VALUE;
     private boolean probed;
     private long probedAt;
@@ -114,7 +111,6 @@ public final class Endpoint {
     /** Records that the server has not answered in time. */
     public void fellSilent() {
         answering = false;
-        readsBundles = false; // it may come back with an older version
     }
 
     /**
@@ -137,26 +133,6 @@ public final class Endpoint {
         } else {
             link.tell(message);
         }
-    }
-
-    /**
-     * Sends the first attempt of a request, which may share a message with other requests. Later attempts travel alone,
-     * because a bundle is lost when its answer is too large, or when the server has gone back to an older version.
-     */
-    public void sendFirst(ClientRequest request, long bytes) {
-        if (readsBundles
-                && bytes <= BundlingLink.LARGEST_PART
-                && request instanceof ClientRequest.Submit submit
-                && link instanceof BundlingLink bundling) {
-            bundling.bundle(submit);
-        } else {
-            send(request, bytes);
-        }
-    }
-
-    /** Records whether the server can read a {@link ClientRequest.Bundle}. */
-    public void readsBundles(boolean able) {
-        readsBundles = able;
     }
 
     /** Returns whether it is time for another {@link #probe}. */

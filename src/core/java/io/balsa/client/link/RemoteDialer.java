@@ -1,6 +1,5 @@
 package io.balsa.client.link;
 
-import io.balsa.client.bundle.BundlingLink;
 import io.balsa.config.ActorSystemCheck;
 import io.balsa.protocol.link.ArteryLink;
 import io.balsa.protocol.link.Link;
@@ -15,6 +14,6 @@ public final class RemoteDialer implements Dialer {
     @Override
     public Link dial(String address, ActorContext<?> context) {
         ActorSystemCheck.requireClient(context.getSystem().settings().config());
-        return BundlingLink.over(ArteryLink.to(address, context), context.getSystem());
+        return ArteryLink.to(address, context);
     }
 }

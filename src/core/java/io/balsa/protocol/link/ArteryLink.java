@@ -66,17 +66,6 @@ public final class ArteryLink implements Link {
         select(selection, message);
     }
 
-    /** Links to the same address are equal. */
-    @Override
-    public boolean equals(Object other) {
-        return other instanceof ArteryLink link && small.equals(link.small);
-    }
-
-    @Override
-    public int hashCode() {
-        return small.hashCode();
-    }
-
     private static void select(ActorSelection server, RaftMessage message) {
         server.tell(message, org.apache.pekko.actor.ActorRef.noSender());
     }
