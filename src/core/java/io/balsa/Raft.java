@@ -14,11 +14,12 @@ import io.balsa.config.host.ListeningAddress;
 import io.balsa.config.system.ActorSystemStarter;
 import io.balsa.coordination.CoordinationMachines;
 import io.balsa.machine.StateMachine;
+import io.balsa.node.Guardian;
+import io.balsa.node.HttpProvider;
 import io.balsa.role.Environment;
-import io.balsa.role.HttpProvider;
 import io.balsa.role.NodeView;
+import io.balsa.role.RaftNode;
 import io.balsa.threads.OwnThreads;
-import io.balsa.threads.Waits;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -26,7 +27,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import org.apache.pekko.actor.typed.ActorRef;
-import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
  * A Raft server inside your program, with a client of its cluster.
@@ -43,26 +43,23 @@ import org.apache.pekko.actor.typed.ActorSystem;
  * must then end its process, because after a disk failure only recovery in a new process can tell what is on disk.
  */
 public final class Raft implements ConnectionSource, AutoCloseable {
-    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(9);
-
     private static final String EMBEDDED = "raft.http.embedded";
 
     private static final String BY_HOOK = "pekko.coordinated-shutdown.run-by-jvm-shutdown-hook";
 
-    private final ActorSystem<EmbeddedGuardian.Command> system;
+    private final EmbeddedNode node;
     private final NodeView view;
     private final CompletableFuture<Connection> connection;
     private final CompletionStage<Void> ended;
     private final ShutdownHook hook;
     private volatile boolean closed;
 
-    private Raft(
-            ActorSystem<EmbeddedGuardian.Command> system, NodeView view, CompletableFuture<Connection> connection) {
-        this.system = system;
+    private Raft(EmbeddedNode node, NodeView view, CompletableFuture<Connection> connection) {
+        this.node = node;
         this.view = view;
         this.connection = connection;
-        this.ended = ActorSystemStarter.whenEnded(system).thenRun(this::onEnded);
-        this.hook = new ShutdownHook(system, connection);
+        this.ended = ActorSystemStarter.whenEnded(node.system()).thenRun(this::onEnded);
+        this.hook = new ShutdownHook(node, connection);
     }
 
     /**
@@ -92,13 +89,13 @@ public final class Raft implements ConnectionSource, AutoCloseable {
         Config network = NetworkSettings.ofNode(node, http.isPresent(), ListeningAddress.TIMEOUT);
         Environment environment = Environment.production(node.settings(), CoordinationMachines.beside(machine));
         RequestQueue requestQueue = new RequestQueue(node.client(), System::nanoTime);
-        CompletableFuture<ActorRef<RaftClient.Command>> recovered = new CompletableFuture<>();
-        ActorSystem<EmbeddedGuardian.Command> system = ActorSystemStarter.start(
-                EmbeddedGuardian.create(
-                        environment, new EmbeddedGuardian.ClientSetup(node, requestQueue), http, recovered),
-                node.systemName(),
-                ActorSystemStarter.WITHOUT_HOOKS.withFallback(network));
-        Raft raft = new Raft(system, environment.view(), connect(recovered, requestQueue));
+        Guardian.Setup setup = new Guardian.Setup(
+                node,
+                RaftNode.create(environment),
+                environment.view(),
+                http.map(provider -> provider.prepare(node, environment)));
+        EmbeddedNode started = new EmbeddedNode(setup, requestQueue, network);
+        Raft raft = new Raft(started, environment.view(), connect(started.whenRecovered(), requestQueue));
         if (node.actorSystemConfig().getBoolean(BY_HOOK)) {
             raft.hook.register();
         }
@@ -199,14 +196,11 @@ public final class Raft implements ConnectionSource, AutoCloseable {
      */
     @Override
     public void close() {
-        if (!system.whenTerminated().isCompleted()) {
+        if (!node.system().whenTerminated().isCompleted()) {
             closed = true;
         }
-        system.tell(EmbeddedGuardian.Order.CLOSE);
-        if (Waits.uninterruptibly(ended, CLOSE_TIMEOUT)) {
+        if (node.close(ended)) {
             Future<?> unused = connection.thenAccept(Connection::close);
-        } else {
-            system.terminate();
         }
     }
 

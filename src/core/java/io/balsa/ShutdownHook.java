@@ -2,15 +2,12 @@ package io.balsa;
 
 import io.balsa.client.Connection;
 import io.balsa.config.system.ActorSystemStarter;
-import io.balsa.protocol.Local;
 import io.balsa.threads.OwnThreads;
 import io.balsa.threads.TimerThread;
 import io.balsa.threads.Waits;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
-import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.javadsl.AskPattern;
 
 /**
  * What an embedded server does when its process begins to end: it hands leadership over, and goes on.
@@ -23,13 +20,13 @@ final class ShutdownHook {
     /** A hook of the program may wait for {@link Raft#whenStopped}. The process would then never end. */
     private static final Duration LONGEST_WAIT_FOR_STOP = Duration.ofSeconds(30);
 
-    private final ActorSystem<EmbeddedGuardian.Command> system;
+    private final EmbeddedNode node;
     private final CompletableFuture<Connection> connection;
     private final Thread thread = OwnThreads.named("raft-shutdown").newThread(this::handOver);
     private final CompletableFuture<Runnable> closeWhenAwaited = new CompletableFuture<>();
 
-    ShutdownHook(ActorSystem<EmbeddedGuardian.Command> system, CompletableFuture<Connection> connection) {
-        this.system = system;
+    ShutdownHook(EmbeddedNode node, CompletableFuture<Connection> connection) {
+        this.node = node;
         this.connection = connection;
     }
 
@@ -38,10 +35,10 @@ final class ShutdownHook {
         try {
             Runtime.getRuntime().addShutdownHook(thread);
         } catch (IllegalStateException alreadyEnding) {
-            system.terminate();
+            node.system().terminate();
             throw alreadyEnding;
         }
-        ActorSystemStarter.whenEnded(system).thenRun(this::remove);
+        ActorSystemStarter.whenEnded(node.system()).thenRun(this::remove);
     }
 
     /** Notes that the program may wait for the end of the server, and how to close it then. */
@@ -53,15 +50,8 @@ final class ShutdownHook {
         Future<?> unused = TimerThread.pause(LONGEST_WAIT_FOR_STOP)
                 .thenCompose(over -> closeWhenAwaited)
                 .thenAcceptAsync(Runnable::run, OwnThreads.CALLBACKS);
-        Waits.uninterruptibly(
-                connection.thenCompose(Connection::releaseSession), EmbeddedGuardian.CLIENT_CLOSE_TIMEOUT);
-        if (!system.whenTerminated().isCompleted()) {
-            Duration limit = EmbeddedGuardian.TRANSFER_TIMEOUT;
-            Waits.uninterruptibly(
-                    AskPattern.<EmbeddedGuardian.Command, Local.Resigned>ask(
-                            system, EmbeddedGuardian.Resign::new, limit, system.scheduler()),
-                    limit);
-        }
+        Waits.uninterruptibly(connection.thenCompose(Connection::releaseSession), EmbeddedNode.CLIENT_CLOSE_TIMEOUT);
+        node.resign();
     }
 
     private void remove() {

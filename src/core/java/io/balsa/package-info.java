@@ -5,8 +5,8 @@
  *
  * <pre>
  * src/core      consensus, log, host of the state machine, client, and {@link io.balsa.Raft}; packages model, protocol,
- *               role, journal, storage, machine, client, config, tls, transport, threads, trace, measure, warmup; and
- *               the state machines kv and lock, with their client coordination
+ *               role, journal, storage, machine, client, config, tls, transport, threads, trace, measure, warmup,
+ *               node; and the state machines kv and lock, with their client coordination
  * src/server    the programs: command line (cli), HTTP, metrics and dashboard (http), node process (launcher), and what
  *               the command line and HTTP both show (show)
  * src/pekko     for Pekko applications (pekko): the extension, Pekko's Lease, streams, and examples

@@ -6,12 +6,10 @@ import io.balsa.config.NetworkSettings;
 import io.balsa.config.NodeConfig;
 import io.balsa.config.host.ListeningAddress;
 import io.balsa.config.system.ActorSystemStarter;
-import io.balsa.http.HttpServer;
+import io.balsa.node.Guardian;
 import io.balsa.protocol.Local;
-import io.balsa.protocol.RaftMessage;
 import java.time.Duration;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -20,7 +18,6 @@ import java.util.concurrent.TimeoutException;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,18 +33,18 @@ final class NodeRuntime {
     /** The longest time that stopping may take. Container runtimes kill a process after 10 s. */
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(9);
 
-    private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(3);
     private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(4);
     private static final Logger LOG = LoggerFactory.getLogger(NodeRuntime.class);
 
     private final ExitReason exitReason = new ExitReason();
     private final ActorSystem<Guardian.Command> system;
 
-    private NodeRuntime(NodeConfig config, Behavior<RaftMessage> node, Optional<HttpServer.Setup> http) {
+    private NodeRuntime(Guardian.Setup setup) {
+        NodeConfig config = setup.config();
         this.system = ActorSystemStarter.start(
-                Guardian.create(config, node, http, exitReason),
+                Guardian.create(setup, new StandaloneNode(config.settings(), exitReason)),
                 config.systemName(),
-                pekkoConfig(config, http.isPresent()));
+                pekkoConfig(config, setup.http().isPresent()));
         addShutdownTasks(CoordinatedShutdown.get(system));
         Runtime.getRuntime().addShutdownHook(new Thread(this::stop, "stop"));
     }
@@ -55,13 +52,11 @@ final class NodeRuntime {
     /**
      * Runs a node until it ends.
      *
-     * @param node the behavior of the raft actor
-     * @param http the HTTP server's setup; empty when HTTP is off
      * @throws org.apache.pekko.remote.RemoteTransportException when another process uses the node's address
      * @throws io.balsa.config.host.MissingAddressException when this machine does not have the node's address
      */
-    static NodeExitCode run(NodeConfig config, Behavior<RaftMessage> node, Optional<HttpServer.Setup> http) {
-        return new NodeRuntime(config, node, http).await();
+    static NodeExitCode run(Guardian.Setup setup) {
+        return new NodeRuntime(setup).await();
     }
 
     /**
@@ -102,7 +97,7 @@ final class NodeRuntime {
             return CompletableFuture.completedFuture(Done.getInstance());
         }
         return AskPattern.<Guardian.Command, Local.Resigned>ask(
-                        system, Guardian.Resign::new, TRANSFER_TIMEOUT, system.scheduler())
+                        system, Guardian.Resign::new, Guardian.TRANSFER_TIMEOUT, system.scheduler())
                 .handle((resigned, timeout) -> Done.getInstance());
     }
 

@@ -5,9 +5,10 @@ import io.balsa.config.InstalledFile;
 import io.balsa.config.NodeConfig;
 import io.balsa.config.Settings;
 import io.balsa.coordination.CoordinationMachines;
-import io.balsa.http.HttpServer;
-import io.balsa.http.event.EventListener;
+import io.balsa.http.HttpServerProvider;
 import io.balsa.kv.KeyValueMachine;
+import io.balsa.node.Guardian;
+import io.balsa.node.HttpProvider;
 import io.balsa.protocol.RaftMessage;
 import io.balsa.role.Environment;
 import io.balsa.role.RaftNode;
@@ -102,10 +103,11 @@ final class NodeStarter {
             disk.reserve();
             Environment environment =
                     Environment.production(settings, disk, CoordinationMachines.beside(new KeyValueMachine()));
-            Optional<HttpServer.Setup> http = Optional.of(config)
-                    .filter(serving -> serving.http().enabled())
-                    .map(serving -> new HttpServer.Setup(serving, environment.view(), EventListener.of(serving), true));
-            return NodeRuntime.run(config, additions.apply(RaftNode.create(environment)), http);
+            Optional<HttpProvider.Prepared> http = config.http().enabled()
+                    ? Optional.of(new HttpServerProvider().prepare(config, environment))
+                    : Optional.empty();
+            Behavior<RaftMessage> server = additions.apply(RaftNode.create(environment));
+            return NodeRuntime.run(new Guardian.Setup(config, server, environment.view(), http));
         } catch (RemoteTransportException unreachable) {
             errors.accept("cannot listen at %s: %s. Is %s running already, or does another program use the port?"
                     .formatted(settings.address(), rootMessage(unreachable), settings.nodeId()));

@@ -7,8 +7,8 @@
  *   <li>{@code NodeStarter} loads the configuration, checks the data folder and builds the raft actor's dependencies.
  *   <li>{@code NodeRuntime} starts the actor system and waits for its end. Its shutdown hook stops the node in order:
  *       the leader transfers its leadership, the journal syncs, the process exits.
- *   <li>{@code Guardian} is the first actor. It spawns the raft actor and the HTTP server, and ends when one of them
- *       fails.
+ *   <li>{@link io.balsa.node.Guardian} is the first actor. It spawns the raft actor and the HTTP server, ends when one
+ *       of them fails, and reports to {@code StandaloneNode}.
  *   <li>{@code FailureReport} logs a failure once, with the next step from {@code FailureHint}.
  * </ol>
  *

@@ -54,6 +54,7 @@ final class ArchitectureTest {
             Map.entry("kv", List.of("machine")),
             Map.entry("lock", List.of("machine")),
             Map.entry("warmup", List.of("client", "config", "kv", "protocol", "role", "storage", "trace")),
+            Map.entry("node", List.of("config", "protocol", "role", "warmup")),
             Map.entry("coordination", List.of("client", "kv", "lock", "machine")),
             Map.entry("show", List.of("client", "config", "kv", "lock", "protocol")),
             Map.entry(
@@ -80,6 +81,7 @@ final class ArchitectureTest {
                             "kv",
                             "lock",
                             "machine",
+                            "node",
                             "protocol",
                             "show",
                             "trace",

@@ -6,7 +6,7 @@ import com.typesafe.config.ConfigFactory;
 import io.balsa.Raft;
 import io.balsa.config.BadConfigException;
 import io.balsa.kv.KeyValueMachine;
-import io.balsa.role.HttpProvider;
+import io.balsa.node.HttpProvider;
 import java.io.File;
 import java.io.IOException;
 import java.net.URL;

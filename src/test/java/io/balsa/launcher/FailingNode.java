@@ -1,7 +1,9 @@
 package io.balsa.launcher;
 
 import io.balsa.config.NodeConfig;
+import io.balsa.node.Guardian;
 import io.balsa.protocol.RaftMessage;
+import io.balsa.role.NodeView;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
@@ -35,7 +37,7 @@ public final class FailingNode {
             }
             return Behaviors.receiveMessage(message -> fail(way));
         });
-        NodeExitCode exitCode = NodeRuntime.run(config, failing, Optional.empty());
+        NodeExitCode exitCode = NodeRuntime.run(new Guardian.Setup(config, failing, new NodeView(), Optional.empty()));
         System.exit(exitCode.code());
     }
 

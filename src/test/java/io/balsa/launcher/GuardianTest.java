@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
 import io.balsa.config.NodeConfig;
+import io.balsa.node.Guardian;
 import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.Local;
 import io.balsa.protocol.RaftMessage;
+import io.balsa.role.NodeView;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.apache.pekko.Done;
@@ -73,7 +75,8 @@ final class GuardianTest {
     }
 
     private ActorRef<Guardian.Command> guard(Behavior<RaftMessage> node) {
-        return KIT.spawn(Guardian.create(CONFIG, node, Optional.empty(), exitReason));
+        Guardian.Setup setup = new Guardian.Setup(CONFIG, node, new NodeView(), Optional.empty());
+        return KIT.spawn(Guardian.create(setup, new StandaloneNode(CONFIG.settings(), exitReason)));
     }
 
     private static Behavior<RaftMessage> failing(RuntimeException failure) {

@@ -1,0 +1,138 @@
+package io.balsa;
+
+import com.typesafe.config.Config;
+import io.balsa.client.RaftClient;
+import io.balsa.client.RequestQueue;
+import io.balsa.client.delivery.InFlightRequests;
+import io.balsa.client.link.LocalFirstDialer;
+import io.balsa.config.NodeConfig;
+import io.balsa.config.system.ActorSystemStarter;
+import io.balsa.node.Guardian;
+import io.balsa.protocol.RaftMessage;
+import io.balsa.protocol.Target;
+import io.balsa.protocol.reply.AdminReply;
+import io.balsa.threads.Waits;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.ChildFailed;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.AskPattern;
+import org.apache.pekko.japi.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The actor system of a {@link Raft}: a node with a client, whose failure is reported to the program. */
+final class EmbeddedNode implements Guardian.Owner {
+    /** How long the client may wait for outstanding answers and close its session. */
+    static final Duration CLIENT_CLOSE_TIMEOUT = Duration.ofSeconds(1);
+
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(9);
+
+    /** The name that released versions log under. */
+    private static final Logger LOG = LoggerFactory.getLogger("io.balsa.EmbeddedGuardian");
+
+    private final NodeConfig config;
+    private final RequestQueue requestQueue;
+    private final CompletableFuture<ActorRef<RaftClient.Command>> client = new CompletableFuture<>();
+    private final CompletableFuture<ActorRef<RaftClient.Command>> recovered = new CompletableFuture<>();
+    private final ActorSystem<Guardian.Command> system;
+
+    /**
+     * Starts the node.
+     *
+     * @param requestQueue from which the node's client takes commands
+     * @param network the configuration of the actor system
+     */
+    EmbeddedNode(Guardian.Setup setup, RequestQueue requestQueue, Config network) {
+        this.config = setup.config();
+        this.requestQueue = requestQueue;
+        this.system = ActorSystemStarter.start(
+                Guardian.create(setup, this),
+                config.systemName(),
+                ActorSystemStarter.WITHOUT_HOOKS.withFallback(network));
+        ActorSystemStarter.whenEnded(system)
+                .thenRun(() -> recovered.completeExceptionally(
+                        new IllegalStateException("the server was stopped before it had recovered")));
+    }
+
+    ActorSystem<?> system() {
+        return system;
+    }
+
+    /** Completes with the client when the server has recovered, exceptionally when it cannot. */
+    CompletableFuture<ActorRef<RaftClient.Command>> whenRecovered() {
+        return recovered;
+    }
+
+    /** Transfers leadership if this server leads, and waits for that. */
+    void resign() {
+        awaitUnlessEnded(ask(Guardian.Resign::new, Guardian.TRANSFER_TIMEOUT), Guardian.TRANSFER_TIMEOUT);
+    }
+
+    /**
+     * Closes the client first, so that the server can still answer its requests. Then resigns, and stops.
+     *
+     * @param ended completes after the actor system has ended
+     * @return whether {@code ended} has completed in time
+     */
+    boolean close(CompletionStage<?> ended) {
+        long begin = System.nanoTime();
+        CompletableFuture<Object> left = new CompletableFuture<>();
+        awaitUnlessEnded(
+                client.thenAccept(actor -> actor.tell(new RaftClient.Leave(left::complete)))
+                        .thenCompose(told -> left),
+                CLIENT_CLOSE_TIMEOUT);
+        resign();
+        awaitUnlessEnded(ask(Guardian.Stop::new, CLOSE_TIMEOUT), CLOSE_TIMEOUT.minusNanos(System.nanoTime() - begin));
+        system.terminate();
+        return Waits.uninterruptibly(ended, CLOSE_TIMEOUT.minusNanos(System.nanoTime() - begin));
+    }
+
+    private <T> CompletionStage<T> ask(Function<ActorRef<T>, Guardian.Command> message, Duration limit) {
+        try {
+            return AskPattern.ask(system, message, limit, system.scheduler());
+        } catch (IllegalStateException schedulerHasEnded) {
+            return CompletableFuture.failedFuture(schedulerHasEnded);
+        }
+    }
+
+    private void awaitUnlessEnded(CompletionStage<?> step, Duration limit) {
+        CompletableFuture<?> ended = ActorSystemStarter.whenEnded(system).toCompletableFuture();
+        Waits.uninterruptibly(CompletableFuture.anyOf(step.toCompletableFuture(), ended), limit);
+    }
+
+    @Override
+    public Optional<ActorRef<?>> spawnClient(ActorContext<?> guardian, ActorRef<RaftMessage> server) {
+        LocalFirstDialer dialer = new LocalFirstDialer(config.settings(), server);
+        RaftClient.Setup setup = new RaftClient.Setup(
+                new Target(config.settings().clusterId(), config.settings().group()),
+                dialer.endpoints(),
+                config.client(),
+                System::nanoTime,
+                dialer,
+                InFlightRequests.randomFirstNumber());
+        client.complete(guardian.spawn(
+                RaftClient.create(setup, requestQueue),
+                RaftClient.NAME,
+                DispatcherSelector.fromConfig(RaftClient.DISPATCHER)));
+        return Optional.of(client.join());
+    }
+
+    @Override
+    public void recovered(AdminReply status) {
+        recovered.complete(client.join());
+    }
+
+    @Override
+    public void failed(ChildFailed failure) {
+        LOG.error("{} has failed and is stopped for good", failure.getRef().path(), failure.getCause());
+        requestQueue.setClosedReason("the node has failed and is stopped for good (" + failure.getCause()
+                + "): end this process, mend the cause, and start the node in a new one");
+        recovered.completeExceptionally(failure.getCause());
+    }
+}

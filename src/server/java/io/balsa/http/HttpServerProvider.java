@@ -1,0 +1,19 @@
+package io.balsa.http;
+
+import io.balsa.config.NodeConfig;
+import io.balsa.http.event.EventListener;
+import io.balsa.kv.KeyValueMachine;
+import io.balsa.machine.NamedMachines;
+import io.balsa.node.HttpProvider;
+import io.balsa.role.Environment;
+
+/** Gives a node its {@link HttpServer}. The core finds this class as a service, named in {@code META-INF/services}. */
+public final class HttpServerProvider implements HttpProvider {
+    @Override
+    public Prepared prepare(NodeConfig config, Environment environment) {
+        EventListener listener = EventListener.of(config);
+        boolean keyValues = NamedMachines.of(environment.machine()).main() instanceof KeyValueMachine;
+        HttpServer.Setup setup = new HttpServer.Setup(config, environment.view(), listener, keyValues);
+        return new Prepared(listener::listen, server -> HttpServer.create(setup, server));
+    }
+}
