@@ -7,7 +7,7 @@
  *
  * <p>When a task wakes an actor of an idle <em>lending</em> pool, its own thread runs that actor afterwards. So the
  * thread that has read from a socket also runs Artery and the raft actor, and the thread that has synced the log also
- * sends the acknowledgement. Pools whose tasks may block never lend them: the journal, the client, and the
+ * sends the acknowledgement. Pools whose tasks may block never lend them: the journal, the applier, and the
  * selector. An actor still handles one message at a time, in the order of its mailbox.
  *
  * <p>The applier's thread takes no part. It runs the user's state machine, and no task may wait behind that.

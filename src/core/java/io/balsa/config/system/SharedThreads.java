@@ -18,8 +18,8 @@ final class SharedThreads {
     private static final String LENDS = "LENDS";
     private static final String KEEPS_TASKS = "KEEPS_TASKS";
 
-    /** Messages of the raft actor in one task. What it sends may wait for the end of the task. */
-    private static final int RAFT_THROUGHPUT = 20;
+    /** Messages of the raft actor or the client in one task. What it sends may wait for the end of the task. */
+    private static final int LENT_THROUGHPUT = 20;
 
     private SharedThreads() {}
 
@@ -38,7 +38,7 @@ final class SharedThreads {
                     Map.of("type", POOLED, "executor", "io.balsa.threads.SharingExecutor", "sharing", sharing));
             if (usualType.equals(PINNED)) {
                 settings.put("thread-pool-executor.fixed-pool-size", 1);
-                settings.put("throughput", sharing.equals(LENDS) ? RAFT_THROUGHPUT : 1);
+                settings.put("throughput", sharing.equals(LENDS) ? LENT_THROUGHPUT : 1);
             }
             return ConfigFactory.parseMap(settings).atPath(path);
         }
@@ -60,7 +60,7 @@ final class SharedThreads {
                         POOLED,
                         PekkoSettings.isSwitchedOn(config, "raft.http.tls") ? KEEPS_TASKS : LENDS),
                 new Pool("raft.journal-dispatcher", PINNED, KEEPS_TASKS),
-                new Pool("raft.client-dispatcher", PINNED, KEEPS_TASKS),
+                new Pool("raft.client-dispatcher", PINNED, LENDS),
                 new Pool("raft.selector-dispatcher", PINNED, KEEPS_TASKS));
     }
 

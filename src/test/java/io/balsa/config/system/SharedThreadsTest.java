@@ -13,6 +13,7 @@ final class SharedThreadsTest {
         Config shared = above("");
 
         assertThat(shared.getString("raft.node-dispatcher.sharing")).isEqualTo("LENDS");
+        assertThat(shared.getString("raft.client-dispatcher.sharing")).isEqualTo("LENDS");
         assertThat(shared.getString("raft.journal-dispatcher.sharing")).isEqualTo("KEEPS_TASKS");
         assertThat(shared.hasPath("raft.applier-dispatcher")).isFalse();
     }
