@@ -16,6 +16,7 @@ import io.balsa.protocol.Local;
 import io.balsa.protocol.LogRead;
 import io.balsa.protocol.Subscription;
 import io.balsa.storage.snapshot.SnapshotStore;
+import io.balsa.threads.SharingExecutor;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -243,7 +244,7 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
             restore(install.snapshot());
             fetching = 0;
             replies.skipTo(index);
-            publish();
+            publish(false);
         }
         parts.raft().tell(new Local.Applied(lastApplied));
         if (fetching == 0) {
@@ -349,7 +350,7 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
             for (Entries block : first.blocks()) {
                 apply(block.upTo(first.commitIndex()));
             }
-            publish();
+            publish(backlog.size() == 1);
             if (lastApplied < first.commitIndex()) {
                 fetch(first);
                 return;
@@ -449,10 +450,15 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
 
     /**
      * Publishes the applied index before it sends answers, so that a client with an answer never sees a lower index.
+     *
+     * @param last whether the applier will apply nothing more before its next message
      */
-    private void publish() {
+    private void publish(boolean last) {
         parts.applied().advance(lastApplied);
         parts.applied().expiresAt(sessions.nextExpiry());
+        if (last && queries.isEmpty() && !snapshots.isDue()) {
+            SharingExecutor.userCodeHasEnded();
+        }
         replies.send();
         queries.serve(lastApplied);
         tickWhileQueriesWait();

@@ -50,9 +50,13 @@ final class MachineSnapshots {
         policy.note(entry);
     }
 
-    /** Takes a snapshot if enough was applied since the last one. */
+    /** Returns whether enough was applied since the last snapshot, and the next one may begin. */
+    boolean isDue() {
+        return policy.isDue() && !inProgress && !waitsAfterFailure;
+    }
+
     void takeIfDue() {
-        if (policy.isDue() && !inProgress && !waitsAfterFailure) {
+        if (isDue()) {
             take();
         }
     }

@@ -57,6 +57,11 @@ final class PendingQueries {
         }
     }
 
+    /** Returns whether no query waits, neither for its read index nor for a change. */
+    boolean isEmpty() {
+        return waiting.isEmpty() && !hasWaiting();
+    }
+
     /** Returns whether {@link #tick} must be called. */
     boolean hasWaiting() {
         return !waitingForChange.isEmpty();

@@ -29,6 +29,9 @@ final class Borrower {
     private long runningSince;
     private boolean replaced;
 
+    /** Only the borrowing thread uses it. */
+    private boolean mayBorrow;
+
     /**
      * @param turnNanos after this time with borrowed tasks, the thread begins no further one; a check gives back tasks
      *     that have waited as long
@@ -55,6 +58,14 @@ final class Borrower {
 
     boolean belongsTo(SharingPool pool) {
         return own.equals(pool);
+    }
+
+    boolean mayBorrow() {
+        return mayBorrow;
+    }
+
+    void mayBorrow(boolean allowed) {
+        mayBorrow = allowed;
     }
 
     synchronized void borrow(Runnable task, SharingPool lender) {
@@ -111,7 +122,7 @@ final class Borrower {
         if (now - waitingSince >= limits.turnNanos()) {
             giveAllBack();
         }
-        if (running && !replaced && now - runningSince >= limits.checkNanos()) {
+        if (running && !replaced && own.mayGrow() && now - runningSince >= limits.checkNanos()) {
             replaced = true;
             own.grow();
         }

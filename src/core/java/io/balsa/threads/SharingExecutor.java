@@ -24,6 +24,15 @@ public final class SharingExecutor extends ExecutorServiceConfigurator {
         this.sharing = dispatcher.getEnum(Sharing.class, "sharing");
     }
 
+    /**
+     * Declares that the current task will call no more code of the user. Only from here on may the applier's thread
+     * borrow the actors that it wakes, because none of them can end up waiting for that code. Does nothing on other
+     * threads.
+     */
+    public static void userCodeHasEnded() {
+        SharingPool.allowBorrowing();
+    }
+
     @Override
     public ExecutorServiceFactory createExecutorServiceFactory(String id, ThreadFactory factory) {
         ThreadFactory named =

@@ -26,7 +26,7 @@ final class SharingPool extends ThreadPoolExecutor {
     @Override
     public void execute(Runnable task) {
         Borrower borrower = sharing == Sharing.LENDS ? BORROWER.get() : null;
-        if (borrower != null && isIdleFor(borrower) && !isShutdown()) {
+        if (borrower != null && borrower.mayBorrow() && isIdleFor(borrower) && !isShutdown()) {
             borrower.borrow(task, this);
         } else {
             enqueue(task);
@@ -49,6 +49,15 @@ final class SharingPool extends ThreadPoolExecutor {
         if (BORROWER.get() == null) {
             BORROWER.set(new Borrower(this, limits));
         }
+        BORROWER.get().mayBorrow(sharing != Sharing.RUNS_USER_CODE);
+    }
+
+    /** Lets the current thread borrow until its task has ended. */
+    static void allowBorrowing() {
+        Borrower borrower = BORROWER.get();
+        if (borrower != null) {
+            borrower.mayBorrow(true);
+        }
     }
 
     @Override
@@ -58,6 +67,11 @@ final class SharingPool extends ThreadPoolExecutor {
         } finally {
             unfinished.decrementAndGet();
         }
+    }
+
+    /** A state machine always runs on the same thread. */
+    boolean mayGrow() {
+        return sharing != Sharing.RUNS_USER_CODE;
     }
 
     /** Adds a thread in the place of one that a borrowed task keeps. */

@@ -10,7 +10,8 @@
  * sends the acknowledgement. Pools whose tasks may block never lend them: the journal, the applier, and the
  * selector. An actor still handles one message at a time, in the order of its mailbox.
  *
- * <p>The applier's thread takes no part. It runs the user's state machine, and no task may wait behind that.
+ * <p>No task may wait for the user's state machine. So the applier's thread borrows only at the end of a task, when it
+ * will not call the machine again: {@code SharingExecutor.userCodeHasEnded}.
  *
  * <p>A thread that is stuck delays the tasks of other pools only for some milliseconds: {@code Borrower} has the
  * limits. {@code config.system.SharedThreads} says which dispatchers take part.

@@ -89,6 +89,49 @@ final class SharingPoolTest {
         assertThat(ranOn).succeedsWithin(LONG);
     }
 
+    @Test
+    void nothingWaitsForUserCodeThoughAnEarlierTaskHasBorrowed() {
+        SharingPool applier = pool("applier", Sharing.RUNS_USER_CODE, UNLIMITED);
+        applier.execute(SharingExecutor::userCodeHasEnded);
+        applier.execute(() -> {
+            raft.execute(this::note);
+            unstuck.join();
+        });
+
+        assertThat(ranOn).succeedsWithin(LONG).isEqualTo("raft");
+    }
+
+    @Test
+    void theThreadOfAStateMachineBorrowsAfterUserCode() {
+        pool("applier", Sharing.RUNS_USER_CODE, UNLIMITED).execute(() -> {
+            SharingExecutor.userCodeHasEnded();
+            raft.execute(this::note);
+        });
+
+        assertThat(ranOn).succeedsWithin(LONG).isEqualTo("applier");
+    }
+
+    @Test
+    void theThreadOfAStateMachineIsNeverReplaced() {
+        SharingPool applier = pool("applier", Sharing.RUNS_USER_CODE, Borrower.Limits.USUAL);
+        applier.execute(() -> {
+            SharingExecutor.userCodeHasEnded();
+            raft.execute(() -> hangThroughChecks(3));
+        });
+
+        assertThat(unstuck).succeedsWithin(LONG);
+        assertThat(applier.getLargestPoolSize()).isEqualTo(1);
+    }
+
+    /** Each task that this thread borrows meanwhile runs only when the timer has checked the thread again. */
+    private void hangThroughChecks(int checks) {
+        for (int i = 0; i < checks; i++) {
+            CompletableFuture.runAsync(this::note, pool("transport", Sharing.LENDS, UNLIMITED))
+                    .join();
+        }
+        unstuck.complete(null);
+    }
+
     private void note() {
         ranOn.complete(Thread.currentThread().getName());
     }

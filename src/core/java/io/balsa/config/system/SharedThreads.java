@@ -17,6 +17,7 @@ final class SharedThreads {
     private static final String POOLED = "Dispatcher";
     private static final String LENDS = "LENDS";
     private static final String KEEPS_TASKS = "KEEPS_TASKS";
+    private static final String RUNS_USER_CODE = "RUNS_USER_CODE";
 
     /** Messages of the raft actor or the client in one task. What it sends may wait for the end of the task. */
     private static final int LENT_THROUGHPUT = 20;
@@ -44,10 +45,7 @@ final class SharedThreads {
         }
     }
 
-    /**
-     * A TLS handshake takes long, so a pool that does them lends nothing. The applier's dispatcher is left out, because
-     * a task that its thread had borrowed would wait for the user's state machine.
-     */
+    /** A TLS handshake takes long, so a pool that does them lends nothing. */
     private static List<Pool> pools(Config config) {
         return List.of(
                 new Pool("raft.node-dispatcher", PINNED, LENDS),
@@ -60,6 +58,7 @@ final class SharedThreads {
                         POOLED,
                         PekkoSettings.isSwitchedOn(config, "raft.http.tls") ? KEEPS_TASKS : LENDS),
                 new Pool("raft.journal-dispatcher", PINNED, KEEPS_TASKS),
+                new Pool("raft.applier-dispatcher", PINNED, RUNS_USER_CODE),
                 new Pool("raft.client-dispatcher", PINNED, LENDS),
                 new Pool("raft.selector-dispatcher", PINNED, KEEPS_TASKS));
     }

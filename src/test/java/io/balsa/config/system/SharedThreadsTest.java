@@ -9,13 +9,16 @@ import org.junit.jupiter.api.Test;
 /** Which dispatchers share their threads. */
 final class SharedThreadsTest {
     @Test
-    void theJournalLendsNoTaskAndTheStateMachineBorrowsNone() {
+    void theJournalAndTheStateMachineLendNoTask() {
         Config shared = above("");
 
         assertThat(shared.getString("raft.node-dispatcher.sharing")).isEqualTo("LENDS");
         assertThat(shared.getString("raft.client-dispatcher.sharing")).isEqualTo("LENDS");
         assertThat(shared.getString("raft.journal-dispatcher.sharing")).isEqualTo("KEEPS_TASKS");
-        assertThat(shared.hasPath("raft.applier-dispatcher")).isFalse();
+        assertThat(shared.getString("raft.applier-dispatcher.sharing")).isEqualTo("RUNS_USER_CODE");
+        assertThat(shared.getInt("raft.applier-dispatcher.throughput"))
+                .as("messages in a task, the next of which would call the state machine again")
+                .isEqualTo(1);
     }
 
     @Test
