@@ -7,7 +7,7 @@ import io.balsa.client.delivery.Freshness;
 import io.balsa.client.delivery.Outcome;
 import io.balsa.client.delivery.SendQueue;
 import io.balsa.client.delivery.SingleRequest;
-import io.balsa.client.delivery.WaitingQuery;
+import io.balsa.client.delivery.QueryAwaitingChange;
 import io.balsa.config.ClientSettings;
 import io.balsa.protocol.ClientRequest;
 import java.time.Duration;
@@ -135,7 +135,7 @@ public final class RequestQueue {
      *
      * @param wait how long the leader may wait before it answers, at most {@link ClientRequest.Query#LONGEST_WAIT}
      */
-    Optional<WaitingQuery> waitingQuery(byte[] query, Duration wait, Consumer<? super Outcome<Applied>> answer) {
+    Optional<QueryAwaitingChange> waitingQuery(byte[] query, Duration wait, Consumer<? super Outcome<Applied>> answer) {
         long cost = query.length + (long) Call.OVERHEAD;
         if (!reserve(cost)) {
             answer.accept(busy());
@@ -144,7 +144,7 @@ public final class RequestQueue {
         Duration longest = ClientRequest.Query.LONGEST_WAIT;
         Duration limited = wait.compareTo(longest) < 0 ? wait : longest;
         long waitsUntil = nanos.getAsLong() + (limited.isNegative() ? 0 : limited.toNanos());
-        return Optional.of(new WaitingQuery(waitsUntil, settings.timeout(), query, outcome -> {
+        return Optional.of(new QueryAwaitingChange(waitsUntil, settings.timeout(), query, outcome -> {
             release(cost);
             answer.accept(outcome);
         }));

@@ -50,7 +50,7 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
     private final TimerScheduler<Command> timers;
     private final Sessions sessions;
     private final PendingReplies replies;
-    private final PendingQueries queries;
+    private final QueriesAwaitingApply queries;
     private final LogPageReader logPageReader;
     private final Subscriptions subscriptions;
     private final MachineSnapshots snapshots;
@@ -91,7 +91,7 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
 
     /**
      * Queries the state machine once everything up to {@code readIndex} is applied; 0 means at once. The sender must
-     * have added the query to {@link OpenQueries}.
+     * have added the query to {@link UnansweredQueries}.
      */
     public record Query(long readIndex, ClientRequest.Query query) implements Command {}
 
@@ -129,7 +129,7 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
     public record Hashed(long appliedIndex, long hash) {}
 
     /** Entries from the log reader. */
-    private record Page(LogRead.Found found) implements Command {}
+    private record PageFound(LogRead.Found found) implements Command {}
 
     /** A subscriber's confirmation. */
     private record Confirmed(Subscription.Processed processed) implements Command {}
@@ -160,7 +160,7 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
             ActorRef<? super LogRead.Read> reader,
             ActorRef<? super Local> raft,
             AppliedIndex applied,
-            OpenQueries queries,
+            UnansweredQueries queries,
             Settings.Subscriptions subscriptions,
             SnapshotParts snapshots) {}
 
@@ -183,9 +183,9 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
         this.sessions = new Sessions(parts.machine());
         FrameLimit limit = FrameLimit.of(context.getSystem());
         this.replies = new PendingReplies(limit);
-        this.queries = new PendingQueries(parts.machine(), parts.queries(), limit, context.getLog());
+        this.queries = new QueriesAwaitingApply(parts.machine(), parts.queries(), limit, context.getLog());
         this.logPageReader =
-                new LogPageReader(parts.reader(), context.messageAdapter(LogRead.Found.class, Page::new), timers);
+                new LogPageReader(parts.reader(), context.messageAdapter(LogRead.Found.class, PageFound::new), timers);
         this.subscriptions = new Subscriptions(
                 parts.subscriptions(),
                 logPageReader,
@@ -210,7 +210,7 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
         return newReceiveBuilder()
                 .onMessage(Committed.class, this::onCommitted)
                 .onMessage(Query.class, this::onQuery)
-                .onMessage(Page.class, this::onPage)
+                .onMessage(PageFound.class, this::onPage)
                 .onMessage(Confirmed.class, this::onConfirmed)
                 .onMessage(Subscribe.class, this::onSubscribe)
                 .onMessage(Install.class, this::onInstall)
@@ -281,7 +281,7 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
         return this;
     }
 
-    private Behavior<Command> onPage(Page page) {
+    private Behavior<Command> onPage(PageFound page) {
         logPageReader.found(page.found());
         return this;
     }
@@ -310,7 +310,7 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
         }
         ticksForWaiting = queries.hasWaiting();
         if (ticksForWaiting) {
-            timers.startTimerAtFixedRate(Tick.WAITING_QUERIES, WaitingQueries.TICK);
+            timers.startTimerAtFixedRate(Tick.WAITING_QUERIES, QueriesAwaitingChange.TICK);
         } else {
             timers.cancel(Tick.WAITING_QUERIES);
         }

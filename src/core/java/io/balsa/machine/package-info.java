@@ -7,7 +7,8 @@
  *       once and in order.
  *   <li>{@code Sessions} makes commands exactly once (§8). Its decisions depend only on the log, so they are the same
  *       on every server.
- *   <li>{@code PendingReplies} and {@code PendingQueries} hold the clients that wait for an entry or a read index.
+ *   <li>{@code PendingReplies} and {@code QueriesAwaitingApply} hold the clients that wait for an entry or a read
+ *       index, and {@code QueriesAwaitingChange} those that wait for a change of the state.
  *   <li>{@code MachineSnapshots} takes and restores snapshots (§7), {@link io.balsa.machine.snapshot} decides when.
  *   <li>{@code Subscriptions} sends applied entries to subscribers.
  * </ul>

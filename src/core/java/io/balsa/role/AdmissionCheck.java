@@ -52,7 +52,7 @@ public final class AdmissionCheck extends AbstractBehavior<AdmissionCheck.Comman
         CHECK
     }
 
-    private record Answer(AdminReply reply) implements Command {}
+    private record Answered(AdminReply reply) implements Command {}
 
     private AdmissionCheck(
             ActorContext<Command> context, Settings settings, ActorRef<RaftMessage> server, NodeView view) {
@@ -60,7 +60,7 @@ public final class AdmissionCheck extends AbstractBehavior<AdmissionCheck.Comman
         this.settings = settings;
         this.server = server;
         this.view = view;
-        this.answers = context.messageAdapter(AdminReply.class, Answer::new);
+        this.answers = context.messageAdapter(AdminReply.class, Answered::new);
     }
 
     /**
@@ -78,7 +78,7 @@ public final class AdmissionCheck extends AbstractBehavior<AdmissionCheck.Comman
     public Receive<Command> createReceive() {
         return newReceiveBuilder()
                 .onMessageEquals(Tick.CHECK, this::onCheck)
-                .onMessage(Answer.class, this::onAnswer)
+                .onMessage(Answered.class, this::onAnswer)
                 .build();
     }
 
@@ -87,7 +87,7 @@ public final class AdmissionCheck extends AbstractBehavior<AdmissionCheck.Comman
         return this;
     }
 
-    private Behavior<Command> onAnswer(Answer answer) {
+    private Behavior<Command> onAnswer(Answered answer) {
         if (answer.reply() instanceof AdminReply.Status own) {
             contactsInARow = own.quorum() ? contactsInARow + 1 : 0;
             if (contactsInARow == 0) {

@@ -344,7 +344,7 @@ final class Follower extends Role {
             return reject(query, Reason.BUSY);
         }
         node.queries().take(query);
-        reads.add(new PendingQuery(node, query), node.clock().now());
+        reads.add(new QueryAwaitingIndex(node, query), node.clock().now());
         proceedReads();
         return this;
     }

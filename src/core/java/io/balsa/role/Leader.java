@@ -272,7 +272,7 @@ final class Leader extends Role implements Observer.Leadership {
             return reject(query, Reason.BUSY);
         }
         node.queries().take(query);
-        PendingQuery pendingQuery = new PendingQuery(node, query);
+        QueryAwaitingIndex pendingQuery = new QueryAwaitingIndex(node, query);
         if (hasCommittedFirst() && isLeadershipRecentlyConfirmed(query)) {
             pendingQuery.read(node.commitIndex());
         } else {
@@ -298,7 +298,7 @@ final class Leader extends Role implements Observer.Leadership {
     }
 
     private Behavior<RaftMessage> onReadIndex(Rpc.ReadIndex.Request request) {
-        reads.add(request.from(), new PendingReadIndex(node, request));
+        reads.add(request.from(), new FollowerAwaitingIndex(node, request));
         confirmReads();
         return this;
     }
@@ -324,6 +324,7 @@ final class Leader extends Role implements Observer.Leadership {
         replication.onResponse(response);
         advanceCommit();
         confirmReads();
+        // If the call above has ended a round, this one begins the next for the reads that arrived during it.
         confirmReads();
         leadershipTransfer.proceed();
         return reconfigure();

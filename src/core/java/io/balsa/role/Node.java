@@ -4,7 +4,7 @@ import io.balsa.config.Settings;
 import io.balsa.journal.Journal;
 import io.balsa.journal.SnapshotReceiver;
 import io.balsa.machine.Applier;
-import io.balsa.machine.OpenQueries;
+import io.balsa.machine.UnansweredQueries;
 import io.balsa.machine.snapshot.SnapshotWriter;
 import io.balsa.measure.Stopwatch;
 import io.balsa.model.Configuration;
@@ -63,7 +63,7 @@ final class Node implements Observer.Inspection {
             ActorRef<Applier.Command> applier,
             ActorRef<SnapshotWriter.Command> writer,
             ActorRef<SnapshotReceiver.Take> receiver,
-            OpenQueries queries,
+            UnansweredQueries queries,
             Stopwatch stopwatch) {}
 
     Node(ActorContext<RaftMessage> context, Environment environment, Clock clock, Parts parts) {
@@ -124,7 +124,7 @@ final class Node implements Observer.Inspection {
     }
 
     /** Queries that were accepted and not answered yet. Their number is limited. */
-    OpenQueries queries() {
+    UnansweredQueries queries() {
         return parts.queries();
     }
 

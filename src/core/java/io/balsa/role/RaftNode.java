@@ -6,7 +6,7 @@ import io.balsa.journal.LogReader;
 import io.balsa.journal.SnapshotReceiver;
 import io.balsa.machine.AppliedIndex;
 import io.balsa.machine.Applier;
-import io.balsa.machine.OpenQueries;
+import io.balsa.machine.UnansweredQueries;
 import io.balsa.machine.snapshot.SnapshotWriter;
 import io.balsa.measure.Stopwatch;
 import io.balsa.protocol.LogRead;
@@ -119,7 +119,7 @@ public final class RaftNode {
         ActorRef<Object> archive = context.spawn(archive(storage, self, settings.snapshots()), "archive");
         context.watch(archive);
         ActorRef<SnapshotWriter.Command> writer = archive.narrow();
-        OpenQueries queries = new OpenQueries(
+        UnansweredQueries queries = new UnansweredQueries(
                 settings.limits().maxPendingReads(), settings.limits().maxPendingBytes());
         Applier.SnapshotParts ofApplier = new Applier.SnapshotParts(
                 snapshots, storage.snapshot().map(SnapshotFile::snapshot), writer, settings.snapshots());

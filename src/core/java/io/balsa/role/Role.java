@@ -256,11 +256,11 @@ abstract class Role extends AbstractBehavior<RaftMessage> {
             return reject(query, Reason.BUSY);
         }
         node.queries().take(query);
-        PendingQuery pendingQuery = new PendingQuery(node, query);
+        QueryAwaitingIndex read = new QueryAwaitingIndex(node, query);
         if (isFreshEnough(query)) {
-            pendingQuery.read(query.hasMaxAge() ? node.stateAge().index() : 0);
+            read.read(query.hasMaxAge() ? node.stateAge().index() : 0);
         } else {
-            pendingQuery.refuse();
+            read.refuse();
         }
         return this;
     }

@@ -51,7 +51,7 @@ final class ApplierHarness {
     final ManualTime time;
     final ActorRef<Applier.Command> applier;
 
-    final OpenQueries queries = new OpenQueries(10, 1000);
+    final UnansweredQueries queries = new UnansweredQueries(10, 1000);
 
     private ApplierHarness(
             ActorTestKit kit, SnapshotStore store, RecordingMachine machine, UnaryOperator<StateMachine> host) {

@@ -65,11 +65,11 @@ final class ApplierWaitingQueriesTest {
     void withoutAChangeItIsAnsweredAtTheEndOfItsTime() {
         harness.askAndWait(0, 1, WAIT, "2");
         harness.settled();
-        harness.time.timePasses(WAIT.minus(WaitingQueries.TICK));
+        harness.time.timePasses(WAIT.minus(QueriesAwaitingChange.TICK));
         harness.settled();
         harness.client.expectNoMessage(Duration.ZERO);
 
-        harness.time.timePasses(WaitingQueries.TICK);
+        harness.time.timePasses(QueriesAwaitingChange.TICK);
 
         assertAnswered(1, "20", 0);
     }

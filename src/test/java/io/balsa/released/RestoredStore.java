@@ -9,7 +9,7 @@ import io.balsa.kv.KeyValueMachine;
 import io.balsa.machine.AppliedIndex;
 import io.balsa.machine.Applier;
 import io.balsa.machine.NamedMachines;
-import io.balsa.machine.OpenQueries;
+import io.balsa.machine.UnansweredQueries;
 import io.balsa.machine.snapshot.SnapshotWriter;
 import io.balsa.model.Entries;
 import io.balsa.model.EntryId;
@@ -59,7 +59,7 @@ final class RestoredStore {
                 kit.spawn(LogReader.create(storage.log(), storage.snapshots())),
                 raft.getRef(),
                 new AppliedIndex(),
-                new OpenQueries(1, 1),
+                new UnansweredQueries(1, 1),
                 SETTINGS.subscriptions(),
                 new Applier.SnapshotParts(storage.snapshots(), beginning, writer.getRef(), SETTINGS.snapshots()))));
         long end = storage.log().last().index();

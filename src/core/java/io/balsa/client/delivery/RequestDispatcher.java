@@ -52,7 +52,7 @@ public final class RequestDispatcher implements CommandBatch.Origin {
 
     private final Endpoints endpoints;
     private final InFlightRequests inFlight;
-    private final WaitingQueryCheck waitingQueryCheck;
+    private final LostQueryCheck lostQueryCheck;
     private final ClientSettings settings;
     private final LongConsumer release;
     private final SendQueue sendQueue = new SendQueue();
@@ -82,7 +82,7 @@ public final class RequestDispatcher implements CommandBatch.Origin {
             Endpoints endpoints, InFlightRequests inFlight, ClientSettings settings, LongConsumer release) {
         this.endpoints = endpoints;
         this.inFlight = inFlight;
-        this.waitingQueryCheck = new WaitingQueryCheck(inFlight);
+        this.lostQueryCheck = new LostQueryCheck(inFlight);
         this.settings = settings;
         this.release = release;
     }
@@ -127,7 +127,7 @@ public final class RequestDispatcher implements CommandBatch.Origin {
 
     /** Handles an answer of a server. */
     public void onReply(ClientReply reply, long now) {
-        waitingQueryCheck.onReply(reply, now);
+        lostQueryCheck.onReply(reply, now);
         inFlight.takeAttempt(reply.request()).ifPresent(attempt -> {
             attempt.endpoint().heard(now);
             if (reply instanceof ClientReply.Rejected rejected) {
@@ -286,7 +286,7 @@ public final class RequestDispatcher implements CommandBatch.Origin {
 
     private void onAnswer(InFlightRequests.Attempt attempt, ClientReply reply, long now) {
         PendingRequest pending = attempt.pending();
-        if (!(pending instanceof WaitingQuery)) {
+        if (!(pending instanceof QueryAwaitingChange)) {
             attempt.endpoint().tookNanos(now - attempt.sentAt());
         }
         pending.close(false);
@@ -392,7 +392,7 @@ public final class RequestDispatcher implements CommandBatch.Origin {
         long silence = context.nanos() - since.getAsLong();
         // The check also keeps the link in use, so it takes the place of a probe.
         boolean checked =
-                silence < PROBE_AFTER && waitingQueryCheck.askIfDue(endpoint, context.target(), context.nanos());
+                silence < PROBE_AFTER && lostQueryCheck.askIfDue(endpoint, context.target(), context.nanos());
         if (silence >= PendingAdminRequests.SILENCE) {
             endpoint.fellSilent();
             endpoints.forgetLeader(endpoint);

@@ -43,7 +43,7 @@ public final class ArteryLink implements Link {
     private static HostSpellingLink.Spelling spelled(String address, ActorContext<?> context) {
         ActorSelection selection = Adapter.toClassic(context).actorSelection(address);
         if (selection.anchorPath().address().hasLocalScope()) {
-            return new HostSpellingLink.Spelling(new LocalLink(selection), selection);
+            return new HostSpellingLink.Spelling(new SelectionLink(selection), selection);
         }
         ActorRefResolver resolver = ActorRefResolver.get(context.getSystem());
         Link link = new ArteryLink(
@@ -74,7 +74,7 @@ public final class ArteryLink implements Link {
      * A server in this same actor system. It is always addressed by a selection: a reference that is resolved before
      * the server is started would never reach it.
      */
-    private record LocalLink(ActorSelection server) implements Link {
+    private record SelectionLink(ActorSelection server) implements Link {
         @Override
         public void tell(RaftMessage message) {
             select(server, message);

@@ -21,7 +21,7 @@ public final class FollowerReads {
     private long askedAt;
 
     /** A read and the moment at which it arrived. */
-    private record Waiting(PendingRead pendingRead, long since) {}
+    private record Waiting(ReadAwaitingIndex pendingRead, long since) {}
 
     /**
      * A read that may be answered once this server has committed {@code readIndex}.
@@ -37,7 +37,7 @@ public final class FollowerReads {
         this.timeout = timeout;
     }
 
-    public void add(PendingRead pendingRead, long now) {
+    public void add(ReadAwaitingIndex pendingRead, long now) {
         waiting.addLast(new Waiting(pendingRead, now));
     }
 

@@ -21,22 +21,22 @@ public final class LeaderReads {
     private static final long NONE = Long.MAX_VALUE;
 
     private final Deque<Waiting> waiting = new ArrayDeque<>();
-    private final Map<NodeId, PendingRead> followers = new TreeMap<>();
-    private List<PendingRead> confirming = new ArrayList<>();
+    private final Map<NodeId, ReadAwaitingIndex> followers = new TreeMap<>();
+    private List<ReadAwaitingIndex> confirming = new ArrayList<>();
     private long round = NONE;
     private long readIndex;
 
     /**
      * @param since when the read arrived, ns
      */
-    private record Waiting(PendingRead pendingRead, long since) {}
+    private record Waiting(ReadAwaitingIndex pendingRead, long since) {}
 
-    public void add(PendingRead pendingRead, long now) {
+    public void add(ReadAwaitingIndex pendingRead, long now) {
         waiting.add(new Waiting(pendingRead, now));
     }
 
     /** Adds a follower's request for a read index. */
-    public void add(NodeId follower, PendingRead pendingRead) {
+    public void add(NodeId follower, ReadAwaitingIndex pendingRead) {
         followers.put(follower, pendingRead);
     }
 
@@ -79,13 +79,13 @@ public final class LeaderReads {
     /** Refuses all reads, because this server no longer leads. */
     public void refuse() {
         confirming.addAll(gather());
-        confirming.forEach(PendingRead::refuse);
+        confirming.forEach(ReadAwaitingIndex::refuse);
         confirming = new ArrayList<>();
         round = NONE;
     }
 
-    private List<PendingRead> gather() {
-        List<PendingRead> gathered = new ArrayList<>(waiting.size() + followers.size());
+    private List<ReadAwaitingIndex> gather() {
+        List<ReadAwaitingIndex> gathered = new ArrayList<>(waiting.size() + followers.size());
         waiting.forEach(read -> gathered.add(read.pendingRead()));
         gathered.addAll(followers.values());
         followers.clear();

@@ -14,7 +14,7 @@ import org.apache.pekko.annotation.InternalApi;
  * from accepting others.
  */
 @InternalApi
-public final class OpenQueries {
+public final class UnansweredQueries {
     private final int most;
     private final long mostBytes;
     private final AtomicInteger count = new AtomicInteger();
@@ -26,7 +26,7 @@ public final class OpenQueries {
      * @param most largest number of query messages
      * @param mostBytes limit for the size of their queries; the message that exceeds it is still accepted
      */
-    public OpenQueries(int most, long mostBytes) {
+    public UnansweredQueries(int most, long mostBytes) {
         this.most = most;
         this.mostBytes = mostBytes;
     }

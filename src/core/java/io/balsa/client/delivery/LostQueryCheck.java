@@ -15,7 +15,7 @@ import java.util.Set;
  * Finds waiting queries that were lost, or whose answers were. Silence is normal for them, so no timeout can do this.
  * Instead the client asks the server for its {@link WaitingList}, with one message for any number of queries.
  */
-final class WaitingQueryCheck {
+final class LostQueryCheck {
     /** A waiter learns of its grant within this time, so it is half the shortest time to live of a session. */
     static final long INTERVAL = Duration.ofMillis(500).toNanos();
 
@@ -28,7 +28,7 @@ final class WaitingQueryCheck {
 
     private record Question(long request, Endpoint server, long sentAt) {}
 
-    WaitingQueryCheck(InFlightRequests inFlight) {
+    LostQueryCheck(InFlightRequests inFlight) {
         this.inFlight = inFlight;
     }
 
@@ -61,7 +61,7 @@ final class WaitingQueryCheck {
 
     private void repeatMissing(Question question, Set<Long> waiting) {
         for (PendingRequest pending : waitingAt(question.server(), question.sentAt())) {
-            ((WaitingQuery) pending).checked(pending.requests().stream().anyMatch(waiting::contains));
+            ((QueryAwaitingChange) pending).checked(pending.requests().stream().anyMatch(waiting::contains));
         }
     }
 
@@ -70,7 +70,7 @@ final class WaitingQueryCheck {
      * be overtaken, so a query must have been under way for a while, and for longer after each loss in a row.
      */
     private List<PendingRequest> waitingAt(Endpoint server, long time) {
-        return inFlight.select(pending -> pending instanceof WaitingQuery query
+        return inFlight.select(pending -> pending instanceof QueryAwaitingChange query
                 && pending.isWith(server)
                 && time - pending.sentAt() >= query.checkAfter());
     }

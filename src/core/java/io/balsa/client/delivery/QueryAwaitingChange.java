@@ -11,7 +11,7 @@ import org.apache.pekko.annotation.InternalApi;
 
 /** A query that the leader answers when the state has changed, or after a time. It changes nothing. */
 @InternalApi
-public final class WaitingQuery extends PendingRequest {
+public final class QueryAwaitingChange extends PendingRequest {
     private static final int MOST_DOUBLINGS = 4;
 
     private final byte[] query;
@@ -24,7 +24,7 @@ public final class WaitingQuery extends PendingRequest {
      *     leader that gets the query later waits for the rest of the time
      * @param timeout how long after that the client gives up
      */
-    public WaitingQuery(long waitsUntil, Duration timeout, byte[] query, Consumer<? super Outcome<Applied>> answer) {
+    public QueryAwaitingChange(long waitsUntil, Duration timeout, byte[] query, Consumer<? super Outcome<Applied>> answer) {
         super(waitsUntil + timeout.toNanos());
         this.query = query;
         this.waitsUntil = waitsUntil;
@@ -33,7 +33,7 @@ public final class WaitingQuery extends PendingRequest {
 
     /** Returns how long after the latest attempt the server's list must have this query, in nanoseconds. */
     long checkAfter() {
-        return (WaitingQueryCheck.INTERVAL / 2) << Math.min(missesInARow, MOST_DOUBLINGS);
+        return (LostQueryCheck.INTERVAL / 2) << Math.min(missesInARow, MOST_DOUBLINGS);
     }
 
     /** Records whether the server has listed this query. If not, it is sent again. */

@@ -4,11 +4,11 @@ import io.balsa.machine.Applier;
 import io.balsa.protocol.ClientRequest;
 import io.balsa.protocol.reply.ClientReply;
 import io.balsa.protocol.reply.ClientReply.Reason;
-import io.balsa.role.read.PendingRead;
+import io.balsa.role.read.ReadAwaitingIndex;
 import java.util.Optional;
 
 /** A client's query that counts as open until it is answered or refused, which happens exactly once. */
-record PendingQuery(Node node, ClientRequest.Query query) implements PendingRead {
+record QueryAwaitingIndex(Node node, ClientRequest.Query query) implements ReadAwaitingIndex {
     @Override
     public void read(long readIndex) {
         node.commitQueue().applier().tell(new Applier.Query(readIndex, query));

@@ -20,14 +20,14 @@ import java.util.function.Consumer;
  * in one {@link #TICK}. So thousands of waiting clients delay commands only a little, and get their answers a tick
  * later. Time is measured in ticks, so the host must call {@link #tick} at a fixed rate while queries wait.
  */
-final class WaitingQueries {
+final class QueriesAwaitingChange {
     static final Duration TICK = Duration.ofMillis(50);
     private static final int CHECKS_PER_TICK = 25_000;
 
     /** Artery drops messages when more than 1024 wait for a connection, and the clients may share one. */
     private static final int ANSWERS_PER_TICK = 500;
 
-    private final OpenQueries open;
+    private final UnansweredQueries open;
     private final Consumer<ClientRequest.Query> answer;
     private final Map<Client, Set<Long>> requests = new HashMap<>();
     private List<Waiting> waiting = new ArrayList<>();
@@ -42,7 +42,7 @@ final class WaitingQueries {
     /**
      * @param answer answers a query from the present state
      */
-    WaitingQueries(OpenQueries open, Consumer<ClientRequest.Query> answer) {
+    QueriesAwaitingChange(UnansweredQueries open, Consumer<ClientRequest.Query> answer) {
         this.open = open;
         this.answer = answer;
     }

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Queries that wait at the leader: its silence means nothing for a while, and a new leader gets them for the rest. */
-final class WaitingQueryTest {
+final class QueryAwaitingChangeTest {
     private static final Duration WAIT = Duration.ofSeconds(30);
 
     private final DispatcherHarness dispatcherHarness = DispatcherHarness.withRoom();

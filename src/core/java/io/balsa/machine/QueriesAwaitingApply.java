@@ -13,12 +13,12 @@ import java.util.PriorityQueue;
 import org.slf4j.Logger;
 
 /** Queries that wait until the state machine has applied their read index (thesis §6.4). */
-final class PendingQueries {
+final class QueriesAwaitingApply {
     private final StateMachine machine;
-    private final OpenQueries open;
+    private final UnansweredQueries open;
     private final FrameLimit limit;
     private final Logger log;
-    private final WaitingQueries waitingForChange;
+    private final QueriesAwaitingChange waitingForChange;
 
     /** A {@link WaitingList} comes after the other queries of its read index, so that it has those that wait. */
     private final PriorityQueue<Applier.Query> waiting =
@@ -28,12 +28,12 @@ final class PendingQueries {
     /** The last index that the machine has applied. */
     private long applied;
 
-    PendingQueries(StateMachine machine, OpenQueries open, FrameLimit limit, Logger log) {
+    QueriesAwaitingApply(StateMachine machine, UnansweredQueries open, FrameLimit limit, Logger log) {
         this.limit = limit;
         this.machine = machine;
         this.open = open;
         this.log = log;
-        this.waitingForChange = new WaitingQueries(open, this::answer);
+        this.waitingForChange = new QueriesAwaitingChange(open, this::answer);
     }
 
     /** Answers a query now if its read index is applied, otherwise keeps it. */

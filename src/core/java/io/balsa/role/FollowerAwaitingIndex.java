@@ -1,10 +1,10 @@
 package io.balsa.role;
 
 import io.balsa.protocol.Rpc.ReadIndex;
-import io.balsa.role.read.PendingRead;
+import io.balsa.role.read.ReadAwaitingIndex;
 
 /** A follower's request for a read index, on behalf of its own clients (thesis §6.4). */
-record PendingReadIndex(Node node, ReadIndex.Request request) implements PendingRead {
+record FollowerAwaitingIndex(Node node, ReadIndex.Request request) implements ReadAwaitingIndex {
     @Override
     public void read(long readIndex) {
         answer(true, readIndex);

@@ -1,7 +1,7 @@
 package io.balsa.role.read;
 
 /** A linearizable read that waits for its read index. */
-public interface PendingRead {
+public interface ReadAwaitingIndex {
     /** Answers the read from a state in which everything up to {@code readIndex} is applied. */
     void read(long readIndex);
 
