@@ -168,13 +168,21 @@ final class Reconfiguration {
             complete(pendingChange, Optional.empty());
         } else if (verdict == Verdict.TOO_SLOW) {
             complete(pendingChange, Optional.of(Refusal.NOT_CAUGHT_UP));
-        } else if (noQuorum) {
+        } else if (noQuorum && hearsPresentVoters()) {
             complete(pendingChange, Optional.of(Refusal.NO_QUORUM));
-        } else if (verdict == Verdict.CAUGHT_UP) {
+        } else if (!noQuorum && verdict == Verdict.CAUGHT_UP) {
             pending = Optional.of(new PendingChange(
                     pendingChange.request(), pendingChange.change().renewed(now), pendingChange.newcomers()));
             append(next);
         }
+    }
+
+    /**
+     * When a majority of the present voters is quiet too, the leader itself may have paused. A change then waits until
+     * the leader hears them again, or steps down.
+     */
+    private boolean hearsPresentVoters() {
+        return node.clock().isWithin(node.clock().timing().quietAfter(), replication.quorumHeard());
     }
 
     /** Judges whether the future voters have caught up; the slowest one decides. */

@@ -36,7 +36,7 @@ final class ReconfigurationTest {
     private static final Target TARGET = new Target("test", "main");
     private static final String ADDRESS = "pekko://raft@127.0.0.1:7004/user/raft";
 
-    private final ServerHarness server = new ServerHarness(3);
+    private ServerHarness server = new ServerHarness(3);
     private final TestProbe<AdminReply> operator = server.kit().createTestProbe();
     private long term;
 
@@ -160,6 +160,27 @@ final class ReconfigurationTest {
         assertThat(answer().refusal()).contains(Refusal.NO_QUORUM);
         tell(new ChangeMembers(TARGET, 2, operator.ref(), Members.removing("n2").forced()));
         assertThat(configuration(3).voters()).containsExactly(N1, N3);
+    }
+
+    /** A promotion may wait a minute for its learner. A pause that the leader survives must not end it. */
+    @Test
+    void aPromotionOutlastsAShortSilenceOfAllVoters() {
+        server.close();
+        server = ServerHarness.with(Map.of("raft.election-timeout.max", "1000 ms"));
+        lead();
+        addN4();
+        follow(N2, 3);
+        assertThat(answer().refusal()).isEmpty();
+        tell(promote(2, "n4"));
+        server.silence(N2);
+        server.silence(N3);
+
+        server.pass(700);
+        follow(N2, 3);
+        follow(N4, 3);
+
+        operator.expectNoMessage();
+        assertThat(configuration(4).voters()).contains(N4);
     }
 
     /**

@@ -110,7 +110,7 @@ final class ServerHarness implements AutoCloseable {
                 "raft.storage.segment-size", "256 KiB"); // small, because all of it is read into memory at each start
         settings.put("raft.membership.catch-up-timeout", "2 s");
         settings.put("raft.election-timeout.min", SHORTEST_TIMEOUT + " ms");
-        settings.put("raft.election-timeout.max", LONGEST_TIMEOUT + " ms");
+        settings.putIfAbsent("raft.election-timeout.max", LONGEST_TIMEOUT + " ms");
         for (int i = 1; i <= size; i++) {
             settings.put("raft.peers.n" + i, "pekko://raft@127.0.0.1:" + (7000 + i) + "/user/raft");
         }
