@@ -35,8 +35,8 @@ final class ApplierThreadTest {
             """;
 
     @AutoClose("shutdownTestKit")
-    private final ActorTestKit kit = ActorTestKit.create(ConfigFactory.load(
-            ConfigFactory.parseString(DISPATCHERS).withFallback(ManualTime.config())));
+    private final ActorTestKit kit = ActorTestKit.create(
+            ConfigFactory.load(ConfigFactory.parseString(DISPATCHERS).withFallback(ManualTime.config())));
 
     private final ApplierHarness harness = ApplierHarness.of(kit);
     private final TestProbe<String> answeredOn = kit.createTestProbe();

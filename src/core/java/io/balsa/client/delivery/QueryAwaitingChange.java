@@ -24,7 +24,8 @@ public final class QueryAwaitingChange extends PendingRequest {
      *     leader that gets the query later waits for the rest of the time
      * @param timeout how long after that the client gives up
      */
-    public QueryAwaitingChange(long waitsUntil, Duration timeout, byte[] query, Consumer<? super Outcome<Applied>> answer) {
+    public QueryAwaitingChange(
+            long waitsUntil, Duration timeout, byte[] query, Consumer<? super Outcome<Applied>> answer) {
         super(waitsUntil + timeout.toNanos());
         this.query = query;
         this.waitsUntil = waitsUntil;

@@ -391,8 +391,7 @@ public final class RequestDispatcher implements CommandBatch.Origin {
         }
         long silence = context.nanos() - since.getAsLong();
         // The check also keeps the link in use, so it takes the place of a probe.
-        boolean checked =
-                silence < PROBE_AFTER && lostQueryCheck.askIfDue(endpoint, context.target(), context.nanos());
+        boolean checked = silence < PROBE_AFTER && lostQueryCheck.askIfDue(endpoint, context.target(), context.nanos());
         if (silence >= PendingAdminRequests.SILENCE) {
             endpoint.fellSilent();
             endpoints.forgetLeader(endpoint);
