@@ -26,9 +26,8 @@ final class ApplierThreadTest {
     private static final String DISPATCHERS = """
             lender {
               type = Dispatcher
-              executor = io.balsa.threads.SharingExecutor
+              executor = io.balsa.threads.UnwatchedExecutor
               sharing = LENDS
-              thread-pool-executor.fixed-pool-size = 1
               throughput = 1
             }
             pekko.actor.default-dispatcher = ${lender} { sharing = RUNS_USER_CODE }
@@ -49,7 +48,7 @@ final class ApplierThreadTest {
 
     private long next;
 
-    /** A pool lends only while it is idle, and a thread that is held up gives its tasks back, so one try may miss. */
+    /** A pool lends only while it is idle, and at first it is still starting the client. */
     @BeforeEach
     void theAnswerToALoneCommandWakesNoThread() {
         next = 1
