@@ -106,7 +106,7 @@
         <artifactId>maven-javadoc-plugin</artifactId>
         <configuration>
           <sourceFileIncludes>
-            <sourceFileInclude>io/balsa/http/EmbeddedHttp.java</sourceFileInclude>
+            <sourceFileInclude>io/balsa/http/HttpServerProvider.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/http/package-info.java</sourceFileInclude>
           </sourceFileIncludes>
         </configuration>
