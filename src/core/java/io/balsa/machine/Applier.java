@@ -16,6 +16,7 @@ import io.balsa.protocol.Local;
 import io.balsa.protocol.LogRead;
 import io.balsa.protocol.Subscription;
 import io.balsa.storage.snapshot.SnapshotStore;
+import io.balsa.threads.SharingExecutor;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -49,7 +50,7 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
     private final TimerScheduler<Command> timers;
     private final Sessions sessions;
     private final PendingReplies replies;
-    private final PendingQueries queries;
+    private final QueriesAwaitingApply queries;
     private final LogPageReader logPageReader;
     private final Subscriptions subscriptions;
     private final MachineSnapshots snapshots;
@@ -90,7 +91,7 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
 
     /**
      * Queries the state machine once everything up to {@code readIndex} is applied; 0 means at once. The sender must
-     * have added the query to {@link OpenQueries}.
+     * have added the query to {@link UnansweredQueries}.
      */
     public record Query(long readIndex, ClientRequest.Query query) implements Command {}
 
@@ -128,7 +129,7 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
     public record Hashed(long appliedIndex, long hash) {}
 
     /** Entries from the log reader. */
-    private record Page(LogRead.Found found) implements Command {}
+    private record PageFound(LogRead.Found found) implements Command {}
 
     /** A subscriber's confirmation. */
     private record Confirmed(Subscription.Processed processed) implements Command {}
@@ -159,7 +160,7 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
             ActorRef<? super LogRead.Read> reader,
             ActorRef<? super Local> raft,
             AppliedIndex applied,
-            OpenQueries queries,
+            UnansweredQueries queries,
             Settings.Subscriptions subscriptions,
             SnapshotParts snapshots) {}
 
@@ -182,9 +183,9 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
         this.sessions = new Sessions(parts.machine());
         FrameLimit limit = FrameLimit.of(context.getSystem());
         this.replies = new PendingReplies(limit);
-        this.queries = new PendingQueries(parts.machine(), parts.queries(), limit, context.getLog());
+        this.queries = new QueriesAwaitingApply(parts.machine(), parts.queries(), limit, context.getLog());
         this.logPageReader =
-                new LogPageReader(parts.reader(), context.messageAdapter(LogRead.Found.class, Page::new), timers);
+                new LogPageReader(parts.reader(), context.messageAdapter(LogRead.Found.class, PageFound::new), timers);
         this.subscriptions = new Subscriptions(
                 parts.subscriptions(),
                 logPageReader,
@@ -209,7 +210,7 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
         return newReceiveBuilder()
                 .onMessage(Committed.class, this::onCommitted)
                 .onMessage(Query.class, this::onQuery)
-                .onMessage(Page.class, this::onPage)
+                .onMessage(PageFound.class, this::onPage)
                 .onMessage(Confirmed.class, this::onConfirmed)
                 .onMessage(Subscribe.class, this::onSubscribe)
                 .onMessage(Install.class, this::onInstall)
@@ -243,7 +244,7 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
             restore(install.snapshot());
             fetching = 0;
             replies.skipTo(index);
-            publish();
+            publish(false);
         }
         parts.raft().tell(new Local.Applied(lastApplied));
         if (fetching == 0) {
@@ -280,7 +281,7 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
         return this;
     }
 
-    private Behavior<Command> onPage(Page page) {
+    private Behavior<Command> onPage(PageFound page) {
         logPageReader.found(page.found());
         return this;
     }
@@ -309,7 +310,7 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
         }
         ticksForWaiting = queries.hasWaiting();
         if (ticksForWaiting) {
-            timers.startTimerAtFixedRate(Tick.WAITING_QUERIES, WaitingQueries.TICK);
+            timers.startTimerAtFixedRate(Tick.WAITING_QUERIES, QueriesAwaitingChange.TICK);
         } else {
             timers.cancel(Tick.WAITING_QUERIES);
         }
@@ -349,7 +350,7 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
             for (Entries block : first.blocks()) {
                 apply(block.upTo(first.commitIndex()));
             }
-            publish();
+            publish(backlog.size() == 1);
             if (lastApplied < first.commitIndex()) {
                 fetch(first);
                 return;
@@ -449,10 +450,15 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
 
     /**
      * Publishes the applied index before it sends answers, so that a client with an answer never sees a lower index.
+     *
+     * @param last whether the applier will apply nothing more before its next message
      */
-    private void publish() {
+    private void publish(boolean last) {
         parts.applied().advance(lastApplied);
         parts.applied().expiresAt(sessions.nextExpiry());
+        if (last && queries.isEmpty() && !snapshots.isDue()) {
+            SharingExecutor.userCodeHasEnded();
+        }
         replies.send();
         queries.serve(lastApplied);
         tickWhileQueriesWait();

@@ -43,7 +43,7 @@ public final class ArteryLink implements Link {
     private static HostSpellingLink.Spelling spelled(String address, ActorContext<?> context) {
         ActorSelection selection = Adapter.toClassic(context).actorSelection(address);
         if (selection.anchorPath().address().hasLocalScope()) {
-            return new HostSpellingLink.Spelling(new LocalLink(selection), selection);
+            return new HostSpellingLink.Spelling(new SelectionLink(selection), selection);
         }
         ActorRefResolver resolver = ActorRefResolver.get(context.getSystem());
         Link link = new ArteryLink(
@@ -66,17 +66,6 @@ public final class ArteryLink implements Link {
         select(selection, message);
     }
 
-    /** Links to the same address are equal. */
-    @Override
-    public boolean equals(Object other) {
-        return other instanceof ArteryLink link && small.equals(link.small);
-    }
-
-    @Override
-    public int hashCode() {
-        return small.hashCode();
-    }
-
     private static void select(ActorSelection server, RaftMessage message) {
         server.tell(message, org.apache.pekko.actor.ActorRef.noSender());
     }
@@ -85,7 +74,7 @@ public final class ArteryLink implements Link {
      * A server in this same actor system. It is always addressed by a selection: a reference that is resolved before
      * the server is started would never reach it.
      */
-    private record LocalLink(ActorSelection server) implements Link {
+    private record SelectionLink(ActorSelection server) implements Link {
         @Override
         public void tell(RaftMessage message) {
             select(server, message);
