@@ -7,9 +7,9 @@ import io.balsa.client.delivery.Freshness;
 import io.balsa.client.delivery.Outcome;
 import io.balsa.config.ClassPath;
 import io.balsa.config.ClientSettings;
-import io.balsa.config.PeerAddress;
 import io.balsa.config.PekkoSettings;
 import io.balsa.config.system.ActorSystemStarter;
+import io.balsa.model.PeerAddress;
 import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.AdminReply;
@@ -83,7 +83,8 @@ public final class Connection implements ConnectionSource, AutoCloseable {
      *
      * @throws IllegalArgumentException when an endpoint is not such an address
      * @throws io.balsa.config.BadConfigException naming every problem at once
-     * @param endpoints addresses of servers, {@code pekko://raft@host:port/user/raft}; one that answers is enough
+     * @param endpoints addresses of servers, {@code host:port} or {@code pekko://raft@host:port/user/raft}; one that
+     *     answers is enough
      * @param target the cluster and group that must answer; an empty name is taken from the first server that answers
      * @param configuration {@code raft.client} has the settings of the client; defaults are added
      */

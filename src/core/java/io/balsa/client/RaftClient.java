@@ -13,6 +13,7 @@ import io.balsa.client.link.EntrySubscriber;
 import io.balsa.client.link.EntrySubscriber.EntryConsumer;
 import io.balsa.client.link.RemoteDialer;
 import io.balsa.config.ClientSettings;
+import io.balsa.model.PeerAddress;
 import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.Client;
 import io.balsa.protocol.Subscription.Deliver;
@@ -201,7 +202,7 @@ public final class RaftClient extends AbstractBehavior<RaftClient.Command> {
         public static Setup remote(Target target, List<String> endpoints, ClientSettings settings) {
             return new Setup(
                     target,
-                    endpoints,
+                    endpoints.stream().map(PeerAddress::expand).toList(),
                     settings,
                     System::nanoTime,
                     new RemoteDialer(),

@@ -2,6 +2,7 @@ package io.balsa.config;
 
 import com.typesafe.config.Config;
 import io.balsa.config.system.PekkoVersions;
+import io.balsa.model.PeerAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -90,7 +91,7 @@ public final class ActorSystemCheck {
             configReader.reject(
                     PROVIDER,
                     "has no port, so the node could not communicate with others; it must be remote or cluster");
-        } else if (!PeerAddress.isOne(self) || !PeerAddress.parse(self).equals(PeerAddress.parse(expected))) {
+        } else if (!PeerAddress.isFull(self) || !PeerAddress.parse(self).equals(PeerAddress.parse(expected))) {
             configReader.add(
                     Optional.empty(),
                     "the node is at %s, and others look for it at raft.peers.%s = %s."

@@ -1,6 +1,7 @@
 package io.balsa.config;
 
 import com.typesafe.config.ConfigOrigin;
+import io.balsa.model.PeerAddress;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -39,7 +40,7 @@ final class CrossChecks {
 
     /** Checks the HTTP settings. The node's own port and the HTTP port are on the same host, so they must differ. */
     static void check(ConfigReader configReader, Settings settings, HttpSettings http) {
-        boolean same = PeerAddress.isOne(String.valueOf(settings.address()))
+        boolean same = PeerAddress.isFull(String.valueOf(settings.address()))
                 && PeerAddress.parse(settings.address()).port() == http.port();
         if (same && http.enabled()) {
             configReader.reject("raft.http.port", "is the port of the node's own address in raft.peers");

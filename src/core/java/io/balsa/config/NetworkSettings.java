@@ -6,6 +6,7 @@ import com.typesafe.config.ConfigValueFactory;
 import io.balsa.config.host.ListeningAddress;
 import io.balsa.config.host.MissingAddressException;
 import io.balsa.config.host.ReturnAddress;
+import io.balsa.model.PeerAddress;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Collection;

@@ -2,6 +2,7 @@ package io.balsa.config;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigValueFactory;
+import io.balsa.model.PeerAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;

@@ -1,6 +1,7 @@
 package io.balsa.config;
 
 import io.balsa.model.NodeId;
+import io.balsa.model.PeerAddress;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;

@@ -5,6 +5,7 @@ import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueType;
 import io.balsa.model.NodeId;
+import io.balsa.model.PeerAddress;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.SortedMap;
@@ -20,7 +21,7 @@ final class PeerReader {
         this.configReader = configReader;
     }
 
-    /** Returns the addresses of the members by name. */
+    /** Returns the addresses of the members by name, in the full form. */
     SortedMap<NodeId, String> read() {
         SortedMap<NodeId, String> peers = new TreeMap<>();
         Map<String, String> taken = new HashMap<>();
@@ -29,11 +30,11 @@ final class PeerReader {
         }
         ConfigObject entries = configReader.config().getObject(KEY);
         if (entries.isEmpty()) {
-            configReader.addProblem(KEY, KEY + "  is empty. Name each member: NAME = \"" + PeerAddress.FORM + "\"");
+            configReader.addProblem(KEY, KEY + "  is empty. Name each member: NAME = \"HOST:PORT\"");
         }
         new TreeMap<>(entries).forEach((name, value) -> {
             if (NodeId.isOne(name)) {
-                peers.put(NodeId.of(name), text(value));
+                peers.put(NodeId.of(name), PeerAddress.expand(text(value)));
                 check(key(name), value, taken);
             } else {
                 configReader.addProblem(key(name), key(name) + "  the name of a node " + SettingsReader.NAME_RULE);

@@ -1,11 +1,11 @@
 package io.balsa.role;
 
-import io.balsa.config.PeerAddress;
 import io.balsa.config.Settings;
 import io.balsa.measure.Measures;
 import io.balsa.model.Configuration;
 import io.balsa.model.EntryId;
 import io.balsa.model.NodeId;
+import io.balsa.model.PeerAddress;
 import io.balsa.model.Sender;
 import io.balsa.protocol.Hello;
 import io.balsa.protocol.reply.AdminReply;
@@ -144,7 +144,7 @@ final class PeerAdmission {
 
     void onHello(Hello hello) {
         Sender sender = hello.sender();
-        if (mayIntroduceItself(sender) && PeerAddress.isOne(hello.address())) {
+        if (mayIntroduceItself(sender) && PeerAddress.isFull(hello.address())) {
             node.peers().learnAddress(sender.from(), hello.address());
         }
         if (isUnproven(sender)) {

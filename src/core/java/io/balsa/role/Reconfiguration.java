@@ -1,11 +1,11 @@
 package io.balsa.role;
 
-import io.balsa.config.PeerAddress;
 import io.balsa.config.Settings;
 import io.balsa.model.Configuration;
 import io.balsa.model.FormatLevel;
 import io.balsa.model.NodeId;
 import io.balsa.model.Payload;
+import io.balsa.model.PeerAddress;
 import io.balsa.protocol.AdminRequest.ChangeMembers;
 import io.balsa.protocol.AdminRequest.Members;
 import io.balsa.protocol.reply.AdminReply;
@@ -241,7 +241,7 @@ final class Reconfiguration {
         List.of(members.promote(), members.demote(), members.remove(), members.renew())
                 .forEach(group -> names.addAll(group));
         boolean valid = names.stream().allMatch(NodeId::isOne)
-                && members.add().values().stream().allMatch(PeerAddress::isOne);
+                && members.add().values().stream().allMatch(PeerAddress::isFull);
         if (!valid) {
             return Optional.empty();
         }

@@ -1,7 +1,7 @@
 package io.balsa.tls;
 
-import io.balsa.config.PeerAddress;
 import io.balsa.model.NodeId;
+import io.balsa.model.PeerAddress;
 import io.balsa.protocol.RaftMessage;
 import io.balsa.protocol.link.Link;
 import java.security.SecureRandom;

@@ -1,6 +1,6 @@
 package io.balsa.tls;
 
-import io.balsa.config.PeerAddress;
+import io.balsa.model.PeerAddress;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;

@@ -1,7 +1,7 @@
 package io.balsa.cli;
 
 import io.balsa.config.ClientConfig;
-import io.balsa.config.PeerAddress;
+import io.balsa.model.PeerAddress;
 import io.balsa.protocol.Target;
 import java.time.Duration;
 import java.util.Collections;
@@ -75,7 +75,7 @@ record ClusterAddresses(SortedMap<String, String> addresses, Target target, Clie
     }
 
     private static String address(String endpoint) {
-        String address = endpoint.startsWith("pekko:") ? endpoint : "pekko://raft@" + endpoint + "/user/raft";
+        String address = PeerAddress.expand(endpoint);
         try {
             PeerAddress.parse(address).undialable().ifPresent(why -> {
                 throw Failure.usage("'" + endpoint + "' is no endpoint", "it " + why);

@@ -1,8 +1,8 @@
 package io.balsa.cli;
 
 import io.balsa.cli.show.JoinConfig;
-import io.balsa.config.PeerAddress;
 import io.balsa.config.PeerList;
+import io.balsa.model.PeerAddress;
 import io.balsa.protocol.AdminRequest.Members;
 import io.balsa.protocol.reply.AdminReply.MembersChanged;
 import io.balsa.show.Answer;
@@ -74,14 +74,14 @@ final class MemberVerbs {
         @Parameters(index = "0", paramLabel = "ID", description = "The name of the new node.")
         private String id;
 
-        @Parameters(index = "1", paramLabel = "REF", description = "Its address: pekko://SYSTEM@HOST:PORT/user/raft")
+        @Parameters(index = "1", paramLabel = "REF", description = "Its address: " + PeerAddress.FORM)
         private String address;
 
         @Override
         void run(ClientMain client) {
-            checkAddress(id, address);
-            ClusterView view = change(client, Members.adding(Map.of(id, address)));
-            print(client, joinConfig(view, id, address));
+            String full = checkedAddress(id, address);
+            ClusterView view = change(client, Members.adding(Map.of(id, full)));
+            print(client, joinConfig(view, id, full));
         }
     }
 
@@ -149,11 +149,10 @@ final class MemberVerbs {
             } else if (address == null) {
                 throw Failure.usage(
                         "the address of " + id + " is missing",
-                        "client.sh member replace " + old + " " + id + " pekko://SYSTEM@HOST:PORT/user/raft");
+                        "client.sh member replace " + old + " " + id + " HOST:PORT");
             } else {
-                checkAddress(id, address);
                 List<String> promote = member.isVoter() ? List.of(id) : List.of();
-                Map<String, String> add = Map.of(id, address);
+                Map<String, String> add = Map.of(id, checkedAddress(id, address));
                 print(
                         client,
                         MemberList.of(
@@ -162,20 +161,18 @@ final class MemberVerbs {
         }
     }
 
-    private static void checkAddress(String id, String address) {
+    /** Returns the full form of the address of a new member. */
+    private static String checkedAddress(String id, String address) {
         try {
             PeerAddress.parse(address);
         } catch (IllegalArgumentException invalid) {
-            String whole = "pekko://raft@" + address + "/user/raft";
             throw Failure.usage(
-                    address + " " + invalid.getMessage(),
-                    PeerAddress.isOne(whole)
-                            ? "did you mean " + whole + "?"
-                            : "client.sh member list shows the addresses of the members");
+                    address + " " + invalid.getMessage(), "client.sh member list shows the addresses of the members");
         }
         new PeerList().add(id, address).ifPresent(why -> {
             throw Failure.usage(address + " cannot be a member", "it " + why);
         });
+        return PeerAddress.expand(address);
     }
 
     private static Answer joinConfig(ClusterView view, String id, String address) {

@@ -1,7 +1,7 @@
 package io.balsa.http;
 
-import io.balsa.config.PeerAddress;
 import io.balsa.config.PeerList;
+import io.balsa.model.PeerAddress;
 import io.balsa.protocol.AdminRequest.Members;
 import io.balsa.protocol.reply.AdminReply.MembersChanged;
 import io.balsa.protocol.reply.AdminReply.SnapshotTaken;
@@ -58,14 +58,14 @@ final class AdminRoutes {
     }
 
     private static Map<String, String> addresses(JsonBody body) {
-        Map<String, String> addresses = body.textsByName("add");
+        Map<String, String> addresses = new LinkedHashMap<>(body.textsByName("add"));
+        addresses.replaceAll((id, address) -> PeerAddress.expand(address));
         addresses.values().stream()
-                .filter(address -> !PeerAddress.isOne(address))
+                .filter(address -> !PeerAddress.isFull(address))
                 .findFirst()
                 .ifPresent(address -> {
                     throw HttpProblem.of(
-                            ProblemType.BAD_REQUEST,
-                            address + " is not an address of the form pekko://SYSTEM@HOST:PORT/user/raft");
+                            ProblemType.BAD_REQUEST, address + " is not an address of the form " + PeerAddress.FORM);
                 });
         PeerList list = new PeerList();
         addresses.forEach((id, address) -> list.add(id, address).ifPresent(why -> {

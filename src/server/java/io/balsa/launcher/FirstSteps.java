@@ -2,8 +2,8 @@ package io.balsa.launcher;
 
 import io.balsa.cli.ExampleCluster;
 import io.balsa.config.NodeConfig;
-import io.balsa.config.PeerAddress;
 import io.balsa.http.HttpServer;
+import io.balsa.model.PeerAddress;
 import io.balsa.trace.RaftEvent;
 import java.nio.file.Path;
 import java.util.Map;

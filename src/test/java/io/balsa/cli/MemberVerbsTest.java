@@ -39,16 +39,24 @@ final class MemberVerbsTest {
     }
 
     @Test
+    void theClusterGetsTheFullFormOfAnAddress() {
+        clientProcess.run("member", "add", "n4", "127.0.0.1:7054");
+        clientProcess.run("member", "replace", "n2", "n4", "127.0.0.1:7054");
+
+        assertThat(cluster.changes()).hasSize(2).allMatch(change -> change.contains("add={n4=" + REF));
+    }
+
+    @Test
     void anInvalidAddressIsAUsageError() {
         assertThat(clientProcess.run("member", "add", "n4", "somewhere").code()).isEqualTo(2);
-        assertThat(clientProcess.run("member", "add", "n4", "127.0.0.1:7054").err())
-                .contains("hint: did you mean " + REF + "?");
+        assertThat(clientProcess.run("member", "add", "n4", "127.0.0.1").err())
+                .contains("HOST:PORT or pekko://SYSTEM@HOST:PORT/user/raft");
         assertThat(clientProcess
                         .run("member", "add", "n4", "pekko://raft@0.0.0.0:1/user/raft")
                         .err())
                 .contains("no host that peers can dial");
         assertThat(clientProcess.run("member", "replace", "n2", "n4").err())
-                .startsWith("error: the address of n4 is missing\nhint: client.sh member replace n2 n4 pekko://");
+                .startsWith("error: the address of n4 is missing\nhint: client.sh member replace n2 n4 HOST:PORT");
         assertThat(cluster.changes()).isEmpty();
     }
 

@@ -301,13 +301,13 @@ final class VerbsTest {
     @Test
     void aBadConfigurationIsCodeSixWithFileAndLine() throws Exception {
         Path conf = Files.writeString(
-                folder.resolve("bad.conf"), "raft {\n cluster-id = demo\n peers {\n  n1 = \"10.0.0.1:7051\"\n }\n}\n");
+                folder.resolve("bad.conf"), "raft {\n cluster-id = demo\n peers {\n  n1 = \"10.0.0.1\"\n }\n}\n");
 
         Result result = clientProcess.run("--config", conf.toString(), "status");
 
         assertThat(result.code()).isEqualTo(6);
         assertThat(result.err())
-                .startsWith("error: " + conf + ":4 raft.peers.n1 = \"10.0.0.1:7051\" is not an address");
+                .startsWith("error: " + conf + ":4 raft.peers.n1 = \"10.0.0.1\" is not an address");
         assertThat(clientProcess
                         .run("--config", folder.resolve("none.conf").toString(), "status")
                         .code())

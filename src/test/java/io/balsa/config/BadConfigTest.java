@@ -8,6 +8,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.balsa.model.PeerAddress;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -90,7 +91,7 @@ final class BadConfigTest {
                 "raft.cluster-id = null | ~  is missing. Give the cluster a name, the same on all nodes",
                 "raft.peers = null | ~  must be a section",
                 "raft.session = null | ~  must be a section with expire-after, max, max-replies, window",
-                "raft.peers.node-2 = null | ~ = null is not an address of the form pekko://SYSTEM@HOST:PORT/user/raft",
+                "raft.peers.node-2 = null | ~ = null is not an address of the form " + PeerAddress.FORM,
                 "raft.http.peers = 5 | ~  must be a section",
                 "raft.http.peers.two = \"http://h:80\" | ~ = \"http://h:80\" is not an address of the form HOST:PORT",
                 "raft.http.peers.node-2 = \"h:65536\" | ~ = \"h:65536\" is not an address of the form HOST:PORT",
@@ -162,6 +163,10 @@ final class BadConfigTest {
             delimiter = '|',
             value = {
                 "tcp://127.0.0.1:7051 | is not an address of the form FORM",
+                "127.0.0.1 | is not an address of the form HOST:PORT or pekko://SYSTEM@HOST:PORT/user/raft",
+                "::1:7051 | is not an address of the form FORM",
+                "h:0 | has port 0, which must be from 1 to 65535",
+                "127.0.0.1:7052 | has the host and port of raft.peers.node-2. EACH",
                 "pekko://raft@:7051/user/raft | is not an address of the form FORM",
                 "pekko://raft@h:7051/user/other | is not an address of the form FORM",
                 "pekko://raft@h:70510/user/raft | has port 70510, which must be from 1 to 65535",
@@ -347,7 +352,7 @@ final class BadConfigTest {
     void whatIsMissing() throws IOException {
         assertThat(complaints("raft.group = g")).isEqualTo("""
                 node.conf raft.cluster-id  is missing. Give the cluster a name, the same on all nodes
-                node.conf raft.peers  is empty. Name each member: NAME = "pekko://SYSTEM@HOST:PORT/user/raft"
+                node.conf raft.peers  is empty. Name each member: NAME = "HOST:PORT"
                 node.conf raft.node-id  is missing. Set it to a name in raft.peers""");
     }
 

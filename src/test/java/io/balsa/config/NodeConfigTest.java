@@ -37,6 +37,21 @@ final class NodeConfigTest {
         }
     }
 
+    /** So a data folder that was created with one form opens with the other. */
+    @Test
+    void peersMeanTheSameInBothForms() {
+        String node = "raft { cluster-id = c, node-id = a, peers { a = \"%s\", b = \"%s\" } }";
+        NodeConfig brief = NodeConfig.of(ConfigFactory.parseString(node.formatted("127.0.0.1:7051", "[::1]:7052")));
+        NodeConfig full = NodeConfig.of(ConfigFactory.parseString(
+                node.formatted("pekko://raft@127.0.0.1:7051/user/raft", "pekko://raft@[::1]:7052/user/raft")));
+
+        brief.requirePeers();
+        assertThat(brief.settings()).isEqualTo(full.settings());
+        assertThat(brief.systemName()).isEqualTo("raft");
+        assertThat(ClientConfig.ofApplication(brief.actorSystemConfig()).members())
+                .isEqualTo(full.settings().bootstrap().members());
+    }
+
     @Test
     void defaultsAreThoseOfTheReference() {
         Settings settings = NodeConfig.load(Path.of("conf/node-1.conf")).settings();

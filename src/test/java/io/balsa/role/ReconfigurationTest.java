@@ -229,6 +229,8 @@ final class ReconfigurationTest {
         assertThat(answer().refusal()).contains(Refusal.SENSELESS);
         tell(add(2, "n4", "somewhere"));
         assertThat(answer().refusal()).contains(Refusal.SENSELESS);
+        tell(add(3, "n4", "127.0.0.1:7054")); // older members could not read it in the log
+        assertThat(answer().refusal()).contains(Refusal.SENSELESS);
     }
 
     /** What the learner acknowledged with its first data folder does not hold for the second. */

@@ -2,8 +2,8 @@ package io.balsa.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.config.PeerAddress;
 import io.balsa.it.Ports;
+import io.balsa.model.PeerAddress;
 import io.balsa.tls.TlsProbe.Verdict;
 import java.io.IOException;
 import java.net.InetAddress;

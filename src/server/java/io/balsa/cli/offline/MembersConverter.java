@@ -1,9 +1,9 @@
 package io.balsa.cli.offline;
 
-import io.balsa.config.PeerAddress;
 import io.balsa.config.PeerList;
 import io.balsa.model.Configuration;
 import io.balsa.model.NodeId;
+import io.balsa.model.PeerAddress;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import picocli.CommandLine.ITypeConverter;
@@ -18,10 +18,9 @@ final class MembersConverter implements ITypeConverter<Configuration> {
         for (String member : typed.split(",", -1)) {
             int equals = member.indexOf('=');
             String name = member.substring(0, Math.max(0, equals)).strip();
-            String place = member.substring(equals + 1).strip();
-            String address = place.startsWith("pekko:") ? place : "pekko://raft@" + place + "/user/raft";
-            if (equals < 0 || !PeerAddress.isOne(address)) {
-                throw new TypeConversionException("'" + member + "' is not of the form ID=HOST:PORT");
+            String address = PeerAddress.expand(member.substring(equals + 1).strip());
+            if (equals < 0 || !PeerAddress.isFull(address)) {
+                throw new TypeConversionException("'" + member + "' is not of the form ID=" + PeerAddress.FORM);
             }
             list.add(name, address).ifPresent(why -> {
                 throw new TypeConversionException("'" + member + "' " + why);

@@ -2,9 +2,9 @@ package io.balsa.http.browser;
 
 import io.balsa.config.HttpSettings;
 import io.balsa.config.NodeConfig;
-import io.balsa.config.PeerAddress;
 import io.balsa.model.HostName;
 import io.balsa.model.NodeId;
+import io.balsa.model.PeerAddress;
 import java.net.URI;
 import java.util.Collection;
 import java.util.Map;
@@ -65,7 +65,7 @@ public final class HttpAddresses {
         boolean local = http.isLoopback();
         if (name.equals(node)) {
             return Optional.of((local ? listening : self.host()) + ":" + http.port());
-        } else if (!PeerAddress.isOne(address)) {
+        } else if (!PeerAddress.isFull(address)) {
             return Optional.empty();
         }
         PeerAddress peer = PeerAddress.parse(address);

@@ -1,6 +1,5 @@
-package io.balsa.config;
+package io.balsa.model;
 
-import io.balsa.model.HostName;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.Optional;
@@ -9,7 +8,9 @@ import java.util.regex.Pattern;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * The address of a server: {@code pekko://SYSTEM@HOST:PORT/user/raft}.
+ * The address of a server. Its full form is {@code pekko://SYSTEM@HOST:PORT/user/raft}. Users may write {@code
+ * HOST:PORT} for the system {@code raft}. The log and all messages have only the full form, because older versions read
+ * no other.
  *
  * @param system the name of its actor system
  * @param host host to which peers connect; an IPv6 address is in brackets
@@ -17,22 +18,26 @@ import org.apache.pekko.annotation.InternalApi;
  */
 @InternalApi
 public record PeerAddress(String system, String host, int port) {
-    /** The form of an address, for error messages. */
-    static final String FORM = "pekko://SYSTEM@HOST:PORT/user/raft";
+    /** Both forms of an address, for error messages. */
+    public static final String FORM = "HOST:PORT or pekko://SYSTEM@HOST:PORT/user/raft";
 
     private static final String UNDERSCORE = "a name must have no underscore. With docker compose, take the name of the"
             + " service, or set hostname: to one without";
     private static final String NAME_RULE =
             "of letters, digits, dashes and single dots, with a letter behind the last dot";
 
-    private static final Pattern SHAPE = Pattern.compile(
-            "pekko://([A-Za-z0-9][A-Za-z0-9_-]*)@(\\[[0-9A-Fa-f:.]+]|[A-Za-z0-9._-]+):(\\d{1,5})/user/raft");
+    private static final String HOST_AND_PORT = "(\\[[0-9A-Fa-f:.]+]|[A-Za-z0-9._-]+):(\\d{1,5})";
+    private static final Pattern SHORT = Pattern.compile(HOST_AND_PORT);
+    private static final Pattern FULL =
+            Pattern.compile("pekko://([A-Za-z0-9][A-Za-z0-9_-]*)@" + HOST_AND_PORT + "/user/raft");
 
     /**
+     * Parses an address in either form.
+     *
      * @throws IllegalArgumentException when it is not such an address; the message completes "ADDRESS …"
      */
     public static PeerAddress parse(String address) {
-        Matcher parts = SHAPE.matcher(address);
+        Matcher parts = FULL.matcher(expand(address));
         if (!parts.matches()) {
             throw new IllegalArgumentException("is not an address of the form " + FORM);
         }
@@ -48,13 +53,24 @@ public record PeerAddress(String system, String host, int port) {
         return new PeerAddress(parts.group(1), host, port);
     }
 
-    /** Returns whether a text is the address of a server. */
-    public static boolean isOne(String address) {
+    /** Turns {@code HOST:PORT} into the full form. Returns any other text unchanged, and checks nothing. */
+    public static String expand(String address) {
+        return SHORT.matcher(address).matches() ? "pekko://raft@" + address + "/user/raft" : address;
+    }
+
+    /** Returns whether a text is a valid address in the full form. */
+    public static boolean isFull(String address) {
         try {
-            return !parse(address).host().isEmpty();
+            parse(address);
+            return !SHORT.matcher(address).matches();
         } catch (IllegalArgumentException malformed) {
             return false;
         }
+    }
+
+    /** Returns the address in the form that the log and messages have. */
+    public String fullForm() {
+        return "pekko://" + system + "@" + host + ":" + port + "/user/raft";
     }
 
     /** Returns the host without the brackets of IPv6, as sockets need it. */
@@ -79,7 +95,7 @@ public record PeerAddress(String system, String host, int port) {
     /** Returns whether Pekko can parse the host. It uses {@link URI}, which allows fewer names than name servers do. */
     private boolean isHostOfUri() {
         try {
-            return new URI("pekko://" + system + "@" + host + ":" + port).getHost() != null;
+            return new URI(fullForm()).getHost() != null;
         } catch (URISyntaxException malformed) {
             return false;
         }
