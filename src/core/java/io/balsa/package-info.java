@@ -18,7 +18,7 @@
  * (the thesis) to the classes:
  *
  * <pre>
- * Figure 2, State            persistent: storage.hardstate.HardState, storage.SegmentedLog; volatile: role.Node,
+ * Figure 2, State            persistent: storage.HardState, storage.SegmentedLog; volatile: role.Node,
  *                            role.Progress
  * Figure 2, AppendEntries    protocol.AppendEntries; receiver: role.Follower; sender: role.Replication
  * Figure 2, RequestVote      protocol.RequestVote; receiver: role.Role; sender: role.Candidate
@@ -31,8 +31,8 @@
  * §5.4.1 election restriction model.EntryId#isAtLeastAsUpToDateAs
  * §5.4.2 committing          role.Leader#advanceCommit, model.Configuration#quorumReached
  * §6    configurations       model.Configuration; changes: role.Reconfiguration, role.membership
- * §7    log compaction       machine.snapshot.SnapshotPolicy (when), machine.MachineSnapshots, storage.snapshot,
- *                            role.LogCompaction (which entries the log may drop)
+ * §7    log compaction       machine.snapshot.SnapshotPolicy (when), machine.MachineSnapshots,
+ *                            storage.SnapshotStore, role.LogCompaction (which entries the log may drop)
  * §8    clients              protocol.ClientRequest, client.RaftClient, machine.Sessions, role.Pending
  * §8    reads                role.read.LeaderReads, role.read.FollowerReads, role.read.LeaderLease (thesis §6.4)
  * thesis §3.10 transfer      protocol.TimeoutNow, role.LeadershipTransfer
@@ -61,7 +61,7 @@
  * a leader steps down                         role.Leader#onHeartbeat (no majority), role.Role#adoptTerm (newer term),
  *                                             role.Leader#reconfigure (removed), role.LeadershipTransfer (on request)
  * a snapshot is due                           machine.snapshot.SnapshotPolicy#isDue
- * a snapshot is cut into chunks               storage.snapshot.SnapshotStore#chunk; role.Replication#sendSnapshot asks
+ * a snapshot is cut into chunks               storage.SnapshotStore#chunk; role.Replication#sendSnapshot asks
  *                                             for each chunk
  * a session ends                              machine.Sessions: closed, expired, or too many
  * a lock is granted, or lost                  lock.LockTable; client.KeptSession tells the holder of the loss

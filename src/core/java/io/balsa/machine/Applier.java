@@ -15,7 +15,7 @@ import io.balsa.protocol.FrameLimit;
 import io.balsa.protocol.Local;
 import io.balsa.protocol.LogRead;
 import io.balsa.protocol.Subscription;
-import io.balsa.storage.snapshot.SnapshotStore;
+import io.balsa.storage.SnapshotStore;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;

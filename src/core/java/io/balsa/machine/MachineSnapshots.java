@@ -7,7 +7,7 @@ import io.balsa.model.EntryId;
 import io.balsa.model.LogEntry;
 import io.balsa.model.Snapshot;
 import io.balsa.protocol.Local;
-import io.balsa.storage.snapshot.SnapshotPart;
+import io.balsa.storage.SnapshotPart;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.OutputStream;

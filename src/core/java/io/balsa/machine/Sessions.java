@@ -3,7 +3,7 @@ package io.balsa.machine;
 import io.balsa.model.Invariant;
 import io.balsa.model.Payload;
 import io.balsa.protocol.reply.ClientReply.Status;
-import io.balsa.storage.snapshot.SnapshotPart;
+import io.balsa.storage.SnapshotPart;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.DataOutputStream;

@@ -1,10 +1,6 @@
 package io.balsa.storage;
 
 import io.balsa.model.EntryId;
-import io.balsa.storage.hardstate.HardState;
-import io.balsa.storage.hardstate.HardStateStore;
-import io.balsa.storage.snapshot.SnapshotFile;
-import io.balsa.storage.snapshot.SnapshotStore;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;

@@ -6,18 +6,24 @@
  * <pre>
  * lock                    locked by the process that uses the folder; its byte is overwritten to test the disk
  * identity.json           {@link io.balsa.storage.StorageIdentity}: cluster, group, node, and the folder's own id
- * ballot                  {@link io.balsa.storage.hardstate.HardState}: term, vote, and the storage ids of the peers
+ * ballot                  {@link io.balsa.storage.HardState}: term, vote, and the storage ids of the peers
  * log/NUMBER.log          {@code Segment}: a part of the log; NUMBER is the index of its first entry
  * log/spare               the file of the next segment, prepared ahead of time
  * log/NUMBER.old          the file of a dropped segment, kept to be reused
  * log/truncation          {@code Truncation}: a truncation in progress
  * log/restart             {@code Truncation.LogReset}: a reset of the whole log in progress
- * snapshot/               see {@link io.balsa.storage.snapshot}
+ * snapshot/I-T.snapshot   {@link io.balsa.storage.SnapshotStore}: a snapshot up to the entry with index I and term T
+ * snapshot/*.damaged      a damaged snapshot that was skipped because the log still had its entries
+ * snapshot/*.draft        a snapshot that is being written or received; opening the folder deletes it
  * </pre>
  *
  * <p>A segment is a header and batches of entries. Each batch has a {@code BatchHeader} with a checksum, which chains
  * it to the batch before and says how far the log was synced at that time. The entries have checksums of their own. All
  * formats have a version or magic number; {@code src/site/markdown/compatibility.md} has the rules for changes.
+ *
+ * <p>A snapshot (§7) is the applied state, which replaces the entries that produced it. Its file never changes after it
+ * has got its final name. The same state produces the same bytes on every server, and a leader sends the file to a
+ * follower unchanged. It is written, sent, received and read in pieces, so it is never completely in memory.
  *
  * <p><b>Syncs.</b> Term and vote are synced before the server sends anything that depends on them. Entries are synced
  * once for each group of batches that the {@link io.balsa.journal.Journal} writes, and acknowledged after that. A
@@ -27,8 +33,7 @@
  * <p><b>Invariants</b>, and the class that keeps each:
  *
  * <ul>
- *   <li>A term never decreases, and a vote never changes within a term: {@link
- *       io.balsa.storage.hardstate.HardStateStore}.
+ *   <li>A term never decreases, and a vote never changes within a term: {@link io.balsa.storage.HardStateStore}.
  *   <li>A crash leaves no gap in the log, and no half of a truncation: {@code Truncation}.
  *   <li>Old content of a reused file is never read as part of the log: {@code BatchHeader}.
  *   <li>Damage to entries that are known to be synced is reported, and never cut off: {@code LogRecovery}.

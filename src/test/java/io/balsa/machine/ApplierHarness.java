@@ -17,7 +17,7 @@ import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.ClientReply;
 import io.balsa.role.IdleDrivenTime;
 import io.balsa.sim.SimDisk;
-import io.balsa.storage.snapshot.SnapshotStore;
+import io.balsa.storage.SnapshotStore;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

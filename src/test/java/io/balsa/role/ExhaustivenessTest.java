@@ -23,7 +23,7 @@ import io.balsa.protocol.Target;
 import io.balsa.protocol.TimeoutNow;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.protocol.reply.ClientReply;
-import io.balsa.storage.snapshot.SnapshotStoreTest;
+import io.balsa.storage.SnapshotStoreTest;
 import java.lang.reflect.Modifier;
 import java.time.Duration;
 import java.util.ArrayList;

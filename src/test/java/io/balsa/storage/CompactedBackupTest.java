@@ -11,7 +11,6 @@ import io.balsa.sim.SimDisk;
 import io.balsa.storage.offline.Backup;
 import io.balsa.storage.offline.FolderCheck;
 import io.balsa.storage.offline.ForcedConfiguration;
-import io.balsa.storage.snapshot.SnapshotStoreTest;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -6,8 +6,6 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.balsa.model.NodeId;
 import io.balsa.sim.SimDisk;
-import io.balsa.storage.hardstate.HardState;
-import io.balsa.storage.hardstate.HardStateStore;
 import io.balsa.storage.offline.FolderCheck;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

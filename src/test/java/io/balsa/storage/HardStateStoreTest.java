@@ -6,8 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.model.Invariant;
 import io.balsa.model.NodeId;
 import io.balsa.sim.SimDisk;
-import io.balsa.storage.hardstate.HardState;
-import io.balsa.storage.hardstate.HardStateStore;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;

@@ -7,7 +7,6 @@ import io.balsa.model.EntryId;
 import io.balsa.sim.SimDisk;
 import io.balsa.sim.SimDisk.Operation;
 import io.balsa.storage.offline.FolderCheck;
-import io.balsa.storage.snapshot.SnapshotStoreTest;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

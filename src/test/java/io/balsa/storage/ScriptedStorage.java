@@ -7,7 +7,6 @@ import io.balsa.model.Entries;
 import io.balsa.model.EntryId;
 import io.balsa.model.NodeId;
 import io.balsa.sim.SimDisk;
-import io.balsa.storage.hardstate.HardState;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -7,7 +7,7 @@ import io.balsa.model.Entries;
 import io.balsa.model.EntryId;
 import io.balsa.model.LogEntry;
 import io.balsa.model.Payload;
-import io.balsa.storage.snapshot.SnapshotStoreTest;
+import io.balsa.storage.SnapshotStoreTest;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 

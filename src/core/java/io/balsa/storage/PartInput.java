@@ -1,7 +1,5 @@
-package io.balsa.storage.snapshot;
+package io.balsa.storage;
 
-import io.balsa.storage.Disk;
-import io.balsa.storage.StorageException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;

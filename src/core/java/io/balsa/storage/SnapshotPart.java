@@ -1,4 +1,4 @@
-package io.balsa.storage.snapshot;
+package io.balsa.storage;
 
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,11 +1,6 @@
-package io.balsa.storage.hardstate;
+package io.balsa.storage;
 
 import io.balsa.model.Invariant;
-import io.balsa.storage.CorruptionException;
-import io.balsa.storage.Disk;
-import io.balsa.storage.FolderRefusedException;
-import io.balsa.storage.StorageException;
-import io.balsa.storage.StorageIdentity;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;

@@ -1,12 +1,9 @@
-package io.balsa.storage.snapshot;
+package io.balsa.storage;
 
 import io.balsa.model.CorruptEntryException;
 import io.balsa.model.Entries;
 import io.balsa.model.EntryId;
 import io.balsa.model.Snapshot;
-import io.balsa.storage.CorruptionException;
-import io.balsa.storage.FolderRefusedException;
-import io.balsa.storage.StorageIdentity;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -1,6 +1,5 @@
-package io.balsa.storage.snapshot;
+package io.balsa.storage;
 
-import io.balsa.storage.Disk;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;

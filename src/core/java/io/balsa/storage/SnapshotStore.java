@@ -1,12 +1,7 @@
-package io.balsa.storage.snapshot;
+package io.balsa.storage;
 
 import io.balsa.model.EntryId;
 import io.balsa.model.Snapshot;
-import io.balsa.storage.CorruptionException;
-import io.balsa.storage.Disk;
-import io.balsa.storage.FolderRefusedException;
-import io.balsa.storage.StorageException;
-import io.balsa.storage.StorageFullException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

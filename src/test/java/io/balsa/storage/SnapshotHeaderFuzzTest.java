@@ -1,4 +1,4 @@
-package io.balsa.storage.snapshot;
+package io.balsa.storage;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.balsa.fuzz.Mutations;
@@ -8,8 +8,6 @@ import io.balsa.model.LogEntry;
 import io.balsa.model.NodeId;
 import io.balsa.model.Payload;
 import io.balsa.model.Snapshot;
-import io.balsa.storage.CorruptionException;
-import io.balsa.storage.FolderRefusedException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;

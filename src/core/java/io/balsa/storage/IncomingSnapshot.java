@@ -1,9 +1,6 @@
-package io.balsa.storage.snapshot;
+package io.balsa.storage;
 
 import io.balsa.model.EntryId;
-import io.balsa.storage.Disk;
-import io.balsa.storage.StorageException;
-import io.balsa.storage.StorageFullException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 

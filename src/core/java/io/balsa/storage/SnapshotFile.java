@@ -1,11 +1,8 @@
-package io.balsa.storage.snapshot;
+package io.balsa.storage;
 
 import io.balsa.model.EntryId;
 import io.balsa.model.Invariant;
 import io.balsa.model.Snapshot;
-import io.balsa.storage.CorruptionException;
-import io.balsa.storage.Disk;
-import io.balsa.storage.FolderRefusedException;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;

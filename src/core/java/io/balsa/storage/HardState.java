@@ -1,4 +1,4 @@
-package io.balsa.storage.hardstate;
+package io.balsa.storage;
 
 import io.balsa.model.NodeId;
 import java.nio.BufferUnderflowException;

@@ -1,4 +1,4 @@
-package io.balsa.storage.snapshot;
+package io.balsa.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -11,9 +11,6 @@ import io.balsa.model.Payload;
 import io.balsa.model.Snapshot;
 import io.balsa.sim.SimDisk;
 import io.balsa.sim.SimDisk.Operation;
-import io.balsa.storage.CorruptionException;
-import io.balsa.storage.StorageException;
-import io.balsa.storage.StorageFullException;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.Map;
