@@ -1,8 +1,8 @@
 package io.balsa.client;
 
 import com.typesafe.config.Config;
-import io.balsa.config.NetworkSettings;
-import io.balsa.config.system.ActorSystemStarter;
+import io.balsa.config.host.ActorSystemStarter;
+import io.balsa.config.host.NetworkSettings;
 import io.balsa.threads.Waits;
 import java.time.Duration;
 import org.apache.pekko.actor.typed.ActorRef;

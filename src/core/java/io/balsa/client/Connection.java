@@ -8,7 +8,7 @@ import io.balsa.client.delivery.Outcome;
 import io.balsa.config.ClassPath;
 import io.balsa.config.ClientSettings;
 import io.balsa.config.PekkoSettings;
-import io.balsa.config.system.ActorSystemStarter;
+import io.balsa.config.host.ActorSystemStarter;
 import io.balsa.model.PeerAddress;
 import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.Target;

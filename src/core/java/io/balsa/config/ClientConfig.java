@@ -55,7 +55,7 @@ public record ClientConfig(
         String group = reader.group();
         SortedMap<NodeId, String> members = reader.peers();
         ClientSettings settings = reader.client();
-        reader.tls();
+        reader.checkTls();
         configReader.read("raft.extension.survive-downing", ValueType.SWITCH);
         configReader.throwIfInvalid();
         return new ClientConfig(clusterId, group, members, settings, configReader.config());
@@ -73,7 +73,7 @@ public record ClientConfig(
         String clusterId = configReader.origin("raft.cluster-id").isPresent() ? reader.clusterId() : "";
         String group = configReader.origin("raft.group").isPresent() ? reader.group() : "";
         ClientSettings settings = reader.client();
-        reader.tls();
+        reader.checkTls();
         configReader.throwIfInvalid();
         return new ClientConfig(clusterId, group, new TreeMap<>(), settings, configReader.config());
     }

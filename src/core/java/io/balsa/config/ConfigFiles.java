@@ -8,6 +8,9 @@ import com.typesafe.config.ConfigParseOptions;
 import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueType;
+import io.balsa.config.file.FileText;
+import io.balsa.config.file.Includes;
+import io.balsa.config.file.ServiceLinks;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -150,7 +153,11 @@ final class ConfigFiles {
                             .setClassLoader(ClassPath.loader())
                             .setAllowMissing(false)
                             .appendIncluder(includes));
-            includes.requireAll();
+            if (!includes.missing().isEmpty()) {
+                throw new BadConfigException(includes.missing().stream()
+                        .map(include -> new Problem(file.toString(), include.line(), include.text()))
+                        .toList());
+            }
             return parsed;
         } catch (ConfigException notHocon) {
             throw bad(notHocon, file.toString());

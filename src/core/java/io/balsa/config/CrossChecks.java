@@ -47,9 +47,9 @@ final class CrossChecks {
         }
         CrossChecks.access(configReader, http);
         HttpSettings.Limits of = http.limits();
-        CrossChecks crossChecks = new CrossChecks(configReader);
-        crossChecks.atMost(
-                "raft.http.max-event-streams", of.eventStreams(), "raft.http.max-connections", of.connections());
+        Value streams = new Value("raft.http.max-event-streams", of.eventStreams());
+        Value connections = new Value("raft.http.max-connections", of.connections());
+        new CrossChecks(configReader).require(of.eventStreams() <= of.connections(), streams, "at most", connections);
     }
 
     /** Requires authentication, or an explicit setting, when HTTP is reachable from other machines. */
@@ -65,13 +65,6 @@ final class CrossChecks {
         }
         if (access.readers() && !access.asks() && configReader.usable("raft.http.protect-reads")) {
             configReader.reject("raft.http.protect-reads", "needs a raft.http.token-file, or raft.http.tls = on");
-        }
-    }
-
-    private void atMost(String key, int count, String other, int limit) {
-        if (count > limit && configReader.usable(key, other)) {
-            Optional<ConfigOrigin> place = configReader.origin(key).or(() -> configReader.origin(other));
-            configReader.add(place, key + " " + count + " must be at most " + other + " (" + limit + ")");
         }
     }
 
@@ -120,9 +113,10 @@ final class CrossChecks {
 
     private record Value(String key, Object value) {
         String shown() {
-            return value instanceof Duration duration
-                    ? ValueType.showDuration(duration)
-                    : ValueType.showSize((Long) value);
+            if (value instanceof Duration duration) {
+                return ValueType.showDuration(duration);
+            }
+            return value instanceof Long bytes ? ValueType.showSize(bytes) : value.toString();
         }
     }
 }

@@ -1,6 +1,6 @@
 package io.balsa.config;
 
-import io.balsa.config.host.Addresses;
+import io.balsa.model.HostName;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -81,7 +81,7 @@ public record HttpSettings(
 
     /** Returns whether HTTP is reachable from this host only. */
     public boolean isLoopback() {
-        return Addresses.isLoopback(host);
+        return HostName.isLoopback(host);
     }
 
     /**

@@ -74,7 +74,7 @@ public record NodeConfig(
         ClientSettings client = reader.client();
         HttpSettings http = reader.http();
         boolean rehearsal = configReader.read("raft.rehearsal", ValueType.SWITCH);
-        reader.tls();
+        reader.checkTls();
         CrossChecks.check(configReader, settings);
         CrossChecks.check(configReader, settings, http);
         RequiredPekkoEntries.check(configReader);

@@ -4,6 +4,7 @@ import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueType;
+import io.balsa.config.file.RepeatedKeys;
 import io.balsa.model.NodeId;
 import io.balsa.model.PeerAddress;
 import java.util.HashMap;

@@ -6,12 +6,14 @@ import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigOrigin;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueFactory;
-import io.balsa.config.access.CertificateIdentity;
-import io.balsa.config.access.KeyFiles;
-import io.balsa.config.access.TlsSettings;
-import io.balsa.config.access.TokenFile;
-import io.balsa.config.access.UnusableFileException;
+import io.balsa.config.file.UnexpandedPath;
+import io.balsa.model.HostName;
 import io.balsa.model.NodeId;
+import io.balsa.tls.CertificateIdentity;
+import io.balsa.tls.KeyFiles;
+import io.balsa.tls.TlsSettings;
+import io.balsa.tls.TokenFile;
+import io.balsa.tls.UnusableFileException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -47,19 +49,20 @@ public final class PekkoSettings {
 
     private static final String PROVIDER = "pekko.actor.provider";
     private static final String UNTRUSTED = ARTERY + "untrusted-mode";
-    private static final String EXTENSIONS = "pekko.extensions";
 
     /**
      * Overrides for an actor system that does not belong to the application's Pekko Cluster and must not end the
-     * process.
+     * process. It has only the extensions of {@code balsa-pekko.conf}.
      */
-    private static final Config OUTSIDE_CLUSTER = ConfigFactory.parseMap(Map.of(
-            "pekko.actor.typed.extensions",
-            List.of(),
-            "pekko.coordinated-shutdown.exit-jvm",
-            "off",
-            ARTERY + "bind.port",
-            ""));
+    @InternalApi
+    public static final Config OUTSIDE_CLUSTER = ConfigFactory.parseMap(Map.ofEntries(
+            Map.entry(PROVIDER, "remote"),
+            Map.entry(
+                    "pekko.extensions",
+                    List.of("org.apache.pekko.actor.CoordinatedShutdown", "io.balsa.transport.PeerPortCheck")),
+            Map.entry("pekko.actor.typed.extensions", List.of()),
+            Map.entry("pekko.coordinated-shutdown.exit-jvm", "off"),
+            Map.entry(ARTERY + "bind.port", "")));
 
     private static final String FEWEST_THREADS = "raft.transport-dispatcher.thread-pool-executor.core-pool-size-min";
     private static final String FEWEST_FOR_HTTP = "raft.http-dispatcher.thread-pool-executor.core-pool-size-min";
@@ -102,12 +105,9 @@ public final class PekkoSettings {
      */
     @InternalApi
     public static Config alone(Config complete) {
-        Config alone = complete;
-        if (ActorSystemCheck.isCluster(complete)) {
-            alone = OUTSIDE_CLUSTER.withFallback(alone).withValue(EXTENSIONS, file(complete, EXTENSIONS));
-        }
+        Config alone = ActorSystemCheck.isCluster(complete) ? OUTSIDE_CLUSTER.withFallback(complete) : complete;
         if (complete.getValue(UNTRUSTED).origin().description().equals(PROVIDER)) {
-            alone = alone.withValue(UNTRUSTED, file(complete, UNTRUSTED));
+            alone = alone.withValue(UNTRUSTED, RequiredPekkoEntries.file(complete).getValue(UNTRUSTED));
         }
         alone = alone.withValue(PROVIDER, ConfigValueFactory.fromAnyRef("remote"));
         for (Map.Entry<String, Object> lean : WHEN_ALONE.entrySet()) {
@@ -116,10 +116,6 @@ public final class PekkoSettings {
             }
         }
         return alone;
-    }
-
-    private static ConfigValue file(Config config, String path) {
-        return RequiredPekkoEntries.file(config).getValue(path);
     }
 
     /** Returns false also for a value that is no switch. */
@@ -160,7 +156,7 @@ public final class PekkoSettings {
         try {
             KeyFiles files = KeyFiles.read(tls);
             CertificateIdentity identity = files.identity();
-            String host = config.getString(CANONICAL + "hostname").replaceAll("[\\[\\]]", "");
+            String host = HostName.bare(config.getString(CANONICAL + "hostname"));
             self.filter(id -> isTls(config) && !files.isFor(host))
                     .ifPresent(id -> configReader.reject(
                             "raft.tls.key-store",

@@ -2,7 +2,7 @@ package io.balsa.config;
 
 import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValueType;
-import io.balsa.config.access.TlsSettings;
+import io.balsa.config.file.UnexpandedPath;
 import io.balsa.model.Configuration;
 import io.balsa.model.FormatLevel;
 import io.balsa.model.NodeId;
@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -110,17 +111,15 @@ final class SettingsReader {
                 configReader.read("raft.http.anybody-on-the-network-may-do-anything", ValueType.SWITCH));
     }
 
-    /** Returns the settings of TLS; valid only if the reader has no problems. */
-    TlsSettings tls() {
-        String rule = "must be the path of a file";
-        return new TlsSettings(
-                configReader.read("raft.tls.enabled", ValueType.SWITCH),
-                path("raft.tls.key-store", configReader.read("raft.tls.key-store", ValueType.TEXT), rule),
-                path("raft.tls.trust-store", configReader.read("raft.tls.trust-store", ValueType.TEXT), rule),
-                path("raft.tls.password-file", configReader.read("raft.tls.password-file", ValueType.TEXT), rule),
-                millis("raft.tls.reload-interval", 100),
-                millis("raft.tls.handshake-timeout", 100),
-                configReader.count("raft.tls.max-handshakes", 100_000));
+    /** Checks the settings of TLS, which {@link io.balsa.tls.TlsSettings} reads. */
+    void checkTls() {
+        configReader.read("raft.tls.enabled", ValueType.SWITCH);
+        for (String key : List.of("raft.tls.key-store", "raft.tls.trust-store", "raft.tls.password-file")) {
+            path(key, configReader.read(key, ValueType.TEXT), "must be the path of a file");
+        }
+        millis("raft.tls.reload-interval", 100);
+        millis("raft.tls.handshake-timeout", 100);
+        configReader.count("raft.tls.max-handshakes", 100_000);
     }
 
     private SortedMap<String, String> httpPeers() {
@@ -163,23 +162,10 @@ final class SettingsReader {
 
     private String name(String key, String hint) {
         String name = configReader.required(key, hint);
-        return configReader.usable(key) ? checkedName(key, name) : "unknown";
-    }
-
-    private String checkedName(String key, String name) {
-        if (isName(name)) {
-            return name;
+        if (configReader.usable(key) && !NodeId.isOne(name)) {
+            configReader.reject(key, NAME_RULE);
         }
-        configReader.reject(key, NAME_RULE);
-        return "unknown";
-    }
-
-    private static boolean isName(String name) {
-        try {
-            return NodeId.of(name).name().equals(name);
-        } catch (IllegalArgumentException notAllowed) {
-            return false;
-        }
+        return configReader.usable(key) ? name : "unknown";
     }
 
     /**
@@ -207,16 +193,8 @@ final class SettingsReader {
         String key = "raft.node-id";
         String names =
                 String.join(", ", peers.keySet().stream().map(NodeId::name).toList());
-        String name = configReader.required(
-                key, "Set it to " + (peers.isEmpty() ? "a name in raft.peers" : "one of " + names));
-        if (!configReader.usable(key)) {
-            return NodeId.of("unknown");
-        }
-        if (!isName(name)) {
-            configReader.reject(key, NAME_RULE);
-            return NodeId.of("unknown");
-        }
-        if (!peers.isEmpty() && !peers.containsKey(NodeId.of(name))) {
+        String name = name(key, "Set it to " + (peers.isEmpty() ? "a name in raft.peers" : "one of " + names));
+        if (configReader.usable(key) && !peers.isEmpty() && !peers.containsKey(NodeId.of(name))) {
             configReader.reject(key, "is not among raft.peers (" + names + ")");
         }
         return NodeId.of(name);

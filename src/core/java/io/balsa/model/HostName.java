@@ -14,6 +14,7 @@ import org.apache.pekko.annotation.InternalApi;
 @InternalApi
 public final class HostName {
     private static final Pattern SERVER = Pattern.compile("(pekko://[^@/]*@)(\\[[^]]*]|[^:/]*)(:.*)");
+    private static final Pattern LOOPBACK = Pattern.compile("localhost|127(\\.\\d{1,3}){3}|\\[::1]");
     private static final int GROUPS = 8;
 
     private HostName() {}
@@ -39,6 +40,16 @@ public final class HostName {
     public static String canonicalIn(String address) {
         Matcher parts = SERVER.matcher(address);
         return parts.matches() ? parts.group(1) + canonical(parts.group(2)) + parts.group(3) : address;
+    }
+
+    /** Returns whether a host is a loopback address by its text, without a look-up. */
+    public static boolean isLoopback(String host) {
+        return LOOPBACK.matcher(canonical(host)).matches();
+    }
+
+    /** Returns a host without the brackets of IPv6, as sockets and certificates need it. */
+    public static String bare(String host) {
+        return host.replaceAll("[\\[\\]]", "");
     }
 
     private static String canonicalIpv6(String address) {

@@ -75,7 +75,7 @@ public record PeerAddress(String system, String host, int port) {
 
     /** Returns the host without the brackets of IPv6, as sockets need it. */
     public String bareHost() {
-        return host.replaceAll("[\\[\\]]", "");
+        return HostName.bare(host);
     }
 
     /** Returns host and port in canonical form. No two servers may have the same. */

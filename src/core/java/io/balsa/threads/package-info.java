@@ -13,7 +13,7 @@
  * <p>The applier's thread takes no part. It runs the user's state machine, and no task may wait behind that.
  *
  * <p>A thread that is stuck delays the tasks of other pools only for some milliseconds: {@code Borrower} has the
- * limits. {@code config.system.SharedThreads} says which dispatchers take part.
+ * limits. {@code config.host.SharedThreads} says which dispatchers take part.
  */
 @InternalApi
 package io.balsa.threads;

@@ -1,7 +1,5 @@
 package io.balsa.tls;
 
-import io.balsa.config.access.CertificateIdentity;
-import io.balsa.config.access.TlsSettings;
 import java.time.InstantSource;
 import java.util.Optional;
 import javax.net.ssl.SSLEngine;
@@ -24,7 +22,7 @@ public final class ArteryTls implements SSLEngineProvider {
     private final DialledConnections dialled;
 
     /**
-     * @throws io.balsa.config.access.UnusableFileException when one of the files of {@code raft.tls} cannot be used
+     * @throws io.balsa.tls.UnusableFileException when one of the files of {@code raft.tls} cannot be used
      */
     public ArteryTls(ActorSystem system) {
         this(system, InstantSource.system());

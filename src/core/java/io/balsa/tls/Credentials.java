@@ -1,10 +1,6 @@
 package io.balsa.tls;
 
-import io.balsa.config.access.CertificateIdentity;
-import io.balsa.config.access.KeyFiles;
-import io.balsa.config.access.ReloadedFiles;
-import io.balsa.config.access.TlsSettings;
-import io.balsa.config.access.UnusableFileException;
+import io.balsa.model.HostName;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
@@ -57,7 +53,7 @@ public final class Credentials {
 
     /** Creates an engine for a connection to a host, which must be named in the certificate it presents. */
     public SSLEngine client(String host, int port) {
-        SSLEngine engine = files.get().context().createSSLEngine(host.replaceAll("[\\[\\]]", ""), port);
+        SSLEngine engine = files.get().context().createSSLEngine(HostName.bare(host), port);
         engine.setUseClientMode(true);
         engine.setEnabledProtocols(PROTOCOLS);
         SSLParameters parameters = engine.getSSLParameters();

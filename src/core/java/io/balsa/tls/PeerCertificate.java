@@ -1,6 +1,5 @@
 package io.balsa.tls;
 
-import io.balsa.config.access.CertificateIdentity;
 import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
 import java.time.Instant;

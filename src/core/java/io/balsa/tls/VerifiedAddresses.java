@@ -1,6 +1,5 @@
 package io.balsa.tls;
 
-import io.balsa.config.access.CertificateIdentity;
 import io.balsa.model.HostName;
 import io.balsa.model.NodeId;
 import java.util.Collections;

@@ -1,9 +1,11 @@
 /**
- * TLS between nodes, and between nodes and clients.
+ * TLS between nodes, and between nodes and clients, and the files with keys and tokens.
  *
  * <ul>
  *   <li>{@link io.balsa.tls.ArteryTls} creates the TLS engines for Artery, and accepts or rejects certificates.
  *   <li>{@link io.balsa.tls.Credentials} has the keys and authorities, and reads changed files again.
+ *   <li>{@link io.balsa.tls.KeyFiles} and {@link io.balsa.tls.TokenFile} read and check the files.
+ *   <li>{@link io.balsa.tls.CertificateIdentity} is the owner of a certificate or token.
  *   <li>{@code PendingHandshakes} limits connections that have not authenticated.
  *   <li>{@link io.balsa.tls.VerifiedAddresses} records which node has presented its certificate at which address.
  * </ul>

@@ -4,7 +4,7 @@ import com.typesafe.config.Config;
 import io.balsa.config.BadConfigException;
 import io.balsa.config.ClientConfig;
 import io.balsa.config.ClientSettings;
-import io.balsa.config.host.Addresses;
+import io.balsa.model.HostName;
 import io.balsa.model.PeerAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -125,7 +125,7 @@ final class LeaseChecks {
 
     private static void checkPeers(Config config, Optional<String> host, List<String> warnings) {
         Collection<String> peers = ClientConfig.ofApplication(config).members().values();
-        Predicate<String> isLoopback = Addresses::isLoopback;
+        Predicate<String> isLoopback = HostName::isLoopback;
         boolean allHere =
                 peers.stream().map(peer -> PeerAddress.parse(peer).host()).allMatch(isLoopback);
         if (allHere && host.filter(isLoopback.negate()).isPresent()) {

@@ -7,7 +7,7 @@ import io.balsa.cli.show.Output;
 import io.balsa.config.ClientConfig;
 import io.balsa.config.InstalledFile;
 import io.balsa.config.host.NameCache;
-import io.balsa.config.system.Preloading;
+import io.balsa.config.host.Preloading;
 import io.balsa.show.Answer;
 import java.io.InputStream;
 import java.nio.file.Files;

@@ -2,7 +2,7 @@ package io.balsa.cli;
 
 import io.balsa.Consistency;
 import io.balsa.client.delivery.Freshness;
-import io.balsa.config.NetworkSettings;
+import io.balsa.config.host.NetworkSettings;
 import io.balsa.coordination.Candidacy;
 import io.balsa.coordination.Coordination;
 import io.balsa.coordination.Election;

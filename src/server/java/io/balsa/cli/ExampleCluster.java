@@ -5,7 +5,7 @@ import io.balsa.client.RefusedException;
 import io.balsa.client.delivery.Outcome;
 import io.balsa.config.BadConfigException;
 import io.balsa.config.ClientConfig;
-import io.balsa.config.host.Addresses;
+import io.balsa.model.HostName;
 import io.balsa.model.PeerAddress;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -109,7 +109,7 @@ public final class ExampleCluster {
         List<PeerAddress> nodes =
                 configured.addresses().values().stream().map(PeerAddress::parse).toList();
         return configured.target().cluster().equals(ID)
-                && nodes.stream().allMatch(node -> Addresses.isLoopback(node.host()))
+                && nodes.stream().allMatch(node -> HostName.isLoopback(node.host()))
                 && nodes.stream().filter(ExampleCluster::isOpen).count() == 1;
     }
 

@@ -7,9 +7,10 @@ import io.balsa.client.Delivered;
 import io.balsa.client.RefusedException;
 import io.balsa.client.delivery.Freshness;
 import io.balsa.config.HttpSettings;
-import io.balsa.config.NetworkSettings;
 import io.balsa.config.host.Addresses;
+import io.balsa.config.host.NetworkSettings;
 import io.balsa.coordination.Coordination;
+import io.balsa.model.HostName;
 import io.balsa.model.PeerAddress;
 import io.balsa.protocol.AdminRequest.Members;
 import io.balsa.protocol.reply.AdminReply.Condition;
@@ -190,7 +191,7 @@ final class RemoteCluster implements Cluster {
         String reason = server.hostAndPort() + " is there, but its answers do not reach this client at " + host
                 + ": behind NAT or in a container use HTTP, or set pekko.remote.artery.canonical.hostname to where"
                 + " nodes can dial this client; and name the node as raft.peers does";
-        return Addresses.isLoopback(host) ? Optional.empty() : Optional.of(reason);
+        return HostName.isLoopback(host) ? Optional.empty() : Optional.of(reason);
     }
 
     @Override

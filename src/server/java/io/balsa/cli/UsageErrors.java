@@ -1,6 +1,6 @@
 package io.balsa.cli;
 
-import io.balsa.config.Spelling;
+import io.balsa.config.file.Spelling;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;

@@ -1,6 +1,6 @@
 package io.balsa.http;
 
-import io.balsa.config.access.CertificateIdentity;
+import io.balsa.tls.CertificateIdentity;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

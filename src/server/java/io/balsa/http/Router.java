@@ -1,8 +1,8 @@
 package io.balsa.http;
 
-import io.balsa.config.access.CertificateIdentity;
 import io.balsa.http.access.AuditLog;
 import io.balsa.http.access.Authenticator;
+import io.balsa.tls.CertificateIdentity;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -4,7 +4,7 @@ import io.balsa.cli.typing.UnknownOption;
 import io.balsa.config.NodeConfig;
 import io.balsa.config.Settings;
 import io.balsa.config.host.NameCache;
-import io.balsa.config.system.Preloading;
+import io.balsa.config.host.Preloading;
 import io.balsa.measure.ProgramInfo;
 import io.balsa.show.EffectiveConfig;
 import java.nio.file.Path;

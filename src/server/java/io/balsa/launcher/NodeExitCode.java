@@ -2,13 +2,13 @@ package io.balsa.launcher;
 
 import com.typesafe.config.ConfigException;
 import io.balsa.config.BadConfigException;
-import io.balsa.config.access.UnusableFileException;
 import io.balsa.config.host.MissingAddressException;
 import io.balsa.http.HttpServer;
 import io.balsa.model.UnknownEntryException;
 import io.balsa.storage.CorruptionException;
 import io.balsa.storage.FolderRefusedException;
 import io.balsa.storage.StorageException;
+import io.balsa.tls.UnusableFileException;
 import org.apache.pekko.ConfigurationException;
 import org.apache.pekko.remote.RemoteTransportException;
 

@@ -2,10 +2,10 @@ package io.balsa.launcher;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.balsa.config.NetworkSettings;
 import io.balsa.config.NodeConfig;
+import io.balsa.config.host.ActorSystemStarter;
 import io.balsa.config.host.ListeningAddress;
-import io.balsa.config.system.ActorSystemStarter;
+import io.balsa.config.host.NetworkSettings;
 import io.balsa.http.HttpServer;
 import io.balsa.protocol.Local;
 import io.balsa.protocol.RaftMessage;

@@ -2,9 +2,9 @@ package io.balsa.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.config.access.CertificateIdentity;
-import io.balsa.config.access.KeyFiles;
-import io.balsa.config.access.TlsSettings;
+import io.balsa.tls.CertificateIdentity;
+import io.balsa.tls.KeyFiles;
+import io.balsa.tls.TlsSettings;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;

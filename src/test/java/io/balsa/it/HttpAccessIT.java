@@ -3,10 +3,10 @@ package io.balsa.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.balsa.config.access.ReloadedFiles;
 import io.balsa.it.HttpNodes.Answer;
 import io.balsa.model.FormatLevel;
 import io.balsa.tls.CertificateAuthority;
+import io.balsa.tls.ReloadedFiles;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;

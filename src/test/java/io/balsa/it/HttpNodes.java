@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.typesafe.config.ConfigFactory;
 import io.balsa.config.NodeConfig;
-import io.balsa.config.system.ActorSystemStarter;
+import io.balsa.config.host.ActorSystemStarter;
 import io.balsa.coordination.CoordinationMachines;
 import io.balsa.http.HttpServer;
 import io.balsa.http.event.EventListener;

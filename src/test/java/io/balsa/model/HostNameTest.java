@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Hosts that are written differently and are the same. */
 final class HostNameTest {
@@ -40,5 +41,17 @@ final class HostNameTest {
     })
     void withinTheAddressOfAServer(String address, String canonical) {
         assertThat(HostName.canonicalIn(address)).isEqualTo(canonical);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"localhost", "LocalHost.", "127.0.1.1", "::1", "[::1]", "[0:0::1]", "0:0:0:0:0:0:0:1"})
+    void loopbackInAllItsForms(String host) {
+        assertThat(HostName.isLoopback(host)).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"node-1", "localhost.test", "128.0.0.1", "0.0.0.0", "::", "[::2]", ""})
+    void anyOtherHostIsNotLoopback(String host) {
+        assertThat(HostName.isLoopback(host)).isFalse();
     }
 }

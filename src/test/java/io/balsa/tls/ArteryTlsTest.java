@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.balsa.config.access.TlsSettings;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -3,8 +3,6 @@ package io.balsa.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.config.access.KeyFiles;
-import io.balsa.config.access.TlsSettings;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Files;

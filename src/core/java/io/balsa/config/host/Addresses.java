@@ -1,6 +1,5 @@
 package io.balsa.config.host;
 
-import io.balsa.model.HostName;
 import io.balsa.threads.OwnThreads;
 import io.balsa.threads.TimerThread;
 import java.io.IOException;
@@ -21,7 +20,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 import org.apache.pekko.annotation.InternalApi;
 
 /** Resolves host names, and finds the addresses of this machine. */
@@ -33,14 +31,7 @@ public final class Addresses {
     /** Time limit for resolving the names of other hosts, all of them together. */
     private static final Duration LOOK_UP = Duration.ofSeconds(2);
 
-    private static final Pattern LOOPBACK = Pattern.compile("localhost|127(\\.\\d{1,3}){3}|\\[::1]");
-
     private Addresses() {}
-
-    /** Returns whether a host is a loopback address by its text, without a look-up. */
-    public static boolean isLoopback(String host) {
-        return LOOPBACK.matcher(HostName.canonical(host)).matches();
-    }
 
     /** Returns the address that Pekko uses for this host. May wait for a name server. */
     static Optional<InetAddress> find(String host) {

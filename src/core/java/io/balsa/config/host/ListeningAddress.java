@@ -1,5 +1,6 @@
 package io.balsa.config.host;
 
+import io.balsa.model.HostName;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Collection;
@@ -52,7 +53,7 @@ public record ListeningAddress(String key, String host, String remedy) {
      * @param peers hosts of the other servers
      */
     public String reachableBy(Collection<String> peers, InetAddress own) {
-        if (!own.isLoopbackAddress() || Addresses.isLoopback(host)) {
+        if (!own.isLoopbackAddress() || HostName.isLoopback(host)) {
             return host;
         }
         if (areElsewhere(peers)) {
@@ -72,7 +73,7 @@ public record ListeningAddress(String key, String host, String remedy) {
 
     /** Logs a warning if the name of this host resolves to loopback, so that other machines cannot connect. */
     public void warnIfLocal(InetAddress own) {
-        if (own.isLoopbackAddress() && !Addresses.isLoopback(host)) {
+        if (own.isLoopbackAddress() && !HostName.isLoopback(host)) {
             LOG.warn(
                     "{}: set {} to an address of this machine, or to {} for all", loopback(own), remedy, Addresses.ALL);
         }

@@ -1,5 +1,6 @@
 package io.balsa.config.host;
 
+import io.balsa.model.HostName;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.util.Collection;
@@ -25,8 +26,8 @@ public record ReturnAddress(String host, String listen) {
      * @param servers hosts of the servers that the client uses
      */
     public static ReturnAddress of(String given, Collection<String> servers) {
-        boolean local = servers.stream().allMatch(Addresses::isLoopback);
-        boolean useless = Addresses.isLoopback(given) && !local;
+        boolean local = servers.stream().allMatch(HostName::isLoopback);
+        boolean useless = HostName.isLoopback(given) && !local;
         boolean free = given.isEmpty() || given.startsWith("<");
         return free || useless ? to(servers) : named(given, servers);
     }
@@ -41,12 +42,12 @@ public record ReturnAddress(String host, String listen) {
             return to(servers);
         }
         boolean reachable = own.filter(address -> !address.isLoopbackAddress()).isPresent();
-        return new ReturnAddress(given, reachable || Addresses.isLoopback(given) ? given : Addresses.ALL);
+        return new ReturnAddress(given, reachable || HostName.isLoopback(given) ? given : Addresses.ALL);
     }
 
     /** Returns the local address of the route that leads to most of the servers. */
     private static ReturnAddress to(Collection<String> servers) {
-        if (servers.stream().allMatch(Addresses::isLoopback)) {
+        if (servers.stream().allMatch(HostName::isLoopback)) {
             return new ReturnAddress(LOOPBACK, LOOPBACK);
         }
         List<InetAddress> routes = Addresses.find(servers).values().stream()

@@ -3,6 +3,7 @@ package io.balsa.config.system;
 import com.fasterxml.jackson.databind.cfg.PackageVersion;
 import java.util.function.Supplier;
 import org.apache.pekko.Version;
+import org.apache.pekko.annotation.InternalApi;
 import scala.util.Properties;
 
 /**
@@ -19,7 +20,9 @@ public final class IncompatibleLibrariesException extends IllegalStateException 
         super(message);
     }
 
-    IncompatibleLibrariesException(LinkageError misfit) {
+    /** Creates the exception for a missing class or method. */
+    @InternalApi
+    public IncompatibleLibrariesException(LinkageError misfit) {
         super(
                 "libraries on the class path do not fit together. %s; found are Java %s, Pekko %s, Scala %s, Jackson %s"
                         .formatted(

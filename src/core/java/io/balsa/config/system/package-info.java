@@ -1,2 +1,2 @@
-/** Starts the actor systems that Balsa creates itself: for an embedded node, a client, or the process of a node. */
+/** Refuses libraries that Balsa cannot run with: by their version, and by self-tests of their internals. */
 package io.balsa.config.system;

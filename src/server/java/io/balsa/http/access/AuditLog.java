@@ -1,6 +1,6 @@
 package io.balsa.http.access;
 
-import io.balsa.config.access.CertificateIdentity;
+import io.balsa.tls.CertificateIdentity;
 import io.balsa.tls.RateLimitedLogger;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;

@@ -1,11 +1,11 @@
 package io.balsa.http.access;
 
 import io.balsa.config.HttpSettings;
-import io.balsa.config.access.CertificateIdentity;
-import io.balsa.config.access.ReloadedFiles;
-import io.balsa.config.access.TokenFile;
-import io.balsa.config.access.UnusableFileException;
+import io.balsa.tls.CertificateIdentity;
 import io.balsa.tls.PeerCertificate;
+import io.balsa.tls.ReloadedFiles;
+import io.balsa.tls.TokenFile;
+import io.balsa.tls.UnusableFileException;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;

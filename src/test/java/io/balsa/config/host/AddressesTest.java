@@ -10,23 +10,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/** Loopback addresses in all their forms, and the limit of a look-up. */
+/** The limit of a look-up. */
 final class AddressesTest {
-    @ParameterizedTest
-    @ValueSource(strings = {"localhost", "LocalHost.", "127.0.1.1", "::1", "[::1]", "[0:0::1]", "0:0:0:0:0:0:0:1"})
-    void thisMachine(String host) {
-        assertThat(Addresses.isLoopback(host)).isTrue();
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"node-1", "localhost.test", "128.0.0.1", "0.0.0.0", "::", "[::2]", ""})
-    void anyOther(String host) {
-        assertThat(Addresses.isLoopback(host)).isFalse();
-    }
-
     @Test
     void aLookUpEndsWhileTheProgramBlocksTheDelayThreadOfTheJdk() {
         CompletableFuture<Optional<InetAddress>> silence = new CompletableFuture<>();

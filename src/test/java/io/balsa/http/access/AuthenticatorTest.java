@@ -3,12 +3,12 @@ package io.balsa.http.access;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.config.HttpSettings;
-import io.balsa.config.access.CertificateIdentity;
-import io.balsa.config.access.TlsSettings;
 import io.balsa.tls.CertificateAuthority;
+import io.balsa.tls.CertificateIdentity;
 import io.balsa.tls.Credentials;
 import io.balsa.tls.MemoryHandshake;
 import io.balsa.tls.RateLimitedLogger;
+import io.balsa.tls.TlsSettings;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

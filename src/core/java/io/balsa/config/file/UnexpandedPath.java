@@ -1,4 +1,4 @@
-package io.balsa.config;
+package io.balsa.config.file;
 
 import com.typesafe.config.ConfigOrigin;
 import com.typesafe.config.ConfigUtil;
@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
  * {@code "${DATA}/x"} in quotes, {@code $DATA/x}, {@code %DATA%/x} or {@code ~/x}. Others are in quotes that HOCON does
  * not know, such as {@code '/srv/x'}. HOCON uses all of them literally, so they name a folder with these characters.
  */
-final class UnexpandedPath {
+public final class UnexpandedPath {
     private static final String STEP = "(?<![^/])";
     private static final Pattern MEANT = Pattern.compile(
             "\\$\\{(\\??[^}]+)}|" + STEP + "\\$([A-Za-z_]\\w*)|" + STEP + "%([A-Za-z_]\\w+)%|^(~)(?=/|$)");
@@ -35,7 +35,7 @@ final class UnexpandedPath {
      * Returns what is wrong with a path and what to write instead, if it looks like a mistake. The text completes "PATH
      * …".
      */
-    static Optional<String> hint(String key, String path, Optional<ConfigOrigin> origin) {
+    public static Optional<String> hint(String key, String path, Optional<ConfigOrigin> origin) {
         if (path.indexOf(REPLACED) >= 0) {
             return Optional.of("has letters that are not in UTF-8. Save the file in that encoding");
         } else if (path.matches(QUOTED)) {

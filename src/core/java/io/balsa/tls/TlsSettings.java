@@ -1,4 +1,4 @@
-package io.balsa.config.access;
+package io.balsa.tls;
 
 import com.typesafe.config.Config;
 import java.nio.file.Path;

@@ -1,4 +1,4 @@
-package io.balsa.config.system;
+package io.balsa.config.host;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;

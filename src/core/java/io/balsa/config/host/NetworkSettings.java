@@ -1,17 +1,13 @@
-package io.balsa.config;
+package io.balsa.config.host;
 
 import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
-import io.balsa.config.host.ListeningAddress;
-import io.balsa.config.host.MissingAddressException;
-import io.balsa.config.host.ReturnAddress;
+import io.balsa.config.NodeConfig;
+import io.balsa.config.PekkoSettings;
 import io.balsa.model.PeerAddress;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.List;
-import java.util.Map;
 import java.util.TreeSet;
 import org.apache.pekko.annotation.InternalApi;
 
@@ -21,19 +17,6 @@ public final class NetworkSettings {
     private static final String CANONICAL_HOST = "pekko.remote.artery.canonical.hostname";
     private static final String HTTP_HOST = "raft.http.host";
     private static final String BIND_HOST = "pekko.remote.artery.bind.hostname";
-
-    /**
-     * Overrides for clients. A client often gets the configuration of a node, or of an application with an actor system
-     * of its own. The client's actor system must not join a Pekko Cluster or end the process.
-     */
-    private static final Config OF_CLIENTS = ConfigFactory.parseMap(
-            Map.of(
-                    "pekko.actor.provider", "remote",
-                    "pekko.extensions", List.of("org.apache.pekko.actor.CoordinatedShutdown"),
-                    "pekko.actor.typed.extensions", List.of(),
-                    "pekko.coordinated-shutdown.exit-jvm", "off",
-                    "pekko.remote.artery.bind.port", ""),
-            "client");
 
     private NetworkSettings() {}
 
@@ -67,13 +50,15 @@ public final class NetworkSettings {
 
     /**
      * Returns the configuration of a client's actor system, which listens on any free port for the answers of servers.
+     * A client often gets the configuration of a node or an application, but must not join a Pekko Cluster or end the
+     * process.
      *
      * @param config a configuration with every {@code reference.conf}
      * @param endpoints addresses of servers
      */
     public static Config ofClient(Config config, Collection<String> endpoints) {
         ReturnAddress address = returnAddress(config, endpoints);
-        Config complete = OF_CLIENTS.withFallback(PekkoSettings.complete(config));
+        Config complete = PekkoSettings.OUTSIDE_CLUSTER.withFallback(PekkoSettings.complete(config));
         return listeningAt(PekkoSettings.at(complete, address.host(), 0), address.listen());
     }
 

@@ -1,4 +1,4 @@
-package io.balsa.config;
+package io.balsa.config.file;
 
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigOrigin;
@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
  * Finds keys that appear twice in one section of a file. HOCON silently uses the last one. Overriding a key of an
  * included file, or of an earlier section, is intended and not reported.
  */
-final class RepeatedKeys {
+public final class RepeatedKeys {
     /** A text that does not occur in configurations. */
     private static final String MARK = "\"\uE000\"";
 
@@ -27,7 +27,7 @@ final class RepeatedKeys {
      *
      * @return the line of the value that HOCON ignores
      */
-    Optional<Integer> find(ConfigOrigin origin, String key) {
+    public Optional<Integer> find(ConfigOrigin origin, String key) {
         return Optional.ofNullable(origin.filename())
                 .flatMap(file -> documents.computeIfAbsent(file, RepeatedKeys::parse))
                 .flatMap(document -> find(document, key));

@@ -1,4 +1,4 @@
-package io.balsa.config.system;
+package io.balsa.config.host;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;

@@ -1,4 +1,4 @@
-package io.balsa.config.access;
+package io.balsa.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,4 +1,4 @@
-package io.balsa.config.system;
+package io.balsa.config.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.balsa.config.access;
+package io.balsa.tls;
 
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;

@@ -1,4 +1,4 @@
-package io.balsa.config;
+package io.balsa.config.file;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
@@ -22,20 +22,27 @@ import java.util.function.Supplier;
  * Reports included files that are missing. HOCON ignores them silently, and a node could then miss its peers without a
  * visible reason.
  */
-final class Includes implements ConfigIncluder, ConfigIncluderFile, ConfigIncluderClasspath, ConfigIncluderURL {
+public final class Includes implements ConfigIncluder, ConfigIncluderFile, ConfigIncluderClasspath, ConfigIncluderURL {
     private static final String MISSING = "no such file";
 
     private final Path file;
     private final ConfigIncluder standard;
-    private final List<Problem> missing;
+    private final List<Missing> missing;
 
-    private Includes(Path file, ConfigIncluder standard, List<Problem> missing) {
+    /**
+     * An included file that is missing or unreadable.
+     *
+     * @param line the line of the include; 0 when it is in an included file
+     */
+    public record Missing(int line, String text) {}
+
+    private Includes(Path file, ConfigIncluder standard, List<Missing> missing) {
         this.file = file;
         this.standard = standard;
         this.missing = missing;
     }
 
-    static Includes of(Path file) {
+    public static Includes of(Path file) {
         return new Includes(file, null, new ArrayList<>());
     }
 
@@ -85,13 +92,9 @@ final class Includes implements ConfigIncluder, ConfigIncluderFile, ConfigInclud
         }
     }
 
-    /**
-     * @throws BadConfigException when an included file is missing or unreadable
-     */
-    void requireAll() {
-        if (!missing.isEmpty()) {
-            throw new BadConfigException(missing);
-        }
+    /** Returns the includes that have failed so far. */
+    public List<Missing> missing() {
+        return List.copyOf(missing);
     }
 
     private void require(String what, File target) {
@@ -103,7 +106,7 @@ final class Includes implements ConfigIncluder, ConfigIncluderFile, ConfigInclud
     }
 
     private void note(String what, String why) {
-        missing.add(new Problem(file.toString(), line(what), "include \"" + what + "\": " + why));
+        missing.add(new Missing(line(what), "include \"" + what + "\": " + why));
     }
 
     /** Returns the line of an include, which the library does not tell; 0 when it is in an included file. */

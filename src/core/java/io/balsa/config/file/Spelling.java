@@ -1,12 +1,10 @@
-package io.balsa.config;
+package io.balsa.config.file;
 
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.Optional;
-import org.apache.pekko.annotation.InternalApi;
 
 /** Suggests a known word for a misspelled one. */
-@InternalApi
 public final class Spelling {
     private Spelling() {}
 

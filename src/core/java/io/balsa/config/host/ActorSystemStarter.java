@@ -1,9 +1,10 @@
-package io.balsa.config.system;
+package io.balsa.config.host;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.balsa.config.ClassPath;
 import io.balsa.config.PekkoSettings;
+import io.balsa.config.system.IncompatibleLibrariesException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

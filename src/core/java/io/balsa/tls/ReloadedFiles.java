@@ -1,4 +1,4 @@
-package io.balsa.config.access;
+package io.balsa.tls;
 
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,11 +1,11 @@
-package io.balsa.config;
+package io.balsa.config.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.balsa.config.host.MissingAddressException;
+import io.balsa.config.NodeConfig;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;

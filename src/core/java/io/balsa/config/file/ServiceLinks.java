@@ -1,4 +1,4 @@
-package io.balsa.config;
+package io.balsa.config.file;
 
 import java.util.regex.Pattern;
 
@@ -7,7 +7,7 @@ import java.util.regex.Pattern;
  * of a Service named {@code raft-http} look like settings of a node: {@code RAFT_HTTP_PORT} is {@code
  * tcp://10.96.0.12:8051}.
  */
-final class ServiceLinks {
+public final class ServiceLinks {
     private static final Pattern ADDRESS = Pattern.compile("(tcp|udp|sctp)://.*");
     private static final String PROTOCOL = "_(TCP|UDP|SCTP)(_(PROTO|PORT|ADDR))?";
 
@@ -18,7 +18,7 @@ final class ServiceLinks {
     private ServiceLinks() {}
 
     /** Returns whether a variable is one of these. A port that the user has set is a number. */
-    static boolean isOne(String name, String value) {
+    public static boolean isOne(String name, String value) {
         boolean port = name.endsWith("_PORT") && ADDRESS.matcher(value).matches();
         return port || COMPANION.matcher(name).matches();
     }

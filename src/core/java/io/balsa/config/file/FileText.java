@@ -1,4 +1,4 @@
-package io.balsa.config;
+package io.balsa.config.file;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /** The text of a configuration file as it was saved, to find mistakes that editors make. */
-final class FileText {
+public final class FileText {
     private static final Pattern TYPOGRAPHIC = Pattern.compile("[\u201C-\u201F\u2018-\u201B]");
 
     private final byte[] bytes;
@@ -18,7 +18,7 @@ final class FileText {
         this.bytes = bytes;
     }
 
-    static FileText of(Path file) {
+    public static FileText of(Path file) {
         try {
             return new FileText(Files.readAllBytes(file));
         } catch (IOException unreadable) {
@@ -32,13 +32,13 @@ final class FileText {
     }
 
     /** Returns whether the file begins with the byte order mark of UTF-16, as Notepad and PowerShell write it. */
-    boolean isUtf16() {
+    public boolean isUtf16() {
         String first = new String(bytes, 0, Math.min(2, bytes.length), StandardCharsets.ISO_8859_1);
         return first.equals("\u00FE\u00FF") || first.equals("\u00FF\u00FE");
     }
 
     /** Returns whether a line, counted from 1, has the curved quotation marks of word processors. */
-    boolean hasTypographicQuotes(int line) {
+    public boolean hasTypographicQuotes(int line) {
         List<String> lines = lines();
         return line > 0
                 && line <= lines.size()
