@@ -14,6 +14,7 @@ import io.balsa.tls.AuthenticatedLink;
 import io.balsa.trace.Fields;
 import io.balsa.trace.Trace;
 import io.balsa.trace.TraceFile;
+import io.balsa.transport.PeerPortCheck;
 import java.security.SecureRandom;
 import java.util.SortedMap;
 import java.util.function.LongSupplier;
@@ -78,6 +79,7 @@ public record Environment(
             Address address = system.provider().getDefaultAddress();
             String self = context.getSelf().path().toStringWithAddress(address);
             ActorSystemCheck.requireNode(settings, system.settings().config(), self);
+            PeerPortCheck.require(system);
         }
 
         @Override

@@ -1,5 +1,6 @@
 package io.balsa.tls;
 
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
 import javax.net.ssl.SSLEngine;
@@ -35,6 +36,15 @@ public final class ArteryTls implements SSLEngineProvider {
         this.credentials = new Credentials(settings, refusals);
         this.pendingHandshakes = new PendingHandshakes(system, settings.maxHandshakes(), settings.handshake());
         this.dialled = new DialledConnections(system);
+    }
+
+    /**
+     * Tests that this class can close connections, for which it uses internals of Pekko.
+     *
+     * @throws io.balsa.config.system.IncompatibleLibrariesException when it cannot
+     */
+    public static void selfTest(ActorSystem system, Duration limit) {
+        TlsConnection.selfTest(system, TlsConnection::underConstruction, limit);
     }
 
     @Override

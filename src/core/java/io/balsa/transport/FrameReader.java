@@ -1,7 +1,9 @@
 package io.balsa.transport;
 
+import io.balsa.config.system.SelfTest;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.List;
 import java.util.Optional;
 import org.apache.pekko.remote.artery.ArteryTransport;
 import org.apache.pekko.remote.artery.EnvelopeBuffer;
@@ -15,7 +17,10 @@ import org.apache.pekko.remote.artery.EnvelopeBuffer;
 final class FrameReader {
     private static final int GREETING = 5;
     private static final int LENGTH = Integer.BYTES;
-    private static final int HEADER = EnvelopeBuffer.MetadataContainerAndLiteralSectionOffset();
+    private static final int HEADER = 28;
+
+    /** The layout that this class was written for: the version of the envelope, and its positions in bytes. */
+    static final List<Integer> KNOWN_LAYOUT = List.of(0, 0, 12, 16, 20, 24, HEADER);
 
     /** The highest stream number of control and ordinary messages. The next stream is for large messages. */
     private static final int LAST_ORDINARY = 2;
@@ -48,6 +53,20 @@ final class FrameReader {
     FrameReader(int ordinary, int large) {
         this.ordinary = ordinary;
         this.large = large;
+    }
+
+    /** Refuses a Pekko whose envelopes have another layout, because they could have fields that are not checked. */
+    static void selfTest(List<Integer> known) {
+        SelfTest.require(
+                "check the frames that arrive at its port",
+                () -> known.equals(List.of(
+                        (int) ArteryTransport.HighestVersion(),
+                        EnvelopeBuffer.VersionOffset(),
+                        EnvelopeBuffer.SerializerOffset(),
+                        EnvelopeBuffer.SenderActorRefTagOffset(),
+                        EnvelopeBuffer.RecipientActorRefTagOffset(),
+                        EnvelopeBuffer.ClassManifestTagOffset(),
+                        EnvelopeBuffer.MetadataContainerAndLiteralSectionOffset())));
     }
 
     /**

@@ -44,10 +44,11 @@ final class InboundQueue implements MessageQueue {
                     || !(event._1() instanceof ActorRef socket)
                     || isAdmitted(socket, event._2());
         }
-        return !(message instanceof BatchingActorInputBoundary.OnNext next)
-                || !(next.e() instanceof SessionBytes decrypted)
-                || connection == null
-                || connection.admits(decrypted.bytes());
+        if (message instanceof BatchingActorInputBoundary.OnNext next && next.e() instanceof SessionBytes decrypted) {
+            port.seeDecryptedBytes();
+            return connection == null || connection.admits(decrypted.bytes());
+        }
+        return true;
     }
 
     /** Returns whether the actor may receive this event of a socket. */

@@ -51,6 +51,7 @@ final class PeerPort implements Extension {
     private final int maxConnections;
     private final long maxKept;
     private volatile boolean open;
+    private volatile boolean decryptedBytesSeen;
 
     private static final class Id extends AbstractExtensionId<PeerPort> {
         @Override
@@ -105,6 +106,17 @@ final class PeerPort implements Extension {
 
     boolean isOpen() {
         return open;
+    }
+
+    /** Records for the self-test that a mailbox recognizes decrypted bytes. Many threads call this, so it writes once. */
+    void seeDecryptedBytes() {
+        if (!decryptedBytesSeen) {
+            decryptedBytesSeen = true;
+        }
+    }
+
+    boolean hasSeenDecryptedBytes() {
+        return decryptedBytesSeen;
     }
 
     /** Returns whether the sockets carry TLS. */

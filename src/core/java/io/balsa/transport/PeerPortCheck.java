@@ -1,46 +1,111 @@
 package io.balsa.transport;
 
 import com.typesafe.config.Config;
+import io.balsa.config.system.PekkoVersions;
+import io.balsa.config.system.SelfTest;
+import io.balsa.threads.Waits;
+import io.balsa.tls.ArteryTls;
+import java.time.Duration;
+import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.AbstractExtensionId;
 import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.actor.ClassicActorSystemProvider;
 import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.actor.Extension;
+import org.apache.pekko.actor.ExtensionId;
+import org.apache.pekko.actor.ExtensionIdProvider;
 import org.apache.pekko.annotation.InternalApi;
-import org.apache.pekko.remote.RemoteActorRefProvider;
+import org.apache.pekko.stream.Materializer;
+import org.apache.pekko.stream.TLSProtocol.SessionBytes;
+import org.apache.pekko.stream.javadsl.Sink;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.util.ByteString;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs a warning at the start of an actor system if {@link PeerPort} cannot check its incoming connections. Pekko loads
- * this class because of {@code pekko.extensions} in balsa-pekko.conf.
+ * Tests once for each actor system that the protections of its port work. They depend on internals of Pekko. Pekko
+ * loads this class at the start, because of {@code pekko.extensions} in balsa-pekko.conf.
  */
 @InternalApi
-public final class PeerPortCheck extends AbstractExtensionId<PeerPort> {
+public final class PeerPortCheck implements ExtensionIdProvider {
+    private static final Id ID = new Id();
+    private static final String ARTERY = "pekko.remote.artery.";
     private static final String MAILBOX = "pekko.stream.materializer.mailbox.mailbox-type";
+
+    /** Time limit for a stream of a test. It needs milliseconds, but a busy machine must not fail the test. */
+    private static final Duration LIMIT = Duration.ofSeconds(30);
+
     private static final Logger LOG = LoggerFactory.getLogger(PeerPortCheck.class);
+
+    private static final class Id extends AbstractExtensionId<PeerPort> {
+        @Override
+        public PeerPort createExtension(ExtendedActorSystem system) {
+            PeerPort port = PeerPort.of(system);
+            if (hasPort(system)) {
+                PekkoVersions.requireSupported();
+                test(port, system);
+            }
+            return port;
+        }
+    }
 
     /** Called by Pekko. */
     public PeerPortCheck() {}
 
     @Override
-    public PeerPort createExtension(ExtendedActorSystem system) {
-        PeerPort port = PeerPort.of(system);
+    public ExtensionId<? extends Extension> lookup() {
+        return ID;
+    }
+
+    /**
+     * Runs the tests unless they have run. An application may have started its actor system without this extension.
+     *
+     * @throws io.balsa.config.system.IncompatibleLibrariesException when a protection does not work
+     */
+    public static void require(ClassicActorSystemProvider system) {
+        ID.get(system);
+    }
+
+    private static boolean hasPort(ExtendedActorSystem system) {
+        return system.provider().getDefaultAddress().hasGlobalScope()
+                && system.settings().config().getBoolean(ARTERY + "enabled")
+                && system.settings().config().getString(ARTERY + "transport").endsWith("tcp");
+    }
+
+    private static void test(PeerPort port, ExtendedActorSystem system) {
         Config config = system.settings().config();
-        if (!port.isOpen() && hasPort(system, config)) {
+        if (config.getString(MAILBOX).equals(StreamMailbox.class.getName())) {
+            testMailbox(port, system);
+        } else if (!port.isOpen()) {
             LOG.warn(
                     "incoming data on port {} is not checked, so a few bytes can end this process: {} must be {}"
-                            + " and is {}. Pekko's version is {}",
+                            + " and is {}",
                     system.provider().getDefaultAddress().getPort().orElse(0),
                     MAILBOX,
                     StreamMailbox.class.getName(),
-                    config.getString(MAILBOX),
-                    ActorSystem.Version());
+                    config.getString(MAILBOX));
         }
-        return port;
+        if (port.isEncrypted()
+                && config.getString(ARTERY + "ssl.ssl-engine-provider").equals(ArteryTls.class.getName())) {
+            ArteryTls.selfTest(system, LIMIT);
+        }
     }
 
-    private static boolean hasPort(ExtendedActorSystem system, Config config) {
-        return system.provider() instanceof RemoteActorRefProvider
-                && config.getBoolean("pekko.remote.artery.enabled")
-                && config.getString("pekko.remote.artery.transport").endsWith("tcp");
+    /** The news that the port is open comes the same way as the bytes of a socket, and Artery has waited for it. */
+    static void testMailbox(PeerPort port, ActorSystem system) {
+        SelfTest.require("check the data that arrives at its port", port::isOpen);
+        FrameReader.selfTest(FrameReader.KNOWN_LAYOUT);
+        if (port.isEncrypted()) {
+            SelfTest.require("check the data that TLS has decrypted", () -> seesDecryptedBytes(port, system));
+        }
+    }
+
+    /** Passes bytes from one actor of a stream to the next, as the actor for TLS does. */
+    private static boolean seesDecryptedBytes(PeerPort port, ActorSystem system) {
+        CompletionStage<?> passed = Source.single(new SessionBytes(null, ByteString.emptyByteString()))
+                .async()
+                .runWith(Sink.ignore(), Materializer.matFromSystem(system).withNamePrefix(StreamMailbox.OF_ARTERY));
+        return Waits.uninterruptibly(passed, LIMIT) && port.hasSeenDecryptedBytes();
     }
 }

@@ -16,8 +16,8 @@ import scala.Option;
  */
 @InternalApi
 public final class StreamMailbox implements MailboxType {
-    /** The beginning of the names of actors that run Artery's streams, including those of connections. */
-    private static final String OF_ARTERY = "remote-";
+    /** The first word in the names of actors that run Artery's streams, including those of connections. */
+    static final String OF_ARTERY = "remote";
 
     /**
      * Called by Pekko. Uses none of the parameters.
@@ -31,7 +31,7 @@ public final class StreamMailbox implements MailboxType {
     public MessageQueue create(Option<ActorRef> owner, Option<ActorSystem> system) {
         boolean watched = owner.isDefined()
                 && system.isDefined()
-                && owner.get().path().name().startsWith(OF_ARTERY);
+                && owner.get().path().name().startsWith(OF_ARTERY + "-");
         return watched ? new InboundQueue(PeerPort.of(system.get())) : new NodeMessageQueue();
     }
 }

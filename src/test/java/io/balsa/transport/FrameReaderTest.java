@@ -7,8 +7,11 @@ import static io.balsa.transport.ArteryFrames.frame;
 import static io.balsa.transport.ArteryFrames.greeting;
 import static io.balsa.transport.ArteryFrames.join;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.config.system.IncompatibleLibrariesException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,6 +39,15 @@ final class FrameReaderTest {
                     .isEmpty();
         }
         assertThat(reader.unfinished()).as("of the last one, and its length").isEqualTo(54);
+    }
+
+    @Test
+    void theSelfTestRefusesAnotherLayoutOfTheEnvelope() {
+        FrameReader.selfTest(FrameReader.KNOWN_LAYOUT);
+
+        assertThatThrownBy(() -> FrameReader.selfTest(List.of(1, 0, 12, 16, 20, 24, 28)))
+                .isInstanceOf(IncompatibleLibrariesException.class)
+                .hasMessageContaining("cannot check the frames");
     }
 
     @Test

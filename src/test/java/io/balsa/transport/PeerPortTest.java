@@ -8,12 +8,14 @@ import static io.balsa.transport.ArteryFrames.frame;
 import static io.balsa.transport.ArteryFrames.greeting;
 import static io.balsa.transport.ArteryFrames.join;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.balsa.config.system.IncompatibleLibrariesException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -37,6 +39,8 @@ import org.slf4j.LoggerFactory;
 /** Actor systems of applications that use only {@code include "balsa-pekko"} of Balsa. */
 final class PeerPortTest {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final String BYPASS =
+            "pekko.actor.deployment.\"/Materializers/**\".mailbox = pekko.actor.default-mailbox";
 
     private final List<Socket> sockets = new ArrayList<>();
     private final List<ActorSystem> systems = new ArrayList<>();
@@ -157,6 +161,34 @@ final class PeerPortTest {
                 .singleElement()
                 .asString()
                 .contains("must be io.balsa.transport.StreamMailbox", "and is org.apache.pekko.dispatch.Single");
+    }
+
+    /** The deployment gives Artery's streams another mailbox, as another version of Pekko could. */
+    @Test
+    void anActorSystemWhoseStreamsBypassTheMailboxDoesNotStart() {
+        assertThatThrownBy(() -> start(BYPASS))
+                .isInstanceOf(IncompatibleLibrariesException.class)
+                .hasMessageContaining("cannot check the data that arrives at its port");
+    }
+
+    @Test
+    void anActorSystemWithoutTheExtensionIsTestedWhenBalsaUsesIt() {
+        ActorSystem system = start(BYPASS + ", pekko.extensions = []");
+
+        assertThatThrownBy(() -> PeerPortCheck.require(system)).isInstanceOf(IncompatibleLibrariesException.class);
+    }
+
+    @Test
+    void aPortWithTlsIsRefusedWhenNoMailboxShowsItTheDecryptedBytes() {
+        ActorSystem system = start("");
+        PeerPort unseen = new PeerPort(ConfigFactory.parseString("pekko.remote.artery.transport = tls-tcp")
+                .withFallback(system.settings().config()));
+        unseen.open(new InetSocketAddress(InetAddress.getLoopbackAddress(), 1));
+
+        assertThatThrownBy(() -> PeerPortCheck.testMailbox(unseen, system))
+                .isInstanceOf(IncompatibleLibrariesException.class)
+                .hasMessageContaining("cannot check the data that TLS has decrypted");
+        assertThat(PeerPort.of(system).hasSeenDecryptedBytes()).isTrue();
     }
 
     private static String path(ActorSystem system, TestKit actor) {

@@ -4,6 +4,7 @@ import io.balsa.client.bundle.BundlingLink;
 import io.balsa.config.ActorSystemCheck;
 import io.balsa.protocol.link.ArteryLink;
 import io.balsa.protocol.link.Link;
+import io.balsa.transport.PeerPortCheck;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
 /** Connects to servers over Artery. The actor system may belong to the application. */
@@ -15,6 +16,7 @@ public final class RemoteDialer implements Dialer {
     @Override
     public Link dial(String address, ActorContext<?> context) {
         ActorSystemCheck.requireClient(context.getSystem().settings().config());
+        PeerPortCheck.require(context.getSystem());
         return BundlingLink.over(ArteryLink.to(address, context), context.getSystem());
     }
 }

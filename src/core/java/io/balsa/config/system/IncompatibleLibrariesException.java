@@ -7,8 +7,9 @@ import org.apache.pekko.annotation.InternalApi;
 import scala.util.Properties;
 
 /**
- * Balsa does not support this version of Pekko, or a library on the class path lacks a class or method that another one
- * needs. The message has the versions.
+ * Balsa does not support this version of Pekko, a protection that depends on Pekko's internals has failed its
+ * self-test, or a library on the class path lacks a class or method that another one needs. The message has the
+ * versions.
  */
 public final class IncompatibleLibrariesException extends IllegalStateException {
     private static final long serialVersionUID = 1;
@@ -18,6 +19,10 @@ public final class IncompatibleLibrariesException extends IllegalStateException 
 
     IncompatibleLibrariesException(String message) {
         super(message);
+    }
+
+    IncompatibleLibrariesException(String message, Throwable cause) {
+        super(message, cause);
     }
 
     /** Creates the exception for a missing class or method. */

@@ -1,5 +1,6 @@
 package io.balsa.http.connection;
 
+import io.balsa.config.system.SelfTest;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -57,6 +58,8 @@ public final class ConnectionStage extends GraphStage<FlowShape<HttpRequest, Htt
      */
     public ConnectionStage(
             ConnectionTable table, Duration idleTimeout, Function<HttpRequest, CompletionStage<HttpResponse>> handler) {
+        SelfTest.require(
+                "close idle HTTP connections", () -> new ServerTerminationDeadlineReached().getMessage() != null);
         this.table = table;
         this.idleTimeout = idleTimeout;
         this.handler = handler;

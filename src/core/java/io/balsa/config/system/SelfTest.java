@@ -1,0 +1,33 @@
+package io.balsa.config.system;
+
+import java.util.function.BooleanSupplier;
+import org.apache.pekko.Version;
+import org.apache.pekko.annotation.InternalApi;
+
+/** Runs the test of a protection that depends on internals of Pekko, so that it is never lost in silence. */
+@InternalApi
+public final class SelfTest {
+    private static final String FAILED = "a self-test has failed: Balsa cannot %s. It uses internals of Pekko for this,"
+            + " which do not work as expected in Pekko %s with this configuration. Use one version of %s for all"
+            + " artifacts of Pekko, and do not replace the mailboxes of its streams";
+
+    private SelfTest() {}
+
+    /**
+     * @param protection completes "Balsa cannot …"
+     * @param test returns whether the protection works
+     * @throws IncompatibleLibrariesException when the test returns false or throws
+     */
+    public static void require(String protection, BooleanSupplier test) {
+        Throwable cause = null;
+        try {
+            if (test.getAsBoolean()) {
+                return;
+            }
+        } catch (RuntimeException | LinkageError failure) {
+            cause = failure;
+        }
+        throw new IncompatibleLibrariesException(
+                FAILED.formatted(protection, Version.current(), PekkoVersions.RANGE), cause);
+    }
+}
