@@ -1,25 +1,34 @@
 package io.balsa.architecture;
 
 import static com.tngtech.archunit.base.DescribedPredicate.not;
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.equivalentTo;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.mapping;
+import static java.util.stream.Collectors.toList;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertAll;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaAccess;
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaMethodCall;
+import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.domain.properties.HasName;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
-import io.balsa.Applied;
-import io.balsa.Consistency;
+import com.tngtech.archunit.library.dependencies.SliceAssignment;
+import com.tngtech.archunit.library.dependencies.SliceIdentifier;
+import io.balsa.Raft;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
@@ -33,24 +42,26 @@ final class ArchitectureTest {
 
     /**
      * Each package with the packages that it may import. Every package may also import itself, {@code model}, {@code
-     * threads}, and the two value classes of the entry point for plain Java. A nested package has its own rules: the
-     * verbs for the folder of a stopped node do not use the cluster, and they are the only verbs that use the storage.
+     * threads}, and the {@link #FRONT_DOOR}. A nested package has its own rules: the verbs for the folder of a stopped
+     * node do not use the cluster, and they are the only verbs that use the storage.
      */
     private static final Map<String, List<String>> ALLOWED_IMPORTS = Map.ofEntries(
             Map.entry("model", List.of()),
             Map.entry("protocol", List.of()),
             Map.entry("storage", List.of()),
-            Map.entry("config", List.of()),
+            Map.entry("config", List.of("tls")),
+            Map.entry("config.file", List.of()),
+            Map.entry("config.system", List.of()),
             Map.entry("trace", List.of("protocol")),
-            Map.entry("tls", List.of("protocol", "config")),
-            Map.entry("transport", List.of("tls")),
+            Map.entry("tls", List.of("protocol", "config.system")),
+            Map.entry("transport", List.of("tls", "config.system")),
             Map.entry("measure", List.of()),
             Map.entry("threads", List.of()),
             Map.entry("journal", List.of("storage", "protocol", "measure")),
             Map.entry("machine", List.of("storage", "protocol", "config")),
             Map.entry(
-                    "role", List.of("journal", "machine", "storage", "protocol", "config", "trace", "tls", "measure")),
-            Map.entry("client", List.of("protocol", "config")),
+                    "role", List.of("journal", "machine", "storage", "protocol", "config", "trace", "tls", "transport", "measure")),
+            Map.entry("client", List.of("protocol", "config", "transport")),
             Map.entry("kv", List.of("machine")),
             Map.entry("lock", List.of("machine")),
             Map.entry("warmup", List.of("client", "config", "kv", "protocol", "role", "storage", "trace")),
@@ -89,9 +100,50 @@ final class ArchitectureTest {
     /** The entry points, which may import everything. */
     private static final List<String> ENTRY_POINTS = List.of("io.balsa", "io.balsa.launcher..", "io.balsa.pekko..");
 
+    /**
+     * The values and interfaces in {@code io.balsa}, which every package may use. The other classes there are {@link
+     * Raft} and its package-private parts, which may use every package.
+     */
+    private static final DescribedPredicate<JavaClass> FRONT_DOOR = DescribedPredicate.describe(
+            "belong to the front door",
+            type -> type.getPackageName().equals("io.balsa")
+                    && outermost(type).getModifiers().contains(JavaModifier.PUBLIC)
+                    && !outermost(type).isEquivalentTo(Raft.class));
+
+    /** Every package is a slice, whatever its depth, and the front door is one more. */
+    private static final class Packages implements SliceAssignment {
+        @Override
+        public SliceIdentifier getIdentifierOf(JavaClass type) {
+            return SliceIdentifier.of(FRONT_DOOR.test(type) ? "front door" : type.getPackageName());
+        }
+
+        @Override
+        public String getDescription() {
+            return "all packages";
+        }
+    }
+
     @ArchTest
     static final ArchRule noCycles =
-            slices().matching("io.balsa.(*)..").should().beFreeOfCycles();
+            slices().assignedFrom(new Packages()).should().beFreeOfCycles();
+
+    /** A released class cannot move, so it may be alone. */
+    @ArchTest
+    static void noPackageHasOnlyOneClass(JavaClasses balsa) throws IOException {
+        String released = Files.readString(Path.of("src/test/api/classes.txt"));
+        Map<String, List<String>> packages = balsa.stream()
+                .filter(type -> type.isTopLevelClass() && !type.getSimpleName().equals("package-info"))
+                .collect(groupingBy(JavaClass::getPackageName, mapping(JavaClass::getName, toList())));
+
+        assertThat(packages.values().stream().filter(names -> names.size() == 1).flatMap(List::stream))
+                .as("classes that are alone in their package")
+                .filteredOn(name -> !released.contains(name + ":"))
+                .isEmpty();
+    }
+
+    private static JavaClass outermost(JavaClass type) {
+        return type.getEnclosingClass().map(ArchitectureTest::outermost).orElse(type);
+    }
 
     @ArchTest
     static final ArchRule everyClassHasARoom = classes()
@@ -165,7 +217,7 @@ final class ArchitectureTest {
                 .should()
                 .dependOnClassesThat(resideInAPackage("io.balsa..")
                         .and(not(resideInAnyPackage(open)))
-                        .and(not(belongToAnyOf(Applied.class, Consistency.class))))
+                        .and(not(FRONT_DOOR)))
                 .as(room + " imports only itself, model, threads and " + doors);
     }
 
