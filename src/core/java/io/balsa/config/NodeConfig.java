@@ -15,6 +15,7 @@ import org.apache.pekko.annotation.InternalApi;
  * @param settings settings of the server
  * @param client settings of the client in the same process
  * @param http settings of the HTTP server
+ * @param warmup {@code raft.warmup}: whether the node warms up its JVM after the start
  * @param systemName name of the node's actor system, as in the node's own peer address
  * @param actorSystemConfig the whole configuration, for {@code ActorSystem.create}: with everything that a node needs
  *     from Pekko, with TLS if it is on, and with host and port of the node's own peer address
@@ -23,7 +24,7 @@ public record NodeConfig(
         Settings settings,
         ClientSettings client,
         HttpSettings http,
-        boolean rehearsal,
+        boolean warmup,
         String systemName,
         Config actorSystemConfig) {
     private static final String HTTP_PORT = "raft.http.port";
@@ -73,7 +74,7 @@ public record NodeConfig(
         Settings settings = reader.server();
         ClientSettings client = reader.client();
         HttpSettings http = reader.http();
-        boolean rehearsal = configReader.read("raft.rehearsal", ValueType.SWITCH);
+        boolean warmup = configReader.read("raft.warmup", ValueType.SWITCH);
         reader.checkTls();
         CrossChecks.check(configReader, settings);
         CrossChecks.check(configReader, settings, http);
@@ -84,11 +85,21 @@ public record NodeConfig(
                 PekkoSettings.withTick(configReader.config(), settings.timing().heartbeat());
         Config actorSystem = PekkoSettings.at(withTick, self.host(), self.port());
         if (http.port() != 0) {
-            return new NodeConfig(settings, client, http, rehearsal, self.system(), actorSystem);
+            return new NodeConfig(settings, client, http, warmup, self.system(), actorSystem);
         }
         int beside = HttpSettings.beside(self.port());
         Config complete = actorSystem.withValue(HTTP_PORT, ConfigValueFactory.fromAnyRef(beside, "raft.peers"));
-        return new NodeConfig(settings, client, http.at(beside), rehearsal, self.system(), complete);
+        return new NodeConfig(settings, client, http.at(beside), warmup, self.system(), complete);
+    }
+
+    /**
+     * Returns {@code raft.warmup}.
+     *
+     * @deprecated use {@link #warmup}
+     */
+    @Deprecated
+    public boolean rehearsal() {
+        return warmup;
     }
 
     /**

@@ -12,8 +12,8 @@ import org.slf4j.LoggerFactory;
 /** Settings that were renamed. The old key still works, and the log says once which key replaces it. */
 final class RenamedSettings {
     /** All renamed settings: each old key with the new one. */
-    static final RenamedSettings KNOWN =
-            new RenamedSettings(Map.of(), LoggerFactory.getLogger(RenamedSettings.class)::warn);
+    static final RenamedSettings KNOWN = new RenamedSettings(
+            Map.of("raft.rehearsal", "raft.warmup"), LoggerFactory.getLogger(RenamedSettings.class)::info);
 
     private final Map<String, String> successors;
     private final Consumer<String> log;
@@ -45,7 +45,7 @@ final class RenamedSettings {
         for (Map.Entry<String, String> name : successors.entrySet()) {
             ConfigValue value = ConfigFiles.find(config, name.getKey()).orElse(null);
             if (value != null) {
-                report(Problem.at(value.origin(), name.getKey() + " has a new name: write " + name.getValue()));
+                report(Problem.at(value.origin(), name.getKey() + " still works; its new name is " + name.getValue()));
                 boolean free = PekkoSettings.isDefault(config, name.getValue());
                 replaced = (free ? replaced.withValue(name.getValue(), value) : replaced).withoutPath(name.getKey());
             }

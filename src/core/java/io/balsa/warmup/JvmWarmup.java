@@ -78,7 +78,7 @@ public final class JvmWarmup {
      * @param server the node's raft actor
      */
     public static void schedule(NodeConfig config, ActorSystem<?> node, ActorRef<RaftMessage> server) {
-        if (config.rehearsal()) {
+        if (config.warmup()) {
             Target target =
                     new Target(config.settings().clusterId(), config.settings().group());
             CaughtUpProbe caughtUpProbe = new CaughtUpProbe(node, target, server);

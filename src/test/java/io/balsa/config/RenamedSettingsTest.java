@@ -30,7 +30,7 @@ final class RenamedSettingsTest {
 
         assertThat(replaced.getInt("raft.priority")).isEqualTo(7);
         assertThat(replaced.hasPath("raft.rank")).isFalse();
-        assertThat(log).containsExactly(file + ":2: raft.rank has a new name: write raft.priority");
+        assertThat(log).containsExactly(file + ":2: raft.rank still works; its new name is raft.priority");
     }
 
     @Test
@@ -39,6 +39,21 @@ final class RenamedSettingsTest {
 
         assertThat(names.replace(written(file)).getInt("raft.priority")).isEqualTo(3);
         assertThat(log).hasSize(1);
+    }
+
+    @Test
+    void theWarmupIsTurnedOffByEitherNameInAFileOrTheEnvironment() throws IOException {
+        assertThat(warmup("", Map.of())).isTrue();
+        assertThat(warmup("raft.warmup = off", Map.of())).isFalse();
+        assertThat(warmup("raft.rehearsal = off", Map.of())).isFalse();
+        assertThat(warmup("raft.warmup = on", Map.of("RAFT_REHEARSAL", "off"))).isFalse();
+        assertThat(warmup("raft.rehearsal = on", Map.of("RAFT_WARMUP", "off"))).isFalse();
+    }
+
+    private boolean warmup(String line, Map<String, String> environment) throws IOException {
+        String node = "raft { cluster-id = c, node-id = n, peers.n = \"127.0.0.1:7051\" }\n";
+        return NodeConfig.load(Files.writeString(folder.resolve("node.conf"), node + line), environment)
+                .warmup();
     }
 
     /** An old name must not be a current setting, because it would never be read. The new name must be one. */

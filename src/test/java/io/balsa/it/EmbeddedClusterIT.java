@@ -14,6 +14,7 @@ import io.balsa.client.UnavailableException;
 import io.balsa.coordination.Coordination;
 import io.balsa.coordination.Held;
 import io.balsa.model.Payload;
+import io.balsa.model.PeerAddress;
 import io.balsa.protocol.Target;
 import java.io.IOException;
 import java.net.URI;
@@ -247,7 +248,10 @@ final class EmbeddedClusterIT {
     /** Returns the log from this index on, from any server that has it. */
     private List<Payload> payloads(long from) {
         Config config = ConfigFactory.load();
-        try (Connection connection = Connection.open(cluster.addresses(), new Target("embedded", "main"), config)) {
+        List<String> endpoints = cluster.addresses().stream()
+                .map(address -> PeerAddress.parse(address).hostAndPort())
+                .toList();
+        try (Connection connection = Connection.open(endpoints, new Target("embedded", "main"), config)) {
             List<Payload> payloads = new ArrayList<>();
             CompletableFuture<Void> one = new CompletableFuture<>();
             connection.subscribe(from, delivered -> {

@@ -81,7 +81,7 @@ final class EmbeddedLogIT {
 
     @Test
     void logsEachImportantEventOnce() throws Exception {
-        try (EmbeddedCluster cluster = EmbeddedCluster.start(folder, 3, Map.of("raft.rehearsal", "on"))) {
+        try (EmbeddedCluster cluster = EmbeddedCluster.start(folder, 3, Map.of("raft.warmup", "on"))) {
             cluster.leader();
             cluster.all().get(2).close();
             // Longer than the warm-up, and long enough for some ten attempts to connect to a peer.

@@ -332,8 +332,9 @@ final class HttpIT {
                 .isEqualTo(200);
         assertProblem(nodes.post(1, "/api/v1/leader/transfer", "{\"to\":\"node-9\"}"), 404, "no-such-member");
 
-        String address = "pekko://raft@127.0.0.1:" + Ports.free() + "/user/raft";
-        Answer added = nodes.post(3, "/api/v1/members", "{\"add\":{\"node-4\":\"" + address + "\"}}");
+        String hostAndPort = "127.0.0.1:" + Ports.free();
+        String address = "pekko://raft@" + hostAndPort + "/user/raft";
+        Answer added = nodes.post(3, "/api/v1/members", "{\"add\":{\"node-4\":\"" + hostAndPort + "\"}}");
         assertThat(added.status()).as(added.text()).isEqualTo(200);
         assertThat(added.json().get("members").findValuesAsText("role"))
                 .containsExactly("voter", "voter", "voter", "learner");

@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** The configuration page has all keys of {@code reference.conf} with their comments, in the same order. */
+/** The configuration page has the keys of {@code reference.conf} with their comments, except the dispatchers. */
 final class ConfigurationPageTest {
     private static final File REFERENCE = new File("src/core/resources/reference.conf");
 
@@ -37,12 +37,19 @@ final class ConfigurationPageTest {
 
             """;
 
+    private static final String DISPATCHERS = """
+            ## Dispatchers
+
+            The sections `raft.*-dispatcher` are dispatchers of Pekko, and rarely need a change.
+            [reference.conf](../../core/resources/reference.conf) explains them.
+            """;
+
     @Test
     void saysWhatReferenceConfSays() throws IOException {
         StringBuilder page = new StringBuilder(HEAD.stripIndent());
         ConfigObject raft = ConfigFactory.parseFile(REFERENCE).getObject("raft");
         section(page, "raft", raft);
-        String text = page.toString().stripTrailing() + "\n";
+        String text = page + DISPATCHERS;
 
         assertThat(SitePages.read("configuration.md"))
                 .as(SitePages.writeExpected("configuration.md", text))
@@ -51,6 +58,7 @@ final class ConfigurationPageTest {
 
     private static void section(StringBuilder page, String path, ConfigObject section) {
         List<Map.Entry<String, ConfigValue>> entries = new ArrayList<>(section.entrySet());
+        entries.removeIf(entry -> entry.getKey().endsWith("-dispatcher"));
         entries.sort(Comparator.comparing((Map.Entry<String, ConfigValue> entry) -> isSection(entry.getValue()))
                 .thenComparing(entry -> entry.getValue().origin().lineNumber()));
         for (Map.Entry<String, ConfigValue> entry : entries) {
@@ -69,7 +77,7 @@ final class ConfigurationPageTest {
         }
     }
 
-    /** Sections come after the keys of the same level, so that each key stands under its own heading. */
+    /** Sections come after the keys of the same level, so that each key is under its own heading. */
     private static boolean isSection(ConfigValue value) {
         return value instanceof ConfigObject section && !section.isEmpty();
     }
