@@ -6,7 +6,7 @@ import io.balsa.client.RequestQueue;
 import io.balsa.client.delivery.InFlightRequests;
 import io.balsa.client.link.LocalFirstDialer;
 import io.balsa.config.NodeConfig;
-import io.balsa.config.system.ActorSystemStarter;
+import io.balsa.config.host.ActorSystemStarter;
 import io.balsa.node.Guardian;
 import io.balsa.protocol.RaftMessage;
 import io.balsa.protocol.Target;

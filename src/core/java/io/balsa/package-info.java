@@ -23,7 +23,7 @@
  * (the thesis) to the classes:
  *
  * <pre>
- * Figure 2, State            persistent: storage.hardstate.HardState, storage.SegmentedLog; volatile: role.Node,
+ * Figure 2, State            persistent: storage.HardState, storage.SegmentedLog; volatile: role.Node,
  *                            role.Progress
  * Figure 2, AppendEntries    protocol.AppendEntries; receiver: role.Follower; sender: role.Replication
  * Figure 2, RequestVote      protocol.RequestVote; receiver: role.Role; sender: role.Candidate
@@ -36,8 +36,8 @@
  * §5.4.1 election restriction model.EntryId#isAtLeastAsUpToDateAs
  * §5.4.2 committing          role.Leader#advanceCommit, model.Configuration#quorumReached
  * §6    configurations       model.Configuration; changes: role.Reconfiguration, role.membership
- * §7    log compaction       machine.snapshot.SnapshotPolicy (when), machine.MachineSnapshots, storage.snapshot,
- *                            role.LogCompaction (which entries the log may drop)
+ * §7    log compaction       machine.snapshot.SnapshotPolicy (when), machine.MachineSnapshots,
+ *                            storage.SnapshotStore, role.LogCompaction (which entries the log may drop)
  * §8    clients              protocol.ClientRequest, client.RaftClient, machine.Sessions, role.Pending
  * §8    reads                role.read.LeaderReads, role.read.FollowerReads, role.read.LeaderLease (thesis §6.4)
  * thesis §3.10 transfer      protocol.TimeoutNow, role.LeadershipTransfer
@@ -79,7 +79,7 @@
  *   conflicting entries are removed             role.Follower#onAppendEntries; on disk storage.Truncation
  *   the disk is full                            journal.Journal, storage.StorageFullException
  *   a snapshot is due                           machine.snapshot.SnapshotPolicy#isDue
- *   a snapshot is cut into chunks               storage.snapshot.SnapshotStore#chunk; role.Replication#sendSnapshot
+ *   a snapshot is cut into chunks               storage.SnapshotStore#chunk; role.Replication#sendSnapshot
  *                                               asks for each chunk, role.SnapshotTransfer limits those in flight
  *   backup, restore and forced recovery         storage.offline.Backup, storage.offline.ForcedConfiguration
  *   what must not change on disk                the files listed in the package-info of storage; the tests in released
@@ -91,7 +91,8 @@
  *   a session ends                              machine.Sessions: closed, expired, or too many
  *   a command finds its named machine           machine.NamedMachines, model.MachineAddress
  *   a subscriber gets entries                   machine.Subscriptions
- *   a watch learns of a change                  coordination.Watch sends a query that waits in machine.WaitingQueries;
+ *   a watch learns of a change                  coordination.Watch sends a query that waits in 
+ *                                               machine.QueriesAwaitingChange;
  *                                               kv.ChangeLog has the changes, machine.Watchable is the interface
  *   a key expires                               kv.Expiries; role.Leader#appendForExpiry, when no client writes
  *   a lock is granted with its fence, or lost   lock.LockTable; client.KeptSession renews, and tells the holder of a
@@ -105,7 +106,7 @@
  *                                               role.RaftNode opens the disk and spawns the actors
  *   which threads exist, and what runs on them  the table in src/site/markdown/architecture.md#threads
  *   a program's code is called                  client.CallbackThread (stages), coordination.Listeners (listeners)
- *   TLS identity: a certificate names a node    config.access.CertificateIdentity reads the name,
+ *   TLS identity: a certificate names a node    tls.CertificateIdentity reads the name,
  *                                               tls.VerifiedAddresses#verify binds it to an address
  *   a peer's message is refused                 role.PeerAdmission: other cluster, other data folder, or forged sender
  *   an HTTP request finds its route             http.RouteTable; http.Authenticator checks tokens

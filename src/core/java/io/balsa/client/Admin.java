@@ -3,7 +3,7 @@ package io.balsa.client;
 import io.balsa.LowLevel;
 import io.balsa.client.ClusterStatus.Member;
 import io.balsa.client.delivery.Outcome;
-import io.balsa.config.PeerAddress;
+import io.balsa.model.PeerAddress;
 import io.balsa.protocol.AdminRequest.Members;
 import io.balsa.protocol.reply.AdminReply.MembersChanged;
 import io.balsa.protocol.reply.AdminReply.Transferred;

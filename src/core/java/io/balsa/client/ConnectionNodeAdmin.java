@@ -1,7 +1,7 @@
 package io.balsa.client;
 
 import io.balsa.client.RaftClient.AskServer;
-import io.balsa.config.PeerAddress;
+import io.balsa.model.PeerAddress;
 import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.reply.AdminReply;
 import java.util.Optional;

@@ -11,6 +11,7 @@ import io.balsa.client.link.Dialer;
 import io.balsa.client.link.Endpoints;
 import io.balsa.client.link.RemoteDialer;
 import io.balsa.config.ClientSettings;
+import io.balsa.model.PeerAddress;
 import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.Client;
 import io.balsa.protocol.Target;
@@ -199,7 +200,7 @@ public final class RaftClient extends AbstractBehavior<RaftClient.Command> {
         public static Setup remote(Target target, List<String> endpoints, ClientSettings settings) {
             return new Setup(
                     target,
-                    endpoints,
+                    endpoints.stream().map(PeerAddress::expand).toList(),
                     settings,
                     System::nanoTime,
                     new RemoteDialer(),

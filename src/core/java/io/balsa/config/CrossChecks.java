@@ -1,6 +1,7 @@
 package io.balsa.config;
 
 import com.typesafe.config.ConfigOrigin;
+import io.balsa.model.PeerAddress;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -39,16 +40,16 @@ final class CrossChecks {
 
     /** Checks the HTTP settings. The node's own port and the HTTP port are on the same host, so they must differ. */
     static void check(ConfigReader configReader, Settings settings, HttpSettings http) {
-        boolean same = PeerAddress.isOne(String.valueOf(settings.address()))
+        boolean same = PeerAddress.isFull(String.valueOf(settings.address()))
                 && PeerAddress.parse(settings.address()).port() == http.port();
         if (same && http.enabled()) {
             configReader.reject("raft.http.port", "is the port of the node's own address in raft.peers");
         }
         CrossChecks.access(configReader, http);
         HttpSettings.Limits of = http.limits();
-        CrossChecks crossChecks = new CrossChecks(configReader);
-        crossChecks.atMost(
-                "raft.http.max-event-streams", of.eventStreams(), "raft.http.max-connections", of.connections());
+        Value streams = new Value("raft.http.max-event-streams", of.eventStreams());
+        Value connections = new Value("raft.http.max-connections", of.connections());
+        new CrossChecks(configReader).require(of.eventStreams() <= of.connections(), streams, "at most", connections);
     }
 
     /** Requires authentication, or an explicit setting, when HTTP is reachable from other machines. */
@@ -64,13 +65,6 @@ final class CrossChecks {
         }
         if (access.readers() && !access.asks() && configReader.usable("raft.http.protect-reads")) {
             configReader.reject("raft.http.protect-reads", "needs a raft.http.token-file, or raft.http.tls = on");
-        }
-    }
-
-    private void atMost(String key, int count, String other, int limit) {
-        if (count > limit && configReader.usable(key, other)) {
-            Optional<ConfigOrigin> place = configReader.origin(key).or(() -> configReader.origin(other));
-            configReader.add(place, key + " " + count + " must be at most " + other + " (" + limit + ")");
         }
     }
 
@@ -119,9 +113,10 @@ final class CrossChecks {
 
     private record Value(String key, Object value) {
         String shown() {
-            return value instanceof Duration duration
-                    ? ValueType.showDuration(duration)
-                    : ValueType.showSize((Long) value);
+            if (value instanceof Duration duration) {
+                return ValueType.showDuration(duration);
+            }
+            return value instanceof Long bytes ? ValueType.showSize(bytes) : value.toString();
         }
     }
 }

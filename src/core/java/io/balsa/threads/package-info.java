@@ -14,7 +14,7 @@
  * will not call the machine again: {@code SharingExecutor.userCodeHasEnded}.
  *
  * <p>A thread that is stuck delays the tasks of other pools only for some milliseconds: {@code Borrower} has the
- * limits. {@code config.system.SharedThreads} says which dispatchers take part.
+ * limits. {@code config.host.SharedThreads} says which dispatchers take part.
  */
 @InternalApi
 package io.balsa.threads;

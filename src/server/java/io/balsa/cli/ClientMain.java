@@ -3,7 +3,7 @@ package io.balsa.cli;
 import io.balsa.config.ClientConfig;
 import io.balsa.config.InstalledFile;
 import io.balsa.config.host.NameCache;
-import io.balsa.config.system.Preloading;
+import io.balsa.config.host.Preloading;
 import io.balsa.show.Answer;
 import io.balsa.show.Console;
 import io.balsa.show.Output;

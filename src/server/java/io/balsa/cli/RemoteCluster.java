@@ -9,10 +9,19 @@ import io.balsa.client.RefusedException;
 import io.balsa.client.Survey;
 import io.balsa.client.delivery.Freshness;
 import io.balsa.config.HttpSettings;
-import io.balsa.config.NetworkSettings;
-import io.balsa.config.PeerAddress;
 import io.balsa.config.host.Addresses;
+import io.balsa.config.host.NetworkSettings;
 import io.balsa.coordination.Coordination;
+import io.balsa.model.HostName;
+import io.balsa.model.PeerAddress;
+import io.balsa.protocol.AdminRequest.Members;
+import io.balsa.protocol.reply.AdminReply.Condition;
+import io.balsa.protocol.reply.AdminReply.LogPage;
+import io.balsa.protocol.reply.AdminReply.MembersChanged;
+import io.balsa.protocol.reply.AdminReply.SnapshotTaken;
+import io.balsa.protocol.reply.AdminReply.Snapshots;
+import io.balsa.protocol.reply.AdminReply.Status;
+import io.balsa.protocol.reply.AdminReply.Transferred;
 import io.balsa.show.ClusterView;
 import io.balsa.threads.TimerThread;
 import io.balsa.tls.TlsProbe;
@@ -155,7 +164,7 @@ final class RemoteCluster implements Cluster {
         String reason = server.hostAndPort() + " is there, but its answers do not reach this client at " + host
                 + ": behind NAT or in a container use HTTP, or set pekko.remote.artery.canonical.hostname to where"
                 + " nodes can dial this client; and name the node as raft.peers does";
-        return Addresses.isLoopback(host) ? Optional.empty() : Optional.of(reason);
+        return HostName.isLoopback(host) ? Optional.empty() : Optional.of(reason);
     }
 
     @Override

@@ -10,7 +10,7 @@ import io.balsa.client.link.LocalFirstDialer;
 import io.balsa.config.HttpSettings;
 import io.balsa.config.NodeConfig;
 import io.balsa.config.Settings;
-import io.balsa.config.access.TlsSettings;
+import io.balsa.tls.TlsSettings;
 import io.balsa.node.HttpProvider;
 import io.balsa.protocol.RaftMessage;
 import io.balsa.protocol.Target;

@@ -1,6 +1,6 @@
 package io.balsa.http;
 
-import io.balsa.config.access.CertificateIdentity;
+import io.balsa.tls.CertificateIdentity;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

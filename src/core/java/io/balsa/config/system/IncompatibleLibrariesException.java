@@ -3,11 +3,13 @@ package io.balsa.config.system;
 import com.fasterxml.jackson.databind.cfg.PackageVersion;
 import java.util.function.Supplier;
 import org.apache.pekko.Version;
+import org.apache.pekko.annotation.InternalApi;
 import scala.util.Properties;
 
 /**
- * Balsa does not support this version of Pekko, or a library on the class path lacks a class or method that another one
- * needs. The message has the versions.
+ * Balsa does not support this version of Pekko, a protection that depends on Pekko's internals has failed its
+ * self-test, or a library on the class path lacks a class or method that another one needs. The message has the
+ * versions.
  */
 public final class IncompatibleLibrariesException extends IllegalStateException {
     private static final long serialVersionUID = 1;
@@ -19,7 +21,13 @@ public final class IncompatibleLibrariesException extends IllegalStateException 
         super(message);
     }
 
-    IncompatibleLibrariesException(LinkageError misfit) {
+    IncompatibleLibrariesException(String message, Throwable cause) {
+        super(message, cause);
+    }
+
+    /** Creates the exception for a missing class or method. */
+    @InternalApi
+    public IncompatibleLibrariesException(LinkageError misfit) {
         super(
                 "libraries on the class path do not fit together. %s; found are Java %s, Pekko %s, Scala %s, Jackson %s"
                         .formatted(

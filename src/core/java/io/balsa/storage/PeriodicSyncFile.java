@@ -1,0 +1,46 @@
+package io.balsa.storage;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+
+/**
+ * A file that is written from beginning to end and synced after every {@value #STEP} bytes. One sync of a large file at
+ * its end would keep the disk busy for so long that the syncs of the log would have to wait.
+ */
+final class PeriodicSyncFile implements Closeable {
+    private static final long STEP = 4 << 20;
+
+    private final Disk.File file;
+    private long position;
+    private long synced;
+
+    PeriodicSyncFile(Disk.File file) {
+        this.file = file;
+    }
+
+    /** Returns how many bytes were written. */
+    long position() {
+        return position;
+    }
+
+    void write(ByteBuffer bytes) throws IOException {
+        int length = bytes.remaining();
+        file.write(bytes, position);
+        position += length;
+        if (position - synced >= STEP) {
+            force();
+        }
+    }
+
+    /** Makes all written bytes durable. */
+    void force() throws IOException {
+        file.force();
+        synced = position;
+    }
+
+    @Override
+    public void close() throws IOException {
+        file.close();
+    }
+}

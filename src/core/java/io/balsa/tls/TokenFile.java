@@ -1,0 +1,110 @@
+package io.balsa.tls;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The tokens by which HTTP clients authenticate. The file has one token on each line: {@code ROLE NAME TOKEN}. The
+ * token is written as it is sent, or as {@code sha256:} and its hash in hexadecimal.
+ */
+public final class TokenFile {
+    private static final String KEY = "raft.http.token-file";
+    private static final Pattern LINE = Pattern.compile("(admin|write|read)\\s+([A-Za-z0-9._-]{1,64})\\s+(\\S+)");
+    private static final Pattern HASH = Pattern.compile("sha256:([0-9a-fA-F]{64})");
+
+    /** A token that can be sent in a header (RFC 6750), and is too long to be guessed. */
+    private static final Pattern TOKEN = Pattern.compile("[A-Za-z0-9._~+/-]{16,512}=*");
+
+    private final List<Token> tokens;
+
+    private record Token(CertificateIdentity owner, byte[] hash) {}
+
+    private TokenFile(List<Token> tokens) {
+        this.tokens = List.copyOf(tokens);
+    }
+
+    /**
+     * Reads a file.
+     *
+     * @throws UnusableFileException when the file is missing or unreadable, or a line is invalid. The message has the
+     *     number of the line, but not its content
+     */
+    public static TokenFile read(Path file) {
+        List<Token> tokens = new ArrayList<>();
+        int number = 0;
+        for (String line : lines(file)) {
+            number++;
+            if (!line.isBlank() && !line.startsWith("#")) {
+                tokens.add(token(file, number, line.strip()));
+            }
+        }
+        if (tokens.isEmpty()) {
+            throw new UnusableFileException(KEY, file, "holds no token; write lines of the form ROLE NAME TOKEN");
+        }
+        return new TokenFile(tokens);
+    }
+
+    private static List<String> lines(Path file) {
+        try {
+            return TextFile.lines(file);
+        } catch (NoSuchFileException absent) {
+            throw new UnusableFileException(
+                    KEY, file, "is not there; write it with lines of the form ROLE NAME TOKEN, see security.md");
+        } catch (IOException unreadable) {
+            throw UnusableFileException.unreadable(KEY, file, unreadable);
+        }
+    }
+
+    private static Token token(Path file, int number, String line) {
+        Matcher words = LINE.matcher(line);
+        if (!words.matches()) {
+            String form =
+                    "has a line " + number + " that is not of the form ROLE NAME TOKEN, with admin, write or read";
+            throw new UnusableFileException(KEY, file, form);
+        }
+        CertificateIdentity owner = CertificateIdentity.of(words.group(1), words.group(2));
+        Matcher hash = HASH.matcher(words.group(3));
+        if (hash.matches()) {
+            return new Token(owner, HexFormat.of().parseHex(hash.group(1)));
+        }
+        if (!TOKEN.matcher(words.group(3)).matches()) {
+            String rule = "has a token in line " + number + " that is shorter than 16 letters or has others than"
+                    + " A-Z a-z 0-9 . _ ~ + / - in it; openssl rand -hex 32 makes a good one";
+            throw new UnusableFileException(KEY, file, rule);
+        }
+        return new Token(owner, hash(words.group(3)));
+    }
+
+    /**
+     * Returns the owner of a token. Takes the same time for right and wrong tokens, so that the time reveals nothing
+     * about them.
+     */
+    public Optional<CertificateIdentity> owner(String token) {
+        byte[] hash = hash(token);
+        CertificateIdentity owner = null;
+        for (Token known : tokens) {
+            if (MessageDigest.isEqual(known.hash(), hash)) {
+                owner = known.owner();
+            }
+        }
+        return Optional.ofNullable(owner);
+    }
+
+    private static byte[] hash(String token) {
+        try {
+            return MessageDigest.getInstance("SHA-256").digest(token.getBytes(StandardCharsets.UTF_8));
+        } catch (NoSuchAlgorithmException impossible) {
+            throw new IllegalStateException(impossible); // every Java has it
+        }
+    }
+}
