@@ -1,7 +1,7 @@
 /**
  * Raft for Apache Pekko: a replicated log and state machine as an actor cluster.
  *
- * <p>Programs begin with {@code BalsaClient}: {@code submit}, {@code read}, {@code subscribe}, {@code admin()} and
+ * <p>Programs begin with {@link io.balsa.client.BalsaClient}: {@code submit}, {@code read}, {@code subscribe}, {@code admin()} and
  * {@code machine(name)}. Three classes implement it: {@link io.balsa.Raft} (a node in the program's process), {@code
  * client.Connection} (a cluster elsewhere) and {@code client.MachineClient} (one named machine). A state machine
  * implements {@code machine.StateMachine}; locks, elections and shared values are in {@code coordination.Coordination}.
@@ -71,6 +71,7 @@
  *                                               request), role.StallDetector (slow disk or process)
  *   which entries a follower gets next          role.Replication, with a role.Progress for each follower
  *   a peer falls silent                         role.PeerLink
+ *   a program changes members or the leader     client.Admin
  *   a learner joins and gets its vote           role.Reconfiguration; role.membership.CatchUp says when it has caught
  *                                               up, model.Configuration#isLearner who is one
  *
@@ -90,10 +91,10 @@
  *   a repeated command is applied once          machine.Sessions#apply
  *   a session ends                              machine.Sessions: closed, expired, or too many
  *   a command finds its named machine           machine.NamedMachines, model.MachineAddress
- *   a subscriber gets entries                   machine.Subscriptions
- *   a watch learns of a change                  coordination.Watch sends a query that waits in 
- *                                               machine.QueriesAwaitingChange;
- *                                               kv.ChangeLog has the changes, machine.Watchable is the interface
+ *   a subscriber gets entries                   client.LogSubscription; client.ClientSubscriptions chooses a server,
+ *                                               where machine.Subscriptions sends them
+ *   a watch learns of a change                  coordination.Watch sends a query that waits in
+ *                                               machine.QueriesAwaitingChange; kv.ChangeLog has the changes
  *   a key expires                               kv.Expiries; role.Leader#appendForExpiry, when no client writes
  *   a lock is granted with its fence, or lost   lock.LockTable; client.KeptSession renews, and tells the holder of a
  *                                               loss

@@ -47,8 +47,7 @@ public final class Admin {
      * @throws IllegalArgumentException when it is not an address
      */
     public CompletionStage<Void> add(String id, String address) {
-        PeerAddress.parse(address);
-        return change(Members.adding(Map.of(id, address)));
+        return change(Members.adding(Map.of(id, PeerAddress.checked(address))));
     }
 
     /** Gives members a vote, as soon as they have nearly the whole log. */

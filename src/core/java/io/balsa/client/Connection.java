@@ -107,14 +107,14 @@ public final class Connection implements BalsaClient, AutoCloseable {
      *
      * @throws IllegalArgumentException when an endpoint is not the address of a node
      * @throws io.balsa.config.BadConfigException naming every problem at once
-     * @param endpoints addresses of nodes; one that answers is enough
+     * @param endpoints {@code host:port} or the full address of nodes; one that answers is enough
      * @param target the cluster and group that must answer; an empty name is taken from the first node that answers
      * @param configuration {@code raft.client} has the settings of the client; defaults are added
      */
     @LowLevel
     public static Connection open(List<String> endpoints, Target target, Config configuration) {
         Config config = ClassPath.withDefaults(configuration);
-        endpoints.forEach(PeerAddress::parse);
+        endpoints.forEach(PeerAddress::checked);
         ClientSettings settings = ClientSettings.of(config);
         if (PekkoSettings.isTls(config)) {
             PekkoSettings.requireKeys(config, Optional.empty());

@@ -11,40 +11,40 @@ import java.util.concurrent.CompletionStage;
 record ConnectionNodeAdmin(Connection connection) implements NodeAdmin {
     @Override
     public CompletionStage<AdminReply.Status> status(String address) {
-        String node = checked(address);
+        String node = PeerAddress.checked(address);
         return connection.inquire(answer -> new RaftClient.AskStatus(node, answer));
     }
 
     @Override
     public CompletionStage<AdminReply.Condition> condition(String address) {
-        return inquire(checked(address), AdminRequest.GetCondition::new, AdminReply.Condition.class);
+        return inquire(PeerAddress.checked(address), AdminRequest.GetCondition::new, AdminReply.Condition.class);
     }
 
     @Override
     public CompletionStage<AdminReply.LogPage> log(String address, long from, long to) {
-        String node = checked(address);
+        String node = PeerAddress.checked(address);
         return connection.inquire(answer -> new RaftClient.AskLog(node, from, to, answer));
     }
 
     @Override
     public CompletionStage<AdminReply.Transferred> transfer(String address, Optional<String> to) {
-        String node = checked(address);
+        String node = PeerAddress.checked(address);
         return connection.change(answer -> new RaftClient.AskTransfer(node, to, answer));
     }
 
     @Override
     public CompletionStage<AdminReply.SnapshotTaken> snapshot(String address) {
-        return inquire(checked(address), AdminRequest.TriggerSnapshot::new, AdminReply.SnapshotTaken.class);
+        return inquire(PeerAddress.checked(address), AdminRequest.TriggerSnapshot::new, AdminReply.SnapshotTaken.class);
     }
 
     @Override
     public CompletionStage<AdminReply.Snapshots> snapshots(String address) {
-        return inquire(checked(address), AdminRequest.ListSnapshots::new, AdminReply.Snapshots.class);
+        return inquire(PeerAddress.checked(address), AdminRequest.ListSnapshots::new, AdminReply.Snapshots.class);
     }
 
     @Override
     public CompletionStage<AdminReply.MembersChanged> changeMembers(String address, AdminRequest.Members members) {
-        String node = checked(address);
+        String node = PeerAddress.checked(address);
         AskServer.Question question =
                 (target, request, replyTo) -> new AdminRequest.ChangeMembers(target, request, replyTo, members);
         return connection
@@ -56,10 +56,5 @@ record ConnectionNodeAdmin(Connection connection) implements NodeAdmin {
         return connection
                 .<AdminReply>inquire(answer -> new AskServer(node, question, answer))
                 .thenApply(kind::cast);
-    }
-
-    private static String checked(String address) {
-        PeerAddress.parse(address);
-        return address;
     }
 }

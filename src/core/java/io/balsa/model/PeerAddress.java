@@ -53,6 +53,20 @@ public record PeerAddress(String system, String host, int port) {
         return new PeerAddress(parts.group(1), host, port);
     }
 
+    /**
+     * Returns the full form of an address that a program has given.
+     *
+     * @throws IllegalArgumentException when it is not an address; the message quotes it
+     */
+    public static String checked(String address) {
+        try {
+            parse(address);
+            return expand(address);
+        } catch (IllegalArgumentException malformed) {
+            throw new IllegalArgumentException("\"" + address + "\" " + malformed.getMessage(), malformed);
+        }
+    }
+
     /** Turns {@code HOST:PORT} into the full form. Returns any other text unchanged, and checks nothing. */
     public static String expand(String address) {
         return SHORT.matcher(address).matches() ? "pekko://raft@" + address + "/user/raft" : address;
