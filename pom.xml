@@ -44,7 +44,10 @@
     <project.build.outputTimestamp>2025-01-01T00:00:00Z</project.build.outputTimestamp>
     <!-- Each module builds into a folder of its own here, and the distribution beside them: src holds sources alone. -->
     <build.folder>${maven.multiModuleProjectDirectory}/target</build.folder>
+    <!-- The folder under test, with bin, conf and lib. -->
+    <distribution>${build.folder}/balsa-${project.version}</distribution>
     <maven.compiler.release>17</maven.compiler.release>
+    <skipTests>false</skipTests>
 
     <scala.binary.version>2.13</scala.binary.version>
     <pekko.version>1.7.1</pekko.version>

@@ -148,6 +148,29 @@
           </execution>
         </executions>
       </plugin>
+      <!--
+        The archives of classes, for the tests that start some hundred nodes and clients. They are made in the background,
+        while the tests are compiled. src/test/pom.xml makes sure that they exist.
+      -->
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>classes</id>
+            <phase>pre-integration-test</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <skip>${skipTests}</skip>
+              <async>true</async>
+              <executable>${distribution}/bin/cds.sh</executable>
+              <commandlineArgs>--if-missing</commandlineArgs>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
     </plugins>
   </build>
 </project>

@@ -18,7 +18,6 @@
   <properties>
     <!-- Shared by Surefire and Failsafe; argLine is the JaCoCo agent, which -Pall adds. -->
     <argLine/>
-    <skipTests>false</skipTests>
     <linter.of.tests>${linter} -XepExcludedPaths:.*/generated-test-sources/.*</linter.of.tests>
     <!-- Seconds for each JVM of tests, in which it runs a third of them: then one that hangs is killed. -->
     <surefire.timeout>2700</surefire.timeout>
@@ -37,8 +36,6 @@
     <!-- Compiles well what has run ten times as often as by default. -->
     <unhurried.compiler>-XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000
       -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000</unhurried.compiler>
-    <!-- The folder under test, with bin, conf and lib. -->
-    <distribution>${build.folder}/balsa-${project.version}</distribution>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>
@@ -197,7 +194,7 @@
           </excludes>
         </configuration>
       </plugin>
-      <!-- The archives of classes that users may make too: the tests start some hundred nodes and clients. -->
+      <!-- Does nothing when the archives of classes that src/server/pom.xml has begun are finished. -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
@@ -211,6 +208,7 @@
             <configuration>
               <skip>${skipTests}</skip>
               <executable>${distribution}/bin/cds.sh</executable>
+              <commandlineArgs>--if-missing</commandlineArgs>
             </configuration>
           </execution>
         </executions>
