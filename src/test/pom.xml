@@ -275,6 +275,15 @@
                 <goals>
                   <goal>prepare-agent</goal>
                 </goals>
+                <!-- The report leaves libraries and the simulator out, so counting in them would only take time. -->
+                <configuration>
+                  <includes>
+                    <include>io.balsa.*</include>
+                  </includes>
+                  <excludes>
+                    <exclude>io.balsa.sim.*</exclude>
+                  </excludes>
+                </configuration>
               </execution>
             </executions>
           </plugin>
