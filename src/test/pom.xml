@@ -29,13 +29,12 @@
       change all classes that a JVM loads after them, so bin/fuzz.sh runs them alone.
     -->
     <excludedGroups>jazzer,long</excludedGroups>
-    <!-- Of each JVM that runs seeds; 0 runs a fixed number of them. See Seeds. -->
+    <!-- Of each JVM that runs seeds; 0 runs only a few. See Seeds. -->
     <sim.seconds>0</sim.seconds>
     <coverage.minimum>0.60</coverage.minimum>
     <test.jvm>-Xmx1g -XX:+UseSerialGC -Djava.net.preferIPv4Stack=true</test.jvm>
-    <!-- Compiles well what has run ten times as often as by default. -->
-    <unhurried.compiler>-XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000
-      -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000</unhurried.compiler>
+    <!-- Without the better compiler, on which short tests would spend half of their time. -->
+    <surefire.compiler>-XX:TieredStopAtLevel=1</surefire.compiler>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>
@@ -174,12 +173,11 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- The simulator needs the better compiler, on which short tests would spend half of their time. -->
           <!-- Tests read the project's own files. -->
           <workingDirectory>${maven.multiModuleProjectDirectory}</workingDirectory>
-          <argLine>@{argLine} ${test.jvm} ${unhurried.compiler}</argLine>
+          <argLine>@{argLine} ${test.jvm} ${surefire.compiler}</argLine>
           <failIfNoTests>true</failIfNoTests>
-          <!-- The simulator keeps two of them busy for 90 s each; of all the rest, half only waits. -->
+          <!-- One more than cores, because many tests only wait. -->
           <forkCount>3</forkCount>
           <runOrder>reversealphabetical</runOrder>
           <systemPropertyVariables>
@@ -254,7 +252,6 @@
       <id>quick</id>
       <properties>
         <excludedGroups>jazzer,long,slow</excludedGroups>
-        <unhurried.compiler>-XX:TieredStopAtLevel=1</unhurried.compiler>
         <linter.of.tests>${linter}</linter.of.tests>
       </properties>
     </profile>
@@ -263,6 +260,9 @@
       <properties>
         <excludedGroups>jazzer</excludedGroups>
         <sim.seconds>60</sim.seconds>
+        <!-- Hundreds of seeds need the better compiler. It takes what has run ten times as often as by default. -->
+        <surefire.compiler>-XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000
+          -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000</surefire.compiler>
       </properties>
       <build>
         <plugins>

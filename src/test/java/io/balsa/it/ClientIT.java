@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -70,6 +71,7 @@ final class ClientIT {
     }
 
     @Test
+    @Tag("long")
     void aPairIsAppliedOnceWhicheverNodeGetsIt() throws Exception {
         String session = nodes.verb("-o", "text", "session", "open").text().strip();
         String first = incr(nodes.endpoint("node-1"), session);
@@ -83,6 +85,7 @@ final class ClientIT {
     }
 
     @Test
+    @Tag("long")
     void anOperatorChoosesTheLeader() throws Exception {
         List<String> others = nodes.others(nodes.awaitLeader());
 
@@ -98,6 +101,7 @@ final class ClientIT {
     }
 
     @Test
+    @Tag("long")
     void aVerbLeavesNoSessionBehind() throws Exception {
         nodes.verb("put", "left", "nothing");
 
@@ -106,6 +110,7 @@ final class ClientIT {
     }
 
     @Test
+    @Tag("long")
     void anUnknownSessionIsRefused() throws Exception {
         Result put = nodes.verb("put", "k", "v", "--session", "999999", "--seq", "1");
 
@@ -114,6 +119,7 @@ final class ClientIT {
     }
 
     @Test
+    @Tag("long")
     void aLargeValueGoesThroughAndATooLargeOneDoesNot() throws Exception {
         Path file = Files.writeString(nodes.conf().resolveSibling("large"), "x".repeat(1024 * 1024));
         String put = Shell.HOME.resolve("bin/client.sh") + " --config " + nodes.conf() + " put large --stdin < " + file;
@@ -129,6 +135,7 @@ final class ClientIT {
     }
 
     @Test
+    @Tag("long")
     void pipedTextComesBackByteForByte() throws Exception {
         Path in = Files.write(nodes.conf().resolveSibling("bytes"), new byte[] {(byte) 0xff, 0, 10, 13, 10});
         String client = Shell.HOME.resolve("bin/client.sh") + " --config " + nodes.conf();
@@ -142,6 +149,7 @@ final class ClientIT {
     }
 
     @Test
+    @Tag("long")
     void aConfigurationIsReadFromTheFolderItIsIn() throws Exception {
         String status = Shell.HOME.resolve("bin/client.sh") + " --config node-1.conf status";
 
@@ -167,6 +175,7 @@ final class ClientIT {
     }
 
     @Test
+    @Tag("long")
     void appendedTextIsInTheLogAndReachesSubscribers() throws Exception {
         String index =
                 nodes.verb("-o", "text", "log", "append", "a line").text().strip();
@@ -181,6 +190,7 @@ final class ClientIT {
     }
 
     @Test
+    @Tag("long")
     void scanReadsPageByPage() throws Exception {
         String value = "v".repeat(30_000);
         for (String key : List.of("page/1", "page/2", "page/3")) {
@@ -196,6 +206,7 @@ final class ClientIT {
     }
 
     @Test
+    @Tag("long")
     void benchMeasuresWithoutErrors() throws Exception {
         Result bench = nodes.verb("-o", "json", "bench", "--clients", "4", "--in-flight", "4", "--seconds", "1");
 
@@ -204,6 +215,7 @@ final class ClientIT {
     }
 
     @Test
+    @Tag("long")
     void anotherClusterIsNotTouched() throws Exception {
         Result put = nodes.verb("--cluster", "other", "--timeout", "30s", "put", "foreign", "v");
 

@@ -48,7 +48,6 @@ final class EmbeddedLogIT {
 
     /** DEBUG is the level of a program without a {@code logback.xml}. */
     @Test
-    @Tag("long")
     void atDebugNoContentIsLoggedAndNoLineForEachRequest() throws Exception {
         root.setLevel(Level.DEBUG);
         byte[] secret = "e-the-secret".getBytes(UTF_8);
@@ -80,6 +79,7 @@ final class EmbeddedLogIT {
     }
 
     @Test
+    @Tag("long")
     void logsEachImportantEventOnce() throws Exception {
         try (EmbeddedCluster cluster = EmbeddedCluster.start(folder, 3, Map.of("raft.rehearsal", "on"))) {
             cluster.leader();

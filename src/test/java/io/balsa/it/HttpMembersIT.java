@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -50,6 +51,7 @@ final class HttpMembersIT {
     }
 
     @Test
+    @Tag("long")
     void aSilentMemberIsNotPromoted() throws Exception {
         start(Map.of("raft.membership.catch-up-timeout", "1 s"));
         Answer added = nodes.post(1, MEMBERS, add(4, ",\"promote\":[\"node-4\"]"));
@@ -64,6 +66,7 @@ final class HttpMembersIT {
     }
 
     @Test
+    @Tag("long")
     void withoutQuorumIsNeededToRiskTheMajority() throws Exception {
         start(Map.of());
         String leader = nodes.leader();

@@ -10,10 +10,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The tools for data folders on the folder of a node that ran, and a node on the folder that they leave. */
+@Tag("long")
 final class OfflineToolsIT {
     private static final String NODE = "node-1";
 

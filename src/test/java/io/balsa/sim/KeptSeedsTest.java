@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Seeds that once failed. */
-@Tag("slow")
+@Tag("long")
 final class KeptSeedsTest {
     /**
      * A leader that was paused gets acknowledgements of entries that the follower has dropped since, for the next

@@ -9,10 +9,8 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("slow")
 final class LockSeedsTest {
-    private static final int SEEDS = 6;
-
     @Test
     void noSeedGivesALockToTwoHolders() {
-        Seeds.run(FaultProfile.LOCKS, 1, 1, SEEDS);
+        Seeds.runWithLocks();
     }
 }

@@ -7,12 +7,14 @@ import java.time.Duration;
 /**
  * Runs seeds one after another, each with faults and with all checks.
  *
- * <p>Always begins with the same seeds: 40 in each half. {@code -Dsim.seconds=S} runs as many as fit into S seconds,
- * but at least 100 in each half, and 150 from 90 seconds on.
+ * <p>Always begins with the same seeds, and by default runs only a few. {@code -Dsim.seconds=S} runs as many as fit into
+ * S seconds, but at least 100 in each half, and 150 from 90 seconds on. Only then are there enough seeds to ask that
+ * every rare event has happened.
  */
 final class Seeds {
     private static final int SECONDS = Integer.getInteger("sim.seconds", 0);
-    private static final int AT_LEAST = SECONDS == 0 ? 40 : SECONDS < 90 ? 100 : 150;
+    private static final boolean FEW = SECONDS == 0;
+    private static final int AT_LEAST = FEW ? 8 : SECONDS < 90 ? 100 : 150;
     private static final Duration SHRINKING = Duration.ofSeconds(60);
 
     private Seeds() {}
@@ -22,13 +24,19 @@ final class Seeds {
         run(FaultProfile.ALL, first, 2, AT_LEAST);
     }
 
+    /** Runs seeds with programs that use locks, keys that expire, and watches. */
+    static void runWithLocks() {
+        EventCounts total = run(FaultProfile.LOCKS, 1, 1, FEW ? 2 : 6);
+        assertThat(total.get("grants")).isPositive();
+    }
+
     /**
      * Runs as many seeds as fit into {@code -Dsim.seconds}.
      *
      * @param step from one seed to the next
      * @param atLeast how many seeds to run in any case
      */
-    static void run(FaultProfile profile, long first, long step, long atLeast) {
+    private static EventCounts run(FaultProfile profile, long first, long step, long atLeast) {
         long until = System.nanoTime() + Duration.ofSeconds(SECONDS).toNanos();
         EventCounts total = new EventCounts();
         long seed = first;
@@ -39,9 +47,13 @@ final class Seeds {
         } while (System.nanoTime() < until || total.get("seeds") < atLeast);
 
         System.out.println("simulator: " + total + " violations=0");
-        assertThat(MinimumCounts.below(total, profile))
-                .as("happened too seldom")
-                .isEmpty();
+        assertThat(total.get("committed")).isPositive();
+        if (!FEW) {
+            assertThat(MinimumCounts.below(total, profile))
+                    .as("happened too seldom")
+                    .isEmpty();
+        }
+        return total;
     }
 
     /** Runs a plan; shrinks and reports its violation, if there is one. */
