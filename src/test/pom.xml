@@ -31,6 +31,8 @@
     <excludedGroups>jazzer,long</excludedGroups>
     <!-- Of each JVM that runs seeds; 0 runs only a few. See Seeds. -->
     <sim.seconds>0</sim.seconds>
+    <!-- The short tests of processes spend their time on starting nodes, so more than one for each core gains nothing. -->
+    <failsafe.forks>2</failsafe.forks>
     <coverage.minimum>0.60</coverage.minimum>
     <test.jvm>-Xmx1g -XX:+UseSerialGC -Djava.net.preferIPv4Stack=true</test.jvm>
     <!-- Without the better compiler, on which short tests would spend half of their time. -->
@@ -221,10 +223,9 @@
           <includes>
             <include>io/balsa/it/**/*IT.java</include>
           </includes>
-          <!-- Each test has several nodes: with more at a time, two cores spend too long on starting them. -->
-          <forkCount>2</forkCount>
-          <!-- The longest, ClientIT, begins early. -->
-          <runOrder>alphabetical</runOrder>
+          <forkCount>${failsafe.forks}</forkCount>
+          <!-- In this order the last classes are short, so no JVM works alone for long. -->
+          <runOrder>reversealphabetical</runOrder>
           <systemPropertyVariables>
             <!-- The folder under test, with bin, conf and lib. -->
             <balsa.distribution>${distribution}</balsa.distribution>
@@ -260,6 +261,8 @@
       <properties>
         <excludedGroups>jazzer</excludedGroups>
         <sim.seconds>60</sim.seconds>
+        <!-- Many long tests wait for a time to live or a timeout. -->
+        <failsafe.forks>3</failsafe.forks>
         <!-- Hundreds of seeds need the better compiler. It takes what has run ten times as often as by default. -->
         <surefire.compiler>-XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000
           -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000</surefire.compiler>
