@@ -100,7 +100,7 @@ final class PrintedCommandsIT {
 
     private void start(List<String> lines) throws Exception {
         for (String line : lines) {
-            ProcessBuilder builder = Shell.builder("sh", "-c", "exec " + line)
+            ProcessBuilder builder = Shell.builder(Shell.archiveOf("node"), "sh", "-c", "exec " + line)
                     .directory(folder.toFile())
                     .redirectErrorStream(true)
                     .redirectOutput(
@@ -113,7 +113,7 @@ final class PrintedCommandsIT {
     private void awaitQuorum() throws Exception {
         String client = folder.resolve("bin/client.sh").toString();
         try {
-            Waiting.await("a quorum", () -> Shell.run(client, "status").text().contains("quorum ok"));
+            Waiting.await("a quorum", () -> Shell.run(Shell.archiveOf("client"), client, "status").text().contains("quorum ok"));
         } catch (AssertionError none) {
             Shell.Result status = Shell.run(client, "status");
             StringBuilder said = new StringBuilder(status.text()).append(status.err());
@@ -126,7 +126,7 @@ final class PrintedCommandsIT {
 
     private void run(String block) throws Exception {
         Path output = folder.resolve("output");
-        Process shell = Shell.builder("bash", "-e", "-c", elsewhere(block))
+        Process shell = Shell.builder(Shell.archiveOf("client"), "bash", "-e", "-c", elsewhere(block))
                 .directory(folder.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile())

@@ -5,10 +5,12 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /** Runs programs of the distribution as a shell does, and waits for them. */
 final class Shell {
@@ -21,6 +23,19 @@ final class Shell {
     record Result(int code, byte[] out, String err, long millis) {
         String text() {
             return new String(out, StandardCharsets.UTF_8);
+        }
+    }
+
+    /**
+     * Returns the variable that gives a {@code node} or a {@code client} the archive of {@code bin/cds.sh}, if there is
+     * one. The scripts do not find it by themselves when their {@code lib} is a link to that of {@link #HOME}.
+     */
+    static Map<String, String> archiveOf(String program) throws IOException {
+        try (Stream<Path> files = Files.walk(HOME.resolve("lib"), 2)) {
+            return files.filter(file -> file.endsWith(program + ".jsa"))
+                    .max(Comparator.comparingLong(file -> file.toFile().lastModified()))
+                    .map(file -> Map.of("BALSA_ARCHIVE", file.toString()))
+                    .orElse(Map.of());
         }
     }
 
@@ -63,7 +78,7 @@ final class Shell {
         }
     }
 
-    private static ProcessBuilder builder(Map<String, String> environment, String... line) {
+    static ProcessBuilder builder(Map<String, String> environment, String... line) {
         ProcessBuilder builder = builder(line);
         builder.environment().putAll(environment);
         return builder;
