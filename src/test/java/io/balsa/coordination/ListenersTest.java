@@ -3,10 +3,7 @@ package io.balsa.coordination;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.client.Connection;
-import io.balsa.client.InMemoryMachines;
 import io.balsa.client.UnavailableException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
@@ -15,34 +12,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Listeners that block, throw and call back in, and what is left of them after {@code close}. */
-final class ListenersTest {
-    private static final ActorTestKit KIT = ActorTestKit.create();
-    private static final Duration LONG = Duration.ofSeconds(30);
-
-    private final InMemoryMachines cluster = new InMemoryMachines(KIT);
-    private final Connection client = cluster.forProgram();
-    private final Coordination one = Coordination.of(client, Duration.ofMinutes(1));
-    private final Coordination other = Coordination.of(client, Duration.ofMinutes(1));
-
-    @AfterAll
-    static void stop() {
-        KIT.shutdownTestKit();
-    }
-
-    @AfterEach
-    void close() {
-        Thread.interrupted();
-        one.close();
-        other.close();
-    }
-
+final class ListenersTest extends TwoPrograms {
     @Test
     void aListenerThatBlocksOrThrowsDelaysNoOther() {
         CompletableFuture<String> told = new CompletableFuture<>();

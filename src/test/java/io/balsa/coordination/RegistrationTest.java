@@ -2,43 +2,17 @@ package io.balsa.coordination;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.client.Connection;
-import io.balsa.client.InMemoryMachines;
 import io.balsa.client.OutcomeUnknownException;
-import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** Values that end with their program: it is told of their loss, and a registration comes back. */
-final class RegistrationTest {
-    private static final ActorTestKit KIT = ActorTestKit.create();
-    private static final Duration LONG = Duration.ofSeconds(30);
-
-    private final InMemoryMachines cluster = new InMemoryMachines(KIT);
-    private final Connection client = cluster.forProgram();
-    private final Coordination one = Coordination.of(client, Duration.ofMinutes(1));
-    private final Coordination other = Coordination.of(client, Duration.ofMinutes(1));
-
-    @AfterAll
-    static void stop() {
-        KIT.shutdownTestKit();
-    }
-
-    @AfterEach
-    void close() {
-        Thread.interrupted();
-        one.close();
-        other.close();
-    }
-
+final class RegistrationTest extends TwoPrograms {
     @Test
     void aProgramIsToldOfEachLossButNotOfItsOwnClose() throws InterruptedException {
         BlockingQueue<String> losses = new LinkedBlockingQueue<>();

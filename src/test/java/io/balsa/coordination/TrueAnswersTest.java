@@ -4,42 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNullPointerException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.client.Connection;
-import io.balsa.client.InMemoryMachines;
 import io.balsa.client.OutcomeUnknownException;
 import io.balsa.client.UnavailableException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** What a call says of itself is true, also on an interrupted thread and in a callback. */
-final class TrueAnswersTest {
-    private static final ActorTestKit KIT = ActorTestKit.create();
-    private static final Duration LONG = Duration.ofSeconds(30);
-
-    private final InMemoryMachines cluster = new InMemoryMachines(KIT);
-    private final Connection client = cluster.forProgram();
-    private final Coordination one = Coordination.of(client, Duration.ofMinutes(1));
-    private final Coordination other = Coordination.of(client, Duration.ofMinutes(1));
-
-    @AfterAll
-    static void stop() {
-        KIT.shutdownTestKit();
-    }
-
-    @AfterEach
-    void close() {
-        Thread.interrupted();
-        one.close();
-        other.close();
-    }
-
+final class TrueAnswersTest extends TwoPrograms {
     @Test
     void anInterruptedThreadSendsNothing() {
         List<Runnable> writes = List.of(
