@@ -41,6 +41,7 @@ public final class InMemoryMachines {
     private final Semaphore asked = new Semaphore(0);
     private final Semaphore applied = new Semaphore(0);
     private boolean letsNoneWait;
+    private boolean losesNextAnswer;
     private int unansweredOpenings;
     private long index = 1;
     private Duration lastWait = Duration.ZERO;
@@ -93,6 +94,11 @@ public final class InMemoryMachines {
     /** The next requests for a session end with an unknown outcome, as when the client is cut off. */
     public synchronized void leaveOpeningsUnanswered(int count) {
         unansweredOpenings = count;
+    }
+
+    /** The next command outside a kept session is applied, and ends with an unknown outcome. */
+    public synchronized void loseNextAnswer() {
+        losesNextAnswer = true;
     }
 
     /** Applies commands, but keeps their answers until {@link #deliverAnswers}. */
@@ -194,7 +200,10 @@ public final class InMemoryMachines {
 
     private void onCommand(Call command) {
         byte[] reply = machines.apply(new Origin(++index, 0, 0), command.bytes());
-        Outcome<Applied> outcome = new Outcome.Done<>(new Applied(index, reply));
+        Outcome<Applied> outcome = losesNextAnswer
+                ? new Outcome.Unknown<>("the answer was lost")
+                : new Outcome.Done<>(new Applied(index, reply));
+        losesNextAnswer = false;
         Runnable answer = () -> command.answer(outcome);
         heldBack.ifPresentOrElse(answers -> answers.add(answer), answer);
         applied.release();

@@ -3,6 +3,9 @@ package io.balsa.client;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.balsa.Applied;
 import io.balsa.client.delivery.Outcome;
 import io.balsa.config.ClientSettings;
@@ -18,6 +21,7 @@ import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 /**
  * A session that a process keeps alive, with a probe as the client actor. An answer proves that the session lives on
@@ -169,6 +173,27 @@ final class KeptSessionTest {
         close.answer().accept(new Outcome.Done<>(SESSION));
 
         assertThat(closing).succeedsWithin(LIMIT);
+    }
+
+    @Test
+    void theLogWarnsOfATimeToLiveThatTheClusterHasShortened() {
+        Logger logger = (Logger) LoggerFactory.getLogger(KeptSession.class);
+        ListAppender<ILoggingEvent> lines = new ListAppender<>();
+        lines.start();
+        logger.addAppender(lines);
+        try {
+            opened(KeptSession.open(connection, Duration.ofMinutes(1), new ManualTimers()), 60_000);
+            assertThat(lines.list).isEmpty();
+
+            opened(KeptSession.open(connection, Duration.ofMinutes(2), new ManualTimers()), 60_000);
+        } finally {
+            logger.detachAppender(lines);
+        }
+
+        assertThat(lines.list)
+                .singleElement()
+                .asString()
+                .contains("WARN", "from PT2M to PT1M", "raft.session.expire-after");
     }
 
     private KeptSession open(long expireAfterMillis) {

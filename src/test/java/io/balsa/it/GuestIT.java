@@ -68,6 +68,22 @@ final class GuestIT {
     }
 
     @Test
+    void aShutdownHookThatWaitsForTheNodeEndsAfterHalfAMinute() throws Exception {
+        try (JavaPrograms programs = new JavaPrograms(folder)) {
+            programs.start("waits", GuestProgram.class, config());
+            programs.await("waits", "runs");
+            long begin = System.nanoTime();
+
+            programs.stop("waits");
+
+            assertThat(programs.said("waits")).contains("closed: true");
+            assertThat(Duration.ofNanos(System.nanoTime() - begin))
+                    .as("the time that other hooks have for their work")
+                    .isGreaterThanOrEqualTo(Duration.ofSeconds(30));
+        }
+    }
+
+    @Test
     void noThreadIsLeftAfterClose() throws Exception {
         try (JavaPrograms programs = new JavaPrograms(folder)) {
             programs.start("threads", GuestProgram.class, config());

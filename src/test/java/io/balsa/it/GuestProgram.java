@@ -25,7 +25,7 @@ public final class GuestProgram {
     private GuestProgram() {}
 
     /**
-     * @param args {@code hook} or {@code threads}
+     * @param args {@code hook}, {@code waits} or {@code threads}
      */
     public static void main(String... args) throws Exception {
         Set<Thread> before = Thread.getAllStackTraces().keySet();
@@ -36,6 +36,8 @@ public final class GuestProgram {
                 ConfigFactory.load());
         if (args[0].equals("hook")) {
             finishInHook(List.of(begin(raft, "node"), begin(connection, "client")), raft);
+        } else if (args[0].equals("waits")) {
+            awaitStopInHook(raft);
         } else {
             useEverything(connection);
             connection.close();
@@ -68,6 +70,14 @@ public final class GuestProgram {
                     + List.of("node", "client").stream()
                             .filter(name -> next.lock(name).tryAcquire().isPresent())
                             .toList());
+        }));
+        System.out.println("runs");
+    }
+
+    private static void awaitStopInHook(Raft raft) {
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> {
+            boolean closed = raft.whenStopped().toCompletableFuture().join();
+            System.out.println("closed: " + closed);
         }));
         System.out.println("runs");
     }

@@ -163,6 +163,9 @@ final class LockVerbIT {
                         + " sh $'\\xe9' $'\\xe8' '' é $'\\xe7' '' | od -c",
                 "printf '1\\n2\\n' >in; echo old >out; exec 3<in 4>>out; read -r -u 3;"
                         + " \"$@\" sh -c 'cat \"$0\" - <&3 >&4' <(echo piped); cat out",
+                // No shell opens a file for both reading and appending. Its position is 0, where the old line stands.
+                "echo old >out; python3 -c 'import os, sys; os.dup2(os.open(\"out\", os.O_RDWR | os.O_APPEND), 7);"
+                        + " os.execvp(sys.argv[1], sys.argv[1:])' \"$@\" sh -c 'echo new >&7'; cat out",
                 "rm -f pipe; mkfifo pipe; echo sent >pipe & exec 5<pipe; wait; \"$@\" sh -c 'cat <&5'"
             })
     @EnabledOnOs(OS.LINUX)
