@@ -174,7 +174,10 @@ final class LockVerbIT {
         String client = Shell.HOME.resolve("bin/client.sh").toString();
 
         Result alone = Shell.run("bash", file.toString());
-        Result locked = Shell.run("bash", file.toString(), client, "--config=" + nodes.conf(), "lock", "same", "--");
+        // As an option, because one script empties the environment.
+        String timeout = "--timeout=" + Waiting.OF_VERBS;
+        Result locked =
+                Shell.run("bash", file.toString(), client, "--config=" + nodes.conf(), timeout, "lock", "same", "--");
 
         assertThat(alone.text()).isNotEmpty();
         assertThat(locked.text()).as(locked.err()).isEqualTo(alone.text());
