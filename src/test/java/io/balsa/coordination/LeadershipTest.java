@@ -32,8 +32,9 @@ final class LeadershipTest extends TwoPrograms {
     void aTermEndsHalfASecondBeforeItsSession() {
         Duration timeToLive = Duration.ofMinutes(1);
         StoppedTimers timers = new StoppedTimers();
-        KeptSession session =
-                KeptSession.open(client, timeToLive, timers).toCompletableFuture().join();
+        KeptSession session = KeptSession.open(client, timeToLive, timers)
+                .toCompletableFuture()
+                .join();
         Context context = new Context(client, timeToLive, timeToLive);
         Held held = new Held(context, new OwnClaim(session, Wanted.of("jobs", 1, 1, "one"), 1), 1);
         CompletableFuture<Election.Term> elected = new CompletableFuture<>();

@@ -113,7 +113,9 @@ final class PrintedCommandsIT {
     private void awaitQuorum() throws Exception {
         String client = folder.resolve("bin/client.sh").toString();
         try {
-            Waiting.await("a quorum", () -> Shell.run(Shell.archiveOf("client"), client, "status").text().contains("quorum ok"));
+            Waiting.await("a quorum", () -> Shell.run(Shell.archiveOf("client"), client, "status")
+                    .text()
+                    .contains("quorum ok"));
         } catch (AssertionError none) {
             Shell.Result status = Shell.run(client, "status");
             StringBuilder said = new StringBuilder(status.text()).append(status.err());

@@ -7,9 +7,9 @@ import java.time.Duration;
 /**
  * Runs seeds one after another, each with faults and with all checks.
  *
- * <p>Always begins with the same seeds, and by default runs only a few. {@code -Dsim.seconds=S} runs as many as fit into
- * S seconds, but at least 100 in each half, and 150 from 90 seconds on. Only then are there enough seeds to ask that
- * every rare event has happened.
+ * <p>Always begins with the same seeds, and by default runs only a few. {@code -Dsim.seconds=S} runs as many as fit
+ * into S seconds, but at least 100 in each half, and 150 from 90 seconds on. Only then are there enough seeds to ask
+ * that every rare event has happened.
  */
 final class Seeds {
     private static final int SECONDS = Integer.getInteger("sim.seconds", 0);
