@@ -3,7 +3,7 @@ package io.balsa.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.config.ClientConfig;
-import io.balsa.it.Ports;
+import io.balsa.it.fixture.Ports;
 import io.balsa.protocol.Target;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -16,7 +16,7 @@ import io.balsa.coordination.Coordination;
 import io.balsa.coordination.Held;
 import io.balsa.coordination.SharedMap;
 import io.balsa.coordination.shedlock.BalsaLockProvider;
-import io.balsa.it.Ports;
+import io.balsa.it.fixture.Ports;
 import io.balsa.kv.KeyValueMachine;
 import io.balsa.machine.NamedMachines;
 import io.balsa.protocol.Target;

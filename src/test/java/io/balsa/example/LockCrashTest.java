@@ -10,7 +10,7 @@ import io.balsa.Applied;
 import io.balsa.client.Connection;
 import io.balsa.client.KeptSession;
 import io.balsa.config.NodeConfig;
-import io.balsa.it.Ports;
+import io.balsa.it.fixture.Ports;
 import io.balsa.protocol.Target;
 import io.balsa.role.Environment;
 import io.balsa.role.NodeView;

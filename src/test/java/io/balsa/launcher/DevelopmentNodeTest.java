@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.config.BadConfigException;
 import io.balsa.config.NodeConfig;
 import io.balsa.config.Settings;
-import io.balsa.it.Ports;
+import io.balsa.it.fixture.Ports;
 import io.balsa.model.NodeId;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -7,7 +7,7 @@ import com.typesafe.config.ConfigFactory;
 import io.balsa.client.RaftClient;
 import io.balsa.config.BadConfigException;
 import io.balsa.config.NodeConfig;
-import io.balsa.it.Ports;
+import io.balsa.it.fixture.Ports;
 import io.balsa.kv.KeyValueMachine;
 import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.RaftMessage;

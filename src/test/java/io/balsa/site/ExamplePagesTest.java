@@ -13,9 +13,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class ExamplePagesTest {
     @ParameterizedTest
     @CsvSource({
-        "embedding.md, ../it/PekkoPageIT, start",
-        "pekko.md, ../it/PekkoPageIT, actors",
-        "pekko.md, ../it/PekkoPageIT, streams",
+        "embedding.md, ../it/pekko/PekkoPageIT, start",
+        "pekko.md, ../it/pekko/PekkoPageIT, actors",
+        "pekko.md, ../it/pekko/PekkoPageIT, streams",
         "tutorial.md, LockMachine, machine",
         "tutorial.md, LockMachine, sessions",
         "tutorial.md, LockMachine, snapshot",

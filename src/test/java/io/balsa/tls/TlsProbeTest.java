@@ -3,7 +3,7 @@ package io.balsa.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.config.PeerAddress;
-import io.balsa.it.Ports;
+import io.balsa.it.fixture.Ports;
 import io.balsa.tls.TlsProbe.Verdict;
 import java.io.IOException;
 import java.net.InetAddress;

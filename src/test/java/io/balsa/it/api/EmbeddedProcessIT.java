@@ -1,0 +1,73 @@
+package io.balsa.it.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.cli.local.LocalCluster;
+import io.balsa.cli.local.NodeCommand;
+import io.balsa.cli.local.NodeProcess;
+import io.balsa.it.fixture.HangingProgram;
+import io.balsa.it.fixture.Ports;
+import io.balsa.it.fixture.Shell;
+import io.balsa.it.fixture.Waiting;
+import io.balsa.show.ClusterView;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Programs that embed {@code io.balsa.Raft}, each in a process of its own. */
+@Tag("long")
+final class EmbeddedProcessIT {
+    private static final String PROGRAM = "io.balsa.bench.InsideNode";
+    private static final String JAVA =
+            Path.of(System.getProperty("java.home"), "bin", "java").toString();
+
+    @TempDir
+    private Path folder;
+
+    @Test
+    void aProgramThatIsStoppedTransfersItsLeadership() throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(program(), folder, 3, List.of())) {
+            ClusterView before = cluster.awaitLeader(0);
+            NodeProcess leader = cluster.node(before.leader().orElseThrow());
+
+            leader.terminate();
+            leader.awaitEnd();
+
+            ClusterView after = cluster.awaitLeader(before.term());
+            NodeProcess target = cluster.node(after.leader().orElseThrow());
+            assertThat(target.lastLines(20)).anyMatch(line -> line.contains("asked by the leader " + leader.id()));
+        }
+    }
+
+    @Test
+    void aProgramEndsThoughItsStateMachineHangs() throws Exception {
+        int port = Ports.free();
+        String settings = "raft { cluster-id = it, node-id = n, rehearsal = off, data-dir = \"" + folder
+                + "\", peers.n = \"pekko://raft@127.0.0.1:" + port + "/user/raft\" }";
+        Process process = new ProcessBuilder(
+                        JAVA,
+                        "-XX:TieredStopAtLevel=1",
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        HangingProgram.class.getName(),
+                        settings)
+                .redirectErrorStream(true)
+                .redirectOutput(folder.resolve("log").toFile())
+                .start();
+        try {
+            assertThat(process.waitFor(Waiting.LIMIT.toSeconds(), TimeUnit.SECONDS))
+                    .isTrue();
+            assertThat(process.exitValue()).isZero();
+        } finally {
+            process.destroyForcibly();
+        }
+    }
+
+    private static NodeCommand program() {
+        String config = "-Dlogback.configurationFile=" + Shell.HOME.resolve("conf/logback.xml");
+        return new NodeCommand(List.of(JAVA, config, "-cp", System.getProperty("java.class.path"), PROGRAM), "");
+    }
+}

@@ -1,0 +1,159 @@
+package io.balsa.it.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import com.typesafe.config.ConfigFactory;
+import io.balsa.Applied;
+import io.balsa.Consistency;
+import io.balsa.Raft;
+import io.balsa.client.AnswerTooLargeException;
+import io.balsa.client.Connection;
+import io.balsa.client.RefusedException;
+import io.balsa.client.delivery.Outcome.Refusal;
+import io.balsa.it.fixture.Ports;
+import io.balsa.machine.StateMachine;
+import io.balsa.protocol.Target;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Replies near and above {@code maximum-large-frame-size}, which is 4 MiB, to a client in another actor system. */
+final class LargeAnswerIT {
+    private static final int TOO_LARGE = 5 << 20;
+    private static final int LARGE = 3 << 20;
+
+    @TempDir
+    private Path folder;
+
+    private Raft raft;
+    private Connection client;
+
+    @BeforeEach
+    void start() throws Exception {
+        String address = "pekko://raft@127.0.0.1:" + Ports.free() + "/user/raft";
+        raft = Raft.start(
+                ConfigFactory.parseMap(Map.of(
+                        "raft.cluster-id",
+                        "large",
+                        "raft.node-id",
+                        "node-1",
+                        "raft.rehearsal",
+                        "off",
+                        "raft.client.timeout",
+                        "1 m",
+                        "raft.data-dir",
+                        folder.toString(),
+                        "raft.peers.node-1",
+                        address)),
+                new Sizes());
+        client = Connection.open(
+                List.of(address),
+                new Target("large", "main"),
+                ConfigFactory.parseMap(Map.of("raft.client.timeout", "60 s")).withFallback(ConfigFactory.load()));
+    }
+
+    @AfterEach
+    void stop() {
+        client.close();
+        raft.close();
+    }
+
+    @Test
+    void aCommandWithATooLargeReplyIsReportedAsApplied() {
+        Throwable failure = failure(client.submit(request(TOO_LARGE)));
+
+        assertThat(failure)
+                .isInstanceOfSatisfying(AnswerTooLargeException.class, told -> assertThat(told.index())
+                        .isPositive())
+                .hasMessageContaining("it was applied at index")
+                .hasMessageContaining(TOO_LARGE + " bytes");
+        assertThat(ByteBuffer.wrap(join(client.query(request(Integer.BYTES), Consistency.LINEARIZABLE)))
+                        .getInt())
+                .as("commands applied")
+                .isEqualTo(1);
+    }
+
+    @Test
+    void aQueryWithATooLargeReplyIsRefused() {
+        Throwable failure = failure(client.query(request(TOO_LARGE), Consistency.LINEARIZABLE));
+
+        assertThat(failure)
+                .isInstanceOfSatisfying(RefusedException.class, told -> assertThat(told.refusal())
+                        .isEqualTo(Refusal.TOO_LARGE))
+                .hasMessageContaining("maximum-large-frame-size");
+    }
+
+    /** Each reply fits into a message, and two together do not. */
+    @Test
+    void repliesThatAreTooLargeTogetherComeOneByOne() {
+        List<CompletableFuture<byte[]>> queries = Stream.generate(() ->
+                        client.query(request(LARGE), Consistency.LINEARIZABLE).toCompletableFuture())
+                .limit(4)
+                .toList();
+        List<CompletableFuture<Applied>> commands = Stream.generate(
+                        () -> client.submit(request(LARGE)).toCompletableFuture())
+                .limit(4)
+                .toList();
+
+        assertThat(queries).allSatisfy(answer -> assertThat(answer.join()).hasSize(LARGE));
+        assertThat(commands)
+                .allSatisfy(answer -> assertThat(answer.join().reply()).hasSize(LARGE));
+    }
+
+    @Test
+    void withinTheProcessThereIsNoLimit() {
+        assertThat(join(raft.submit(request(TOO_LARGE))).reply()).hasSize(TOO_LARGE);
+        assertThat(join(raft.query(request(TOO_LARGE), Consistency.LINEARIZABLE)))
+                .hasSize(TOO_LARGE);
+    }
+
+    private static byte[] request(int size) {
+        return ByteBuffer.allocate(Integer.BYTES).putInt(size).array();
+    }
+
+    private static <T> T join(CompletionStage<T> answer) {
+        return answer.toCompletableFuture().join();
+    }
+
+    private static Throwable failure(CompletionStage<?> answer) {
+        Throwable failure = catchThrowable(() -> join(answer));
+        assertThat(failure).isInstanceOf(CompletionException.class);
+        return failure.getCause();
+    }
+
+    /** Replies with the requested number of bytes; the first four are the number of commands that it has applied. */
+    private static final class Sizes implements StateMachine {
+        private int applied;
+
+        @Override
+        public byte[] apply(long index, byte[] command) {
+            applied++;
+            return query(command);
+        }
+
+        @Override
+        public byte[] query(byte[] query) {
+            return ByteBuffer.allocate(ByteBuffer.wrap(query).getInt())
+                    .putInt(applied)
+                    .array();
+        }
+
+        @Override
+        public void snapshot(OutputStream out) {}
+
+        @Override
+        public void restore(InputStream in) {}
+    }
+}

@@ -1,0 +1,71 @@
+package io.balsa.it.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import io.balsa.Applied;
+import io.balsa.Consistency;
+import io.balsa.client.RaftClient;
+import io.balsa.client.RequestQueue;
+import io.balsa.config.ClientSettings;
+import io.balsa.config.PekkoSettings;
+import io.balsa.it.fixture.EmbeddedCluster;
+import io.balsa.protocol.Target;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Many client actors in one actor system, whose commands travel in bundles. */
+final class ManyClientsIT {
+    private static final int CLIENTS = 50;
+    private static final int ROUNDS = 10;
+    private static final Config CONFIG = PekkoSettings.at(
+            PekkoSettings.complete(ConfigFactory.load(ConfigFactory.parseString("raft.client.timeout = 1 m"))),
+            "127.0.0.1",
+            0);
+
+    @AutoClose("shutdownTestKit")
+    private final ActorTestKit kit = ActorTestKit.create("clients", CONFIG);
+
+    @Test
+    void eachCommandIsAppliedOnceWhileTheLeaderStops(@TempDir Path folder) throws Exception {
+        try (EmbeddedCluster cluster = EmbeddedCluster.start(folder, 3)) {
+            List<RequestQueue> clients =
+                    Stream.generate(() -> client(cluster)).limit(CLIENTS).toList();
+            IntStream.range(0, ROUNDS).forEach(round -> submitWhile(clients, () -> {}));
+            submitWhile(clients, cluster.leader()::close);
+            IntStream.range(0, ROUNDS).forEach(round -> submitWhile(clients, () -> {}));
+
+            byte[] count = clients.get(0)
+                    .query(new byte[1], Consistency.LINEARIZABLE)
+                    .toCompletableFuture()
+                    .join();
+            assertThat(EmbeddedCluster.number(count)).isEqualTo(CLIENTS * (2 * ROUNDS + 1));
+        }
+    }
+
+    /** Sends a command through each client, and checks that each gets the reply to its own. */
+    private static void submitWhile(List<RequestQueue> clients, Runnable meanwhile) {
+        List<CompletableFuture<Applied>> open = IntStream.range(0, CLIENTS)
+                .mapToObj(i -> clients.get(i).submit(new byte[] {'e', (byte) i}).toCompletableFuture())
+                .toList();
+        meanwhile.run();
+        for (int i = 0; i < CLIENTS; i++) {
+            assertThat(open.get(i).join().reply()).containsExactly('e', i);
+        }
+    }
+
+    private RequestQueue client(EmbeddedCluster cluster) {
+        ClientSettings settings = ClientSettings.of(CONFIG);
+        RequestQueue queue = new RequestQueue(settings, System::nanoTime);
+        kit.spawn(RaftClient.create(RaftClient.Setup.remote(new Target("", ""), cluster.addresses(), settings), queue));
+        return queue;
+    }
+}

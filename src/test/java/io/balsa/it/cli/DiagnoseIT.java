@@ -1,0 +1,74 @@
+package io.balsa.it.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.it.fixture.NodeProcesses;
+import io.balsa.it.fixture.Shell.Result;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Causes real problems in a cluster, and checks that {@code diagnose} finds them. */
+@Tag("long")
+final class DiagnoseIT {
+    /** Ignores slow disks, because the test does not depend on the disk of the machine that runs it. */
+    private static final String[] DIAGNOSE = {"--timeout", "10s", "diagnose", "--except", "slow-disk"};
+
+    private static final String[] DIAGNOSE_TEXT = {"--timeout", "10s", "-o", "text", "diagnose", "--except", "slow-disk"
+    };
+
+    @TempDir
+    private Path folder;
+
+    @Test
+    void findsAFrozenAndAKilledNodeAndTheLostQuorum() throws Exception {
+        try (NodeProcesses nodes = new NodeProcesses(folder)) {
+            nodes.startAll();
+            String leader = nodes.awaitLeader();
+            nodes.await("nothing to be found", () -> nodes.verb(DIAGNOSE).code() == 0);
+            String frozen = nodes.others(leader).get(0);
+
+            nodes.freeze(frozen);
+            Result down = nodes.client(DIAGNOSE);
+            assertThat(down.code()).as(down.text()).isEqualTo(9);
+            assertThat(down.text().lines().skip(1))
+                    .singleElement()
+                    .asString()
+                    .matches("node-down +" + frozen + " +\\d+ s +it does not answer at .*start it with bin/node.sh.*");
+            assertThat(down.err()).startsWith("error: one thing looks wrong\nhint: begin with node-down: ");
+
+            nodes.kill(leader);
+            assertThat(kinds(nodes.verb(DIAGNOSE_TEXT)))
+                    .contains("no-quorum", "node-down")
+                    .doesNotContain("cut-off", "wrong-entry", "refused");
+
+            nodes.thaw(frozen);
+            nodes.start(leader);
+            nodes.await("nothing to be found", () -> nodes.verb(DIAGNOSE).code() == 0);
+            nodes.killAll();
+            assertThat(kinds(nodes.verb(DIAGNOSE_TEXT)))
+                    .containsExactly("no-quorum", "node-down", "node-down", "node-down");
+        }
+    }
+
+    @Test
+    void exchangedAddressesAreReportedWithTheNodeThatHasThem() throws Exception {
+        try (NodeProcesses nodes = new NodeProcesses(folder)) {
+            nodes.set("node-3", "raft.peers.node-1 = \"" + nodes.address("node-2") + "\"");
+            nodes.set("node-3", "raft.peers.node-2 = \"" + nodes.address("node-1") + "\"");
+            nodes.startAll();
+            nodes.awaitLeader();
+            nodes.await("a refusal", () -> kinds(nodes.verb(DIAGNOSE_TEXT)).contains("refused"));
+
+            assertThat(nodes.verb(DIAGNOSE).text().lines())
+                    .anyMatch(line -> line.matches("wrong-entry +node-1 .*according to node-3 .*node-2 answers.*"))
+                    .anyMatch(line -> line.matches("refused +node-3 .*node-[12] refuses its messages: .*raft.peers.*"));
+        }
+    }
+
+    private static List<String> kinds(Result found) {
+        return found.text().lines().map(line -> line.split("\t", 2)[0]).toList();
+    }
+}

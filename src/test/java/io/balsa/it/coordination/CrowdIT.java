@@ -1,0 +1,123 @@
+package io.balsa.it.coordination;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.client.Connection;
+import io.balsa.client.KeptSession;
+import io.balsa.coordination.Coordination;
+import io.balsa.coordination.CoordinationMachines;
+import io.balsa.coordination.SharedMap;
+import io.balsa.coordination.Watch;
+import io.balsa.it.fixture.NodeProcesses;
+import io.balsa.it.fixture.Waiting;
+import io.balsa.lock.LockCommand;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Many programs at once. {@code -Dbalsa.crowd.sessions=10000} and {@code -Dbalsa.crowd.watchers=5000} say how many, and
+ * {@code -Dbalsa.crowd.seconds=30} how long the sessions are watched.
+ */
+@Tag("long")
+final class CrowdIT {
+    private static final int SESSIONS = Integer.getInteger("balsa.crowd.sessions", 500);
+    private static final int WATCHERS = Integer.getInteger("balsa.crowd.watchers", 300);
+    private static final int SECONDS = Integer.getInteger("balsa.crowd.seconds", 10);
+    private static final Duration TIME_TO_LIVE = Duration.ofSeconds(30);
+    private static final int AT_ONCE = 300;
+    private static final int CHANGES = 60;
+    private static final int PARTS = 2;
+
+    @TempDir
+    private Path folder;
+
+    /** Each session holds a lock, and renews itself once in a third of the time that its process counts on. */
+    @Test
+    void sessionsStayAliveWithOneRenewalEachInAnInterval() throws Exception {
+        try (NodeProcesses nodes = new NodeProcesses(folder, "session.max = " + 4 * SESSIONS)) {
+            nodes.startAll();
+            String leader = nodes.awaitLeader();
+            List<KeptSession> sessions = openSessions(nodes.connect());
+            long index = nodes.status(leader).orElseThrow().last().index();
+            Duration cpu = nodes.cpu(leader);
+            TimeUnit.SECONDS.sleep(SECONDS);
+            double entries = nodes.status(leader).orElseThrow().last().index() - index;
+            double used = nodes.cpu(leader).minus(cpu).toMillis() / 10.0 / SECONDS;
+
+            assertThat(sessions).allMatch(KeptSession::isAlive);
+            double interval = TIME_TO_LIVE.toMillis() * 90 / 110.0 / 3 / 1000;
+            double renewals = entries / SESSIONS / (SECONDS / interval);
+            System.out.println("crowd: " + SESSIONS + " sessions, each with " + Math.round(renewals * 100) / 100.0
+                    + " renewals in " + Math.round(interval * 10) / 10.0 + " s; the leader uses " + Math.round(used)
+                    + " % of a core");
+            assertThat(entries).isBetween(1.0, SESSIONS * (SECONDS / interval + 1) + 10);
+        }
+    }
+
+    /** Opens sessions that hold a lock each, some hundred at a time. */
+    private static List<KeptSession> openSessions(Connection connection) {
+        List<KeptSession> open = new ArrayList<>();
+        while (open.size() < SESSIONS) {
+            List<CompletableFuture<KeptSession>> opening = new ArrayList<>();
+            for (int i = open.size(); i < Math.min(SESSIONS, open.size() + AT_ONCE); i++) {
+                opening.add(openSession("lock-" + i, connection));
+            }
+            opening.forEach(session -> open.add(Waiting.join(session)));
+        }
+        return open;
+    }
+
+    private static CompletableFuture<KeptSession> openSession(String lock, Connection connection) {
+        byte[] acquire = new LockCommand.Acquire(lock, 1, 1, 1, false, new byte[0]).encode();
+        return KeptSession.open(connection, TIME_TO_LIVE)
+                .thenCompose(session ->
+                        session.submit(CoordinationMachines.LOCKS, acquire).thenApply(held -> session))
+                .toCompletableFuture();
+    }
+
+    @Test
+    void watchersSeeEachChangeOnceAndInOrderThroughTwoLeaderKills() throws Exception {
+        try (NodeProcesses nodes = new NodeProcesses(folder)) {
+            nodes.startAll();
+            nodes.awaitLeader();
+            Connection connection = nodes.connect();
+            SharedMap map = Coordination.of(connection).map("crowd");
+            List<List<Integer>> seen = new ArrayList<>();
+            List<Watch> watches = new ArrayList<>();
+            for (int i = 0; i < WATCHERS; i++) {
+                List<Integer> own = new CopyOnWriteArrayList<>();
+                seen.add(own);
+                watches.add(map.watch(
+                        "key", change -> own.add(Integer.valueOf(change.value().orElseThrow()))));
+            }
+            for (int change = 1; change <= CHANGES; change++) {
+                map.put("key", Integer.toString(change));
+                replaceLeaderAfter(change, nodes);
+            }
+            map.put("key", Integer.toString(CHANGES + 1));
+            Waiting.await("the last change everywhere", () -> seen.stream().allMatch(own -> own.contains(CHANGES + 1)));
+            watches.forEach(Watch::close);
+            List<Integer> all = IntStream.rangeClosed(1, CHANGES + 1).boxed().toList();
+            assertThat(seen).allMatch(all::equals);
+        }
+    }
+
+    private static void replaceLeaderAfter(int change, NodeProcesses nodes) throws Exception {
+        if (change % (CHANGES / PARTS) != 0) {
+            return;
+        }
+        String leader = nodes.awaitLeader();
+        nodes.kill(leader);
+        nodes.awaitLeader();
+        nodes.start(leader);
+    }
+}

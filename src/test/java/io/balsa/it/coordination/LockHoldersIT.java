@@ -1,0 +1,124 @@
+package io.balsa.it.coordination;
+
+import io.balsa.it.fixture.FencedStore;
+import io.balsa.it.fixture.JavaPrograms;
+import io.balsa.it.fixture.LockingProgram;
+import io.balsa.it.fixture.NamedNodes;
+import io.balsa.it.fixture.NamespaceHosts;
+import io.balsa.it.fixture.Shell;
+import io.balsa.it.fixture.Waiting;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * The holder of a lock is killed, paused or cut off while five others wait for it, each program on a machine of its
+ * own. The next one follows, and no write of an earlier holder reaches the store after its first. {@code
+ * -Dbalsa.holders.rounds=200} runs it long, and prints how long the others have waited.
+ */
+@Tag("long")
+final class LockHoldersIT {
+    private static final int ROUNDS = Integer.getInteger("balsa.holders.rounds", 3);
+
+    /** In ms. When these nine JVMs share one core with other tests, a round trip takes up to half a second. */
+    private static final long TIME_TO_LIVE = Long.getLong("balsa.holders.ttl", 6000);
+
+    private static final List<String> HOLDERS = List.of("h1", "h2", "h3", "h4", "h5", "h6");
+    private static final Map<String, String> NODES = Map.of("db1", "db1:7051", "db2", "db2:7051", "db3", "db3:7051");
+    private static final String ADDRESSES = "pekko://raft@db1:7051/user/raft,pekko://raft@db2:7051/user/raft";
+
+    /** The log of tests would keep the warnings of a program in its memory. */
+    private static final Path LOG = Path.of("conf", "logback.xml").toAbsolutePath();
+
+    private final List<Long> waits = new ArrayList<>();
+
+    @TempDir
+    private Path folder;
+
+    /** What happens to a holder. */
+    private enum Trouble {
+        KILLED,
+        PAUSED,
+        CUT_OFF
+    }
+
+    @Test
+    void anotherHolderFollowsAndTheStoreHasOneWriterAtATime() throws Exception {
+        try (NamespaceHosts machines = NamespaceHosts.start("db1", "db2", "db3", "h1", "h2", "h3", "h4", "h5", "h6");
+                NamedNodes nodes = new NamedNodes(folder, new TreeMap<>(NODES), "");
+                JavaPrograms programs = new JavaPrograms(folder)) {
+            for (String node : NODES.keySet()) {
+                nodes.start(node, machines.on(node));
+            }
+            nodes.awaitAllUp();
+            for (String holder : HOLDERS) {
+                start(holder, machines, programs);
+            }
+            playAll(machines, programs);
+        }
+        long[] sorted = waits.stream().mapToLong(wait -> wait).sorted().toArray();
+        System.out.println(
+                "lock holders: " + ROUNDS + " rounds, the next writes after a median of " + sorted[sorted.length / 2]
+                        + " ms, at most " + LongStream.of(sorted).max().orElseThrow() + " ms");
+        int pauses = (ROUNDS + 1) / Trouble.values().length;
+        new FencedStore(folder).assertOneWriterAtATime(ROUNDS + 1, pauses);
+    }
+
+    private void playAll(NamespaceHosts machines, JavaPrograms programs) throws Exception {
+        try {
+            for (int round = 0; round < ROUNDS; round++) {
+                play(Trouble.values()[round % Trouble.values().length], machines, programs);
+            }
+        } catch (AssertionError failed) {
+            programs.printAll();
+            throw failed;
+        }
+    }
+
+    private void play(Trouble trouble, NamespaceHosts machines, JavaPrograms programs) throws Exception {
+        FencedStore store = new FencedStore(folder);
+        Waiting.await("five programs wait", () -> allOthersWait(machines));
+        FencedStore.Attempt last = store.awaitWrite();
+        String holder = last.writer();
+        long since = System.nanoTime();
+        switch (trouble) {
+            case KILLED -> programs.kill(holder);
+            case PAUSED -> programs.signal(holder, "STOP");
+            case CUT_OFF -> machines.disconnect(holder);
+        }
+        Waiting.await("another holder than " + last, () -> store.newest().fence() > last.fence());
+        long waited = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - since);
+        waits.add(waited);
+        System.out.println(Instant.now() + " " + holder + " " + trouble + ": " + waited + " ms to " + store.newest());
+        switch (trouble) {
+            case KILLED -> start(holder, machines, programs);
+            case PAUSED -> programs.signal(holder, "CONT");
+            case CUT_OFF -> machines.reconnect(holder);
+        }
+    }
+
+    private static boolean allOthersWait(NamespaceHosts machines) throws IOException, InterruptedException {
+        List<String> ask = machines.on("db1", "curl", "-s", "--noproxy", "*", "127.0.0.1:8051/api/v1/locks/store");
+        return Shell.run(ask.toArray(String[]::new)).text().contains("\"waitingCount\":" + (HOLDERS.size() - 1));
+    }
+
+    private void start(String holder, NamespaceHosts machines, JavaPrograms programs) throws IOException {
+        List<String> program = JavaPrograms.command(
+                LockingProgram.class,
+                List.of("-Xmx64m", "-Dlogback.configurationFile=" + LOG),
+                holder,
+                folder.toString(),
+                Long.toString(TIME_TO_LIVE),
+                ADDRESSES);
+        programs.start(holder, machines.on(holder, program.toArray(String[]::new)));
+    }
+}

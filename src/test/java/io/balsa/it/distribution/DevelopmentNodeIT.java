@@ -1,0 +1,145 @@
+package io.balsa.it.distribution;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.it.fixture.NodeProcesses;
+import io.balsa.it.fixture.Ports;
+import io.balsa.it.fixture.Shell;
+import io.balsa.it.fixture.Waiting;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code bin/node.sh --dev}: one command starts a node, which says how to use it. */
+@Tag("long")
+final class DevelopmentNodeIT {
+    private static final String LAST_LINE = "Ctrl-C stops the node.";
+
+    @TempDir
+    private Path folder;
+
+    private final List<Integer> ports = Ports.free(4);
+    private final List<Process> started = new ArrayList<>();
+    private Path home;
+    private Path temporary;
+
+    /** An installation whose example cluster has ports that no other test uses. */
+    @BeforeEach
+    void install() throws Exception {
+        temporary = Files.createDirectory(folder.resolve("tmp"));
+        home = Files.createDirectory(folder.resolve("balsa"));
+        Files.createSymbolicLink(home.resolve("lib"), Shell.HOME.resolve("lib"));
+        for (String part : List.of("bin", "conf")) {
+            Shell.run("cp", "-r", Shell.HOME.resolve(part).toString(), home.toString());
+        }
+        Path cluster = home.resolve("conf/cluster.conf");
+        String text = Files.readString(cluster);
+        for (int number = 0; number < 3; number++) {
+            text = text.replace(
+                    Integer.toString(7051 + number), ports.get(number).toString());
+        }
+        Files.writeString(cluster, text);
+    }
+
+    @AfterEach
+    void kill() {
+        started.forEach(Process::destroyForcibly);
+        Waiting.awaitEnd(started);
+    }
+
+    @Test
+    void thePrintedCommandsWorkAndTheDataIsKept() throws Exception {
+        Process node = start("first");
+        List<String> commands = awaitCommands("first", node);
+
+        assertThat(commands).hasSize(3);
+        assertThat(commands.get(0)).isEqualTo(home + "/bin/client.sh put greeting hello");
+        for (String command : commands) {
+            Shell.Result result = Shell.run("sh", "-c", command);
+            assertThat(result.code()).as(command + result.err()).isZero();
+        }
+        assertThat(stop(node)).isZero();
+        assertThat(said("first")).containsOnlyOnce(LAST_LINE);
+
+        awaitCommands("second", start("second"));
+        assertThat(Shell.run("sh", "-c", commands.get(1)).text()).contains("hello");
+    }
+
+    @Test
+    void temporaryDataIsDeletedWhenTheNodeStops() throws Exception {
+        Process node = start("node", "--temporary");
+        awaitCommands("node", node);
+        assertThat(said("node")).contains("Data: " + temporary + "/balsa-dev-");
+        assertThat(temporary).isNotEmptyDirectory();
+
+        assertThat(stop(node)).isZero();
+
+        assertThat(temporary).isEmptyDirectory();
+        assertThat(folder.resolve("data")).doesNotExist();
+    }
+
+    @Test
+    void aPortInUseEndsWith6() throws Exception {
+        try (ServerSocket other = new ServerSocket(ports.get(0), 1, InetAddress.getLoopbackAddress())) {
+            Process node = start("node");
+
+            assertThat(node.waitFor(Waiting.LIMIT.toSeconds(), TimeUnit.SECONDS))
+                    .isTrue();
+            assertThat(node.exitValue()).isEqualTo(6);
+            assertThat(said("node"))
+                    .startsWith("127.0.0.1:" + other.getLocalPort() + " is in use")
+                    .contains("node.sh --dev --port 7");
+        }
+        assertThat(folder.resolve("data")).doesNotExist();
+    }
+
+    private Process start(String name, String... options) throws IOException {
+        List<String> line = new ArrayList<>(
+                List.of(home + "/bin/node.sh", "--dev", "--port", ports.get(0).toString()));
+        Collections.addAll(line, options);
+        ProcessBuilder builder = Shell.builder(line.toArray(String[]::new))
+                .directory(folder.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(folder.resolve(name).toFile());
+        builder.environment().put("RAFT_HTTP_PORT", ports.get(3).toString());
+        builder.environment().put("JAVA_OPTS", NodeProcesses.JAVA_OPTS + " -Djava.io.tmpdir=" + temporary);
+        Process process = builder.start();
+        started.add(process);
+        return process;
+    }
+
+    /** Waits until the node can be used, and returns the commands that it prints. */
+    private List<String> awaitCommands(String name, Process node) throws Exception {
+        Waiting.await("the first steps", () -> {
+            assertThat(node.isAlive()).as(said(name)).isTrue();
+            return said(name).contains(LAST_LINE);
+        });
+        try (Stream<String> lines = said(name).lines()) {
+            return lines.filter(line -> line.startsWith("  "))
+                    .map(String::strip)
+                    .toList();
+        }
+    }
+
+    private static int stop(Process node) throws InterruptedException {
+        node.destroy();
+        assertThat(node.waitFor(Waiting.LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
+        return node.exitValue();
+    }
+
+    private String said(String name) throws IOException {
+        return Files.readString(folder.resolve(name));
+    }
+}

@@ -1,0 +1,145 @@
+package io.balsa.it.distribution;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.it.fixture.Ports;
+import io.balsa.it.fixture.Shell;
+import io.balsa.it.fixture.Waiting;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * The commands in README and quickstart work as they are printed, except for the ports, in a folder as users have it.
+ */
+@Tag("long")
+final class PrintedCommandsIT {
+    private static final Pattern BLOCK = Pattern.compile("```sh\n(.*?)```", Pattern.DOTALL);
+
+    /**
+     * Commands that this test skips: {@link DemoIT} and {@link DevelopmentNodeIT} run the first two, and
+     * {@code mvn verify} runs this test.
+     */
+    private static final Set<String> ELSEWHERE = Set.of("bin/demo.sh\n", "bin/node.sh --dev\n", "mvn verify\n");
+
+    private static final List<String> PRINTED_PORTS = List.of("7051", "7052", "7053", "8051", "8052", "8053");
+
+    @TempDir
+    private Path folder;
+
+    private final List<Process> nodes = new ArrayList<>();
+    private final List<Integer> ports = Ports.free(6);
+
+    @AfterEach
+    void kill() {
+        nodes.forEach(Process::destroyForcibly);
+        Waiting.awaitEnd(nodes);
+    }
+
+    @Test
+    void runAsTheyArePrinted() throws Exception {
+        unpack();
+        StringBuilder pages = new StringBuilder();
+        for (String page : List.of("README.md", "src/site/markdown/quickstart.md")) {
+            pages.append(Files.readString(Path.of(page)));
+        }
+        List<String> blocks = BLOCK.matcher(pages)
+                .results()
+                .map((MatchResult found) -> found.group(1))
+                .filter(block -> !ELSEWHERE.contains(block))
+                .distinct()
+                .toList();
+
+        assertThat(blocks).hasSizeGreaterThan(5);
+        for (String block : blocks) {
+            if (block.startsWith("bin/node.sh")) {
+                start(block.lines().toList());
+            } else {
+                run(block);
+            }
+        }
+        assertThat(nodes).hasSize(3).allMatch(Process::isAlive);
+    }
+
+    private void unpack() throws IOException {
+        Files.createSymbolicLink(folder.resolve("lib"), Shell.HOME.resolve("lib"));
+        for (String part : List.of("bin", "conf")) {
+            Files.createDirectory(folder.resolve(part));
+            for (Path file : files(Shell.HOME.resolve(part))) {
+                Files.copy(file, folder.resolve(part).resolve(file.getFileName().toString()));
+            }
+        }
+        Path cluster = folder.resolve("conf/cluster.conf");
+        Files.writeString(cluster, elsewhere(Files.readString(cluster)));
+        for (int number = 1; number <= 3; number++) {
+            Path own = folder.resolve("conf/node-" + number + ".conf");
+            Files.writeString(own, Files.readString(own) + "\nraft.http.port = " + ports.get(2 + number) + "\n");
+        }
+    }
+
+    private static List<Path> files(Path of) throws IOException {
+        try (Stream<Path> files = Files.list(of)) {
+            return files.filter(Files::isRegularFile).toList();
+        }
+    }
+
+    /** Replaces the ports with free ones. It needs one pass, because a free port such as 17052 contains another one. */
+    private String elsewhere(String text) {
+        return Pattern.compile(String.join("|", PRINTED_PORTS)).matcher(text).replaceAll(found -> ports.get(
+                        PRINTED_PORTS.indexOf(found.group()))
+                .toString());
+    }
+
+    private void start(List<String> lines) throws Exception {
+        for (String line : lines) {
+            ProcessBuilder builder = Shell.builder(Shell.archiveOf("node"), "sh", "-c", "exec " + line)
+                    .directory(folder.toFile())
+                    .redirectErrorStream(true)
+                    .redirectOutput(
+                            folder.resolve("node-" + nodes.size() + ".log").toFile());
+            nodes.add(builder.start());
+        }
+        awaitQuorum();
+    }
+
+    private void awaitQuorum() throws Exception {
+        String client = folder.resolve("bin/client.sh").toString();
+        try {
+            Waiting.await("a quorum", () -> Shell.run(Shell.archiveOf("client"), client, "status")
+                    .text()
+                    .contains("quorum ok"));
+        } catch (AssertionError none) {
+            Shell.Result status = Shell.run(client, "status");
+            StringBuilder said = new StringBuilder(status.text()).append(status.err());
+            for (int node = 0; node < nodes.size(); node++) {
+                said.append(Files.readString(folder.resolve("node-" + node + ".log")));
+            }
+            throw new AssertionError("no quorum at the ports " + ports + ": " + said, none);
+        }
+    }
+
+    private void run(String block) throws Exception {
+        Path output = folder.resolve("output");
+        Process shell = Shell.builder(Shell.archiveOf("client"), "bash", "-e", "-c", elsewhere(block))
+                .directory(folder.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(output.toFile())
+                .start();
+        long limit = Waiting.LIMIT.toSeconds() * block.lines().count();
+        boolean ended = shell.waitFor(limit, TimeUnit.SECONDS);
+        shell.destroyForcibly();
+        assertThat(ended).as("has ended: " + block + Files.readString(output)).isTrue();
+        assertThat(shell.exitValue()).as(block + Files.readString(output)).isZero();
+    }
+}

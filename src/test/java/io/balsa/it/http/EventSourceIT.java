@@ -1,0 +1,57 @@
+package io.balsa.it.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.it.fixture.Browser;
+import io.balsa.it.fixture.HttpNodes;
+import io.balsa.it.fixture.RawHttp;
+import io.balsa.it.fixture.Waiting;
+import java.net.Socket;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The stream of events, read by a browser's EventSource, which never reconnects after an answer other than 200. */
+@Tag("long")
+final class EventSourceIT {
+    private static final int CONNECTING = 0;
+    private static final String STREAMS = "raft_http_event_streams{cluster=\"http\",group=\"main\"}";
+
+    @TempDir
+    private Path folder;
+
+    @Test
+    void aBrowserThatFindsNoPlaceComesBack() throws Exception {
+        try (Browser browser = Browser.open();
+                HttpNodes nodes = new HttpNodes(folder, 1, Map.of("raft.http.max-event-streams", 2))) {
+            nodes.start(1);
+            nodes.awaitReady(1);
+            // The page reads the events too, in its own way.
+            browser.go("http://127.0.0.1:" + nodes.port(1) + "/");
+            try (Socket other = RawHttp.send(nodes.port(1), "GET /api/v1/events HTTP/1.0", "", "")) {
+                assertThat(other.getInputStream().read()).isPositive();
+                Waiting.await(
+                        "all places are taken",
+                        () -> nodes.get(1, "/metrics").text().contains(STREAMS + " 2.0"));
+                browser.run(
+                        "window.source = new EventSource('/api/v1/events'); window.turnedAway = 0; window.heard = 0;"
+                                + "source.onerror = () => turnedAway++;"
+                                + "source.addEventListener('snapshotTaken', () => heard++);");
+                Waiting.await("it is turned away", () -> number(browser, "turnedAway") > 0);
+                assertThat(number(browser, "source.readyState")).isEqualTo(CONNECTING);
+            }
+
+            Waiting.await("it has come back, and hears what happens", () -> {
+                nodes.put(1, "/api/v1/kv/k", "v");
+                nodes.post(1, "/api/v1/snapshot", "");
+                return number(browser, "heard") > 0;
+            });
+        }
+    }
+
+    private static long number(Browser browser, String name) {
+        return (long) browser.run("return " + name);
+    }
+}

@@ -1,0 +1,46 @@
+package io.balsa.it.network;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.it.fixture.NamedNodes;
+import io.balsa.it.fixture.NamespaceHosts;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Three nodes and a client, each on its own machine, connected by host names alone. */
+@Tag("long")
+final class NamespaceHostsIT {
+    private static final Map<String, String> ENDPOINTS =
+            Map.of("db1", "db1:7051", "db2", "db2:7051", "db3", "db3:7051");
+
+    @TempDir
+    private Path folder;
+
+    @Test
+    void aClusterWorksByHostNamesAloneAndGoesOnWithoutItsLeader() throws Exception {
+        try (NamespaceHosts namespaceHosts = NamespaceHosts.start("db1", "db2", "db3", "desk");
+                NamedNodes nodes = new NamedNodes(folder, new TreeMap<>(ENDPOINTS), "")) {
+            List<String> desk = namespaceHosts.on("desk");
+            for (String node : ENDPOINTS.keySet()) {
+                nodes.start(node, namespaceHosts.on(node));
+            }
+            nodes.awaitAllUp();
+            nodes.client(desk, "put", "k", "one");
+            String leader = nodes.client(desk, "leader", "show").strip();
+
+            nodes.kill(leader);
+            nodes.client(desk, "put", "k", "two");
+            nodes.start(leader, namespaceHosts.on(leader));
+
+            // On the machine of a node its own name leads to loopback, and the leader is elsewhere.
+            for (String node : ENDPOINTS.keySet()) {
+                assertThat(nodes.client(namespaceHosts.on(node), "get", "k")).isEqualTo("two");
+            }
+        }
+    }
+}

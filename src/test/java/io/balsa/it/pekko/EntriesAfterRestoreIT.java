@@ -1,0 +1,58 @@
+package io.balsa.it.pekko;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.typesafe.config.ConfigFactory;
+import io.balsa.client.LogGapException;
+import io.balsa.it.fixture.PekkoApplications;
+import io.balsa.it.fixture.Waiting;
+import io.balsa.pekko.Balsa;
+import io.balsa.pekko.BalsaStreams;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A stream of entries that runs on while its cluster is set up anew. */
+@Tag("long")
+final class EntriesAfterRestoreIT {
+    private static final String SETTINGS =
+            "raft.extension.state-machine = \"io.balsa.it.fixture.EmbeddedCluster$Counter\"";
+
+    @TempDir
+    private Path folder;
+
+    @Test
+    void theStreamFailsWithAGap() throws Exception {
+        try (PekkoApplications applications = new PekkoApplications(folder, 1, SETTINGS)) {
+            ActorSystem<Void> node = applications.start(0);
+            ActorSystem<Void> reader = applications.start(1);
+            Balsa balsa = Balsa.get(reader);
+            for (int i = 0; i < 20; i++) {
+                Waiting.join(balsa.connection().submit(new byte[] {'e', 7}));
+            }
+            AtomicLong seen = new AtomicLong();
+            CompletionStage<Done> stream =
+                    BalsaStreams.entries(balsa, 1).runForeach(entry -> seen.set(entry.index()), reader);
+            Waiting.await("the stream has the entries", () -> seen.get() > 20);
+
+            PekkoApplications.stop(node);
+            applications.start(
+                    0,
+                    ConfigFactory.parseMap(
+                            Map.of("raft.data-dir", folder.resolve("new").toString())));
+
+            assertThat(stream)
+                    .failsWithin(Waiting.LIMIT)
+                    .withThrowableThat()
+                    .havingCause()
+                    .isInstanceOf(LogGapException.class)
+                    .withMessageContaining("set up anew");
+        }
+    }
+}

@@ -1,0 +1,196 @@
+package io.balsa.it.pekko;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.balsa.Consistency;
+import io.balsa.Raft;
+import io.balsa.config.BadConfigException;
+import io.balsa.coordination.Coordination;
+import io.balsa.it.fixture.EmbeddedCluster;
+import io.balsa.it.fixture.LogLines;
+import io.balsa.it.fixture.PekkoApplications;
+import io.balsa.it.fixture.Waiting;
+import io.balsa.pekko.Balsa;
+import io.balsa.pekko.BalsaSetup;
+import io.balsa.role.RaftNode;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.CoordinatedShutdown;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.cluster.Cluster;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** How the extension starts and ends with its application. */
+@Tag("long")
+final class ExtensionIT {
+    private static final byte[] COMMAND = {1};
+    private static final String COUNTER =
+            "raft.extension.state-machine = \"io.balsa.it.fixture.EmbeddedCluster$Counter\"\n";
+    private static final String CLUSTER = "pekko.actor.provider = cluster\n";
+
+    @TempDir
+    private Path folder;
+
+    @Test
+    void theConfigurationAloneStartsANodeThatIgnoresTheRemotingOfTheApplication() {
+        String settings = """
+                pekko.extensions = ["io.balsa.pekko.Balsa$Id"]
+                pekko.remote.artery { transport = tls-tcp, bind.port = 1 }
+                """;
+        try (PekkoApplications applications = new PekkoApplications(folder, 1, COUNTER + settings)) {
+            applications.create(applications.setup(0));
+            Balsa client = Balsa.get(applications.start(1));
+
+            Waiting.join(client.connection().submit(COMMAND));
+
+            assertThat(count(client)).isEqualTo(1);
+            assertThatThrownBy(client::raft).hasMessageContaining("raft.node-id is not set");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "raft.extension.state-machine = NoSuchClass, pass a BalsaSetup",
+        "raft.extension.state-machine = java.lang.String, implements StateMachine",
+        "raft.extension.survive-downing = perhaps, survive-downing",
+        "raft.nodeid = node-0, Did you mean raft.node-id"
+    })
+    void aWrongSettingIsNamed(String setting, String advice) {
+        try (PekkoApplications applications = new PekkoApplications(folder, 1, setting)) {
+            assertThatThrownBy(() -> applications.start(0))
+                    .isInstanceOf(BadConfigException.class)
+                    .hasMessageContaining(advice);
+        }
+    }
+
+    @Test
+    void theNodeServesUntilPekkoClusterHasEndedAndStopsBeforeTheApplication() {
+        try (PekkoApplications applications = new PekkoApplications(folder, 1, COUNTER)) {
+            ActorSystem<Void> first = applications.start(0);
+            Raft raft = Balsa.get(first).raft();
+            Waiting.join(raft.submit(COMMAND));
+            CoordinatedShutdown.get(first)
+                    .addTask(CoordinatedShutdown.PhaseClusterShutdown(), "write", () -> raft.submit(COMMAND)
+                            .thenApply(applied -> Done.done()));
+
+            PekkoApplications.stop(first);
+
+            assertThat(count(Balsa.get(applications.start(0)))).isEqualTo(2);
+            assertThat(Waiting.join(raft.whenStopped())).isTrue();
+        }
+    }
+
+    @Test
+    void aLeaderThatEndsHandsOver() throws Exception {
+        String patient = "raft.election-timeout { min = 3 s, max = 4 s }";
+        try (LogLines log = new LogLines(RaftNode.class);
+                PekkoApplications applications = new PekkoApplications(folder, 3, COUNTER + patient)) {
+            List<ActorSystem<Void>> all = applications.startFirst(3);
+            all.forEach(system -> Waiting.join(Balsa.get(system).raft().submit(COMMAND)));
+
+            PekkoApplications.stop(all.stream()
+                    .filter(system -> Balsa.get(system).raft().isLeader())
+                    .findFirst()
+                    .orElseThrow());
+
+            log.await("asked by the leader");
+        }
+    }
+
+    @Test
+    void theNodeOutlivesADownedApplicationAndServesTheNextOne() throws Exception {
+        try (PekkoApplications applications = new PekkoApplications(folder, 1, COUNTER + CLUSTER)) {
+            Raft raft = down(applications.start(0));
+
+            Waiting.join(raft.submit(COMMAND));
+            ActorSystem<Void> next = applications.start(0);
+
+            assertThat(Balsa.get(next).raft()).isSameAs(raft);
+            Waiting.join(Balsa.get(next).tryLease());
+            PekkoApplications.stop(next);
+            assertThat(Waiting.join(raft.whenStopped())).isTrue();
+        }
+    }
+
+    @Test
+    void aDownedApplicationLosesItsElectionsAlthoughItsNodeGoesOn() throws Exception {
+        try (PekkoApplications applications = new PekkoApplications(folder, 1, CLUSTER)) {
+            ActorSystem<Void> system = applications.start(0);
+            CompletableFuture<Object> elected = new CompletableFuture<>();
+            Coordination.of(Balsa.get(system), Duration.ofSeconds(5))
+                    .election("jobs")
+                    .join("downed", elected::complete, lost -> {});
+            Waiting.join(elected);
+
+            Coordination survivor = Coordination.of(down(system));
+
+            Waiting.await("no leader", () -> survivor.election("jobs").leader().isEmpty());
+        }
+    }
+
+    @Test
+    void anActorSystemThatHasEndedLeavesNoNodeBehind() {
+        try (PekkoApplications applications = new PekkoApplications(folder, 1, COUNTER)) {
+            ActorSystem<Void> ended = applications.create(applications.setup(0));
+            PekkoApplications.stop(ended);
+
+            assertThatThrownBy(() -> Balsa.get(ended)).isInstanceOf(RuntimeException.class);
+
+            assertThat(count(Balsa.get(applications.start(0)))).isZero();
+        }
+    }
+
+    @Test
+    void theNodeMayEndWithADownedApplication() throws Exception {
+        try (PekkoApplications applications =
+                new PekkoApplications(folder, 1, CLUSTER + "raft.extension.survive-downing = off")) {
+            assertThat(Waiting.join(down(applications.start(0)).whenStopped())).isTrue();
+        }
+    }
+
+    @Test
+    void theNodeEndsWithoutACoordinatedShutdownToo() {
+        try (PekkoApplications applications =
+                new PekkoApplications(folder, 1, "pekko.coordinated-shutdown.run-by-actor-system-terminate = off")) {
+            ActorSystem<Void> system = applications.start(0);
+
+            system.classicSystem().terminate();
+
+            assertThat(Waiting.join(Balsa.get(system).raft().whenStopped())).isTrue();
+        }
+    }
+
+    @Test
+    void aNodeThatFailsEndsTheApplication() {
+        try (PekkoApplications applications = new PekkoApplications(folder, 1, "")) {
+            ActorSystem<Void> system = applications.create(
+                    applications.setup(0).withSetup(BalsaSetup.create(EmbeddedCluster.Counter::new)));
+
+            Balsa.get(system).raft().submit(new byte[0]); // the counter reads the first byte
+
+            Waiting.join(system.getWhenTerminated());
+            assertThat(CoordinatedShutdown.get(system).getShutdownReason())
+                    .get()
+                    .hasToString("RAFT_NODE_FAILED");
+        }
+    }
+
+    private static Raft down(ActorSystem<Void> system) throws Exception {
+        PekkoApplications.join(List.of(system));
+        Cluster.get(system).down(system.address());
+        Waiting.join(system.getWhenTerminated());
+        return Balsa.get(system).raft();
+    }
+
+    private static long count(Balsa balsa) {
+        return EmbeddedCluster.number(Waiting.join(balsa.connection().query(COMMAND, Consistency.LINEARIZABLE)));
+    }
+}

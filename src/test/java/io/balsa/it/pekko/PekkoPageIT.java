@@ -1,0 +1,120 @@
+package io.balsa.it.pekko;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.typesafe.config.ConfigFactory;
+import io.balsa.Applied;
+import io.balsa.it.fixture.JavaPrograms;
+import io.balsa.it.fixture.PekkoApplications;
+import io.balsa.it.fixture.Ports;
+import io.balsa.it.fixture.Waiting;
+import io.balsa.kv.KvCommand;
+import io.balsa.model.LogEntry;
+import io.balsa.model.Payload;
+import io.balsa.pekko.Balsa;
+import io.balsa.pekko.BalsaMessages.Submit;
+import io.balsa.pekko.BalsaStreams;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.regex.Pattern;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.stream.javadsl.Source;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The code and the configuration that the manual shows for Pekko applications. */
+@Tag("long")
+public final class PekkoPageIT {
+    @TempDir
+    private Path folder;
+
+    private record Stored(Applied applied, Throwable failure) {}
+
+    public static void main(String... args) {
+        // begin start
+        ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "shop");
+        Balsa balsa = Balsa.get(system);
+        byte[] command = new KvCommand.Increment("starts".getBytes(UTF_8), 1).encode();
+        Applied applied = balsa.raft().submit(command).toCompletableFuture().join();
+        System.out.println("committed at index " + applied.index());
+        // end start
+    }
+
+    @Test
+    void threeProcessesCommit() throws Exception {
+        String text = Files.readString(Path.of("src/site/markdown/embedding.md"))
+                .split("```hocon", -1)[1]
+                .split("```", -1)[0];
+        String free = Pattern.compile("705\\d").matcher(text).replaceAll(port -> Integer.toString(Ports.free()));
+        List<String> nodes = List.of("node-1", "node-2", "node-3");
+        try (JavaPrograms programs = new JavaPrograms(folder)) {
+            for (String node : nodes) {
+                programs.start(
+                        node,
+                        getClass(),
+                        ConfigFactory.parseString(free + "pekko.logger-startup-timeout = 1 m, raft.node-id = " + node));
+            }
+            for (String node : nodes) {
+                programs.await(node, "committed at index \\d+");
+            }
+        }
+    }
+
+    @Test
+    void actorsAndStreamsWrite() throws Exception {
+        try (PekkoApplications applications = new PekkoApplications(folder, 1, "")) {
+            ActorSystem<Void> system = applications.start(0);
+            byte[] command = new KvCommand.Increment(new byte[1], 1).encode();
+            List<LogEntry> view = new CopyOnWriteArrayList<>();
+            TestProbe<Stored> stored = TestProbe.create(system);
+
+            Waiting.join(stream(system, List.of(command, command), view));
+            system.systemActorOf(
+                    Behaviors.<Stored>setup(context -> {
+                        store(context, command, Waiting.LIMIT);
+                        return Behaviors.monitor(
+                                Stored.class, stored.getRef(), Behaviors.receiveMessage(any -> Behaviors.same()));
+                    }),
+                    "writer",
+                    Props.empty());
+
+            assertThat(stored.receiveSeveralMessages(2, Waiting.LIMIT))
+                    .allMatch(one -> one.failure() == null && one.applied().index() > 0);
+            Waiting.await(
+                    "four commands",
+                    () -> view.stream()
+                                    .filter(entry -> entry.payload() instanceof Payload.Command)
+                                    .count()
+                            >= 4);
+        }
+    }
+
+    private static void store(ActorContext<Stored> context, byte[] command, Duration timeout) {
+        // begin actors
+        Balsa balsa = Balsa.get(context.getSystem());
+        context.askWithStatus(Applied.class, balsa.commands(), timeout, to -> new Submit(command, to), Stored::new);
+        // or, without the actor in between:
+        context.pipeToSelf(balsa.connection().submit(command), Stored::new);
+        // end actors
+    }
+
+    private static CompletionStage<Done> stream(ActorSystem<?> system, List<byte[]> commands, List<LogEntry> view) {
+        Balsa balsa = Balsa.get(system);
+        // begin streams
+        BalsaStreams.entries(balsa, 1).runForeach(view::add, system);
+        CompletionStage<Done> written = Source.from(commands).runWith(BalsaStreams.sink(balsa, 64), system);
+        // end streams
+        return written;
+    }
+}
