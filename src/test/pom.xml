@@ -18,7 +18,6 @@
   <properties>
     <!-- Shared by Surefire and Failsafe; argLine is the JaCoCo agent, which -Pall adds. -->
     <argLine/>
-    <skipTests>false</skipTests>
     <linter.of.tests>${linter} -XepExcludedPaths:.*/generated-test-sources/.*</linter.of.tests>
     <!-- Seconds for each JVM of tests, in which it runs a third of them: then one that hangs is killed. -->
     <surefire.timeout>2700</surefire.timeout>
@@ -30,15 +29,14 @@
       change all classes that a JVM loads after them, so bin/fuzz.sh runs them alone.
     -->
     <excludedGroups>jazzer,long</excludedGroups>
-    <!-- Of each JVM that runs seeds; 0 runs a fixed number of them. See Seeds. -->
+    <!-- Of each JVM that runs seeds; 0 runs only a few. See Seeds. -->
     <sim.seconds>0</sim.seconds>
+    <!-- The short tests of processes spend their time on starting nodes, so more than one for each core gains nothing. -->
+    <failsafe.forks>2</failsafe.forks>
     <coverage.minimum>0.60</coverage.minimum>
     <test.jvm>-Xmx1g -XX:+UseSerialGC -Djava.net.preferIPv4Stack=true</test.jvm>
-    <!-- Compiles well what has run ten times as often as by default. -->
-    <unhurried.compiler>-XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000
-      -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000</unhurried.compiler>
-    <!-- The folder under test, with bin, conf and lib. -->
-    <distribution>${build.folder}/balsa-${project.version}</distribution>
+    <!-- Without the better compiler, on which short tests would spend half of their time. -->
+    <surefire.compiler>-XX:TieredStopAtLevel=1</surefire.compiler>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>
@@ -177,12 +175,11 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- The simulator needs the better compiler, on which short tests would spend half of their time. -->
           <!-- Tests read the project's own files. -->
           <workingDirectory>${maven.multiModuleProjectDirectory}</workingDirectory>
-          <argLine>@{argLine} ${test.jvm} ${unhurried.compiler}</argLine>
+          <argLine>@{argLine} ${test.jvm} ${surefire.compiler}</argLine>
           <failIfNoTests>true</failIfNoTests>
-          <!-- The simulator keeps two of them busy for 90 s each; of all the rest, half only waits. -->
+          <!-- One more than cores, because many tests only wait. -->
           <forkCount>3</forkCount>
           <runOrder>reversealphabetical</runOrder>
           <systemPropertyVariables>
@@ -197,7 +194,7 @@
           </excludes>
         </configuration>
       </plugin>
-      <!-- The archives of classes that users may make too: the tests start some hundred nodes and clients. -->
+      <!-- Does nothing when the archives of classes that src/server/pom.xml has begun are finished. -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
@@ -211,6 +208,7 @@
             <configuration>
               <skip>${skipTests}</skip>
               <executable>${distribution}/bin/cds.sh</executable>
+              <commandlineArgs>--if-missing</commandlineArgs>
             </configuration>
           </execution>
         </executions>
@@ -225,10 +223,9 @@
           <includes>
             <include>io/balsa/it/**/*IT.java</include>
           </includes>
-          <!-- Each test has several nodes: with more at a time, two cores spend too long on starting them. -->
-          <forkCount>2</forkCount>
-          <!-- The longest, ClientIT, begins early. -->
-          <runOrder>alphabetical</runOrder>
+          <forkCount>${failsafe.forks}</forkCount>
+          <!-- In this order the last classes are short, so no JVM works alone for long. -->
+          <runOrder>reversealphabetical</runOrder>
           <systemPropertyVariables>
             <!-- The folder under test, with bin, conf and lib. -->
             <balsa.distribution>${distribution}</balsa.distribution>
@@ -256,7 +253,6 @@
       <id>quick</id>
       <properties>
         <excludedGroups>jazzer,long,slow</excludedGroups>
-        <unhurried.compiler>-XX:TieredStopAtLevel=1</unhurried.compiler>
         <linter.of.tests>${linter}</linter.of.tests>
       </properties>
     </profile>
@@ -265,6 +261,11 @@
       <properties>
         <excludedGroups>jazzer</excludedGroups>
         <sim.seconds>60</sim.seconds>
+        <!-- Many long tests wait for a time to live or a timeout. -->
+        <failsafe.forks>3</failsafe.forks>
+        <!-- Hundreds of seeds need the better compiler. It takes what has run ten times as often as by default. -->
+        <surefire.compiler>-XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000
+          -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000</surefire.compiler>
       </properties>
       <build>
         <plugins>
@@ -277,6 +278,15 @@
                 <goals>
                   <goal>prepare-agent</goal>
                 </goals>
+                <!-- The report leaves libraries and the simulator out, so counting in them would only take time. -->
+                <configuration>
+                  <includes>
+                    <include>io.balsa.*</include>
+                  </includes>
+                  <excludes>
+                    <exclude>io.balsa.sim.*</exclude>
+                  </excludes>
+                </configuration>
               </execution>
             </executions>
           </plugin>

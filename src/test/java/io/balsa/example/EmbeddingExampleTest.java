@@ -18,7 +18,7 @@ import io.balsa.client.KeptSession;
 import io.balsa.client.LogSubscription;
 import io.balsa.client.RefusedException;
 import io.balsa.config.BadConfigException;
-import io.balsa.it.Ports;
+import io.balsa.it.fixture.Ports;
 import io.balsa.machine.NamedMachines;
 import io.balsa.model.LogEntry;
 import java.nio.file.Path;

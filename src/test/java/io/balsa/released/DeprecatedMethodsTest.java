@@ -10,7 +10,7 @@ import io.balsa.client.Connection;
 import io.balsa.client.KeptSession;
 import io.balsa.client.delivery.Freshness;
 import io.balsa.example.Counter;
-import io.balsa.it.Ports;
+import io.balsa.it.fixture.Ports;
 import io.balsa.machine.NamedMachines;
 import io.balsa.protocol.AdminRequest.Members;
 import io.balsa.protocol.reply.AdminReply.MembersChanged;
