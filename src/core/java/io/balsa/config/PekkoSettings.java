@@ -107,7 +107,8 @@ public final class PekkoSettings {
     public static Config alone(Config complete) {
         Config alone = ActorSystemCheck.isCluster(complete) ? OUTSIDE_CLUSTER.withFallback(complete) : complete;
         if (complete.getValue(UNTRUSTED).origin().description().equals(PROVIDER)) {
-            alone = alone.withValue(UNTRUSTED, RequiredPekkoEntries.file(complete).getValue(UNTRUSTED));
+            alone = alone.withValue(
+                    UNTRUSTED, RequiredPekkoEntries.file(complete).getValue(UNTRUSTED));
         }
         alone = alone.withValue(PROVIDER, ConfigValueFactory.fromAnyRef("remote"));
         for (Map.Entry<String, Object> lean : WHEN_ALONE.entrySet()) {

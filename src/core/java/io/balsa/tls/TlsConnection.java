@@ -72,7 +72,8 @@ record TlsConnection(ActorRef actor) {
                 return false;
             }
             found.join().close("self-test");
-            CompletableFuture<Boolean> closed = ended.handleAsync((done, failure) -> isCausedByClose(failure), Runnable::run);
+            CompletableFuture<Boolean> closed =
+                    ended.handleAsync((done, failure) -> isCausedByClose(failure), Runnable::run);
             return Waits.uninterruptibly(closed, limit) && closed.join();
         });
     }

@@ -108,7 +108,7 @@ final class PeerPort implements Extension {
         return open;
     }
 
-    /** Records for the self-test that a mailbox recognizes decrypted bytes. Many threads call this, so it writes once. */
+    /** Records for the self-test that a mailbox recognizes decrypted bytes. It writes once, to stay cheap. */
     void seeDecryptedBytes() {
         if (!decryptedBytesSeen) {
             decryptedBytesSeen = true;

@@ -60,7 +60,17 @@ final class ArchitectureTest {
             Map.entry("journal", List.of("storage", "protocol", "measure")),
             Map.entry("machine", List.of("storage", "protocol", "config")),
             Map.entry(
-                    "role", List.of("journal", "machine", "storage", "protocol", "config", "trace", "tls", "transport", "measure")),
+                    "role",
+                    List.of(
+                            "journal",
+                            "machine",
+                            "storage",
+                            "protocol",
+                            "config",
+                            "trace",
+                            "tls",
+                            "transport",
+                            "measure")),
             Map.entry("client", List.of("protocol", "config", "transport")),
             Map.entry("kv", List.of("machine")),
             Map.entry("lock", List.of("machine")),

@@ -44,6 +44,7 @@ final class PekkoInternalsTest {
         return type.getDirectDependenciesFromSelf().stream()
                 .map(Dependency::getTargetClass)
                 .filter(used -> used.getName().startsWith("org.apache.pekko."))
-                .anyMatch(used -> UNMARKED.matcher(used.getName()).matches() || used.isAnnotatedWith(InternalApi.class));
+                .anyMatch(
+                        used -> UNMARKED.matcher(used.getName()).matches() || used.isAnnotatedWith(InternalApi.class));
     }
 }

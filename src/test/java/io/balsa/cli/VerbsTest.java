@@ -306,8 +306,7 @@ final class VerbsTest {
         Result result = clientProcess.run("--config", conf.toString(), "status");
 
         assertThat(result.code()).isEqualTo(6);
-        assertThat(result.err())
-                .startsWith("error: " + conf + ":4 raft.peers.n1 = \"10.0.0.1\" is not an address");
+        assertThat(result.err()).startsWith("error: " + conf + ":4 raft.peers.n1 = \"10.0.0.1\" is not an address");
         assertThat(clientProcess
                         .run("--config", folder.resolve("none.conf").toString(), "status")
                         .code())
