@@ -59,17 +59,24 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-javadoc-plugin</artifactId>
         <configuration>
+          <overview>${project.basedir}/overview.html</overview>
           <sourceFileIncludes>
             <sourceFileInclude>io/balsa/Applied.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/Consistency.java</sourceFileInclude>
+            <sourceFileInclude>io/balsa/LowLevel.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/Raft.java</sourceFileInclude>
+            <sourceFileInclude>io/balsa/client/Admin.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/client/AnswerTooLargeException.java</sourceFileInclude>
+            <sourceFileInclude>io/balsa/client/BalsaClient.java</sourceFileInclude>
+            <sourceFileInclude>io/balsa/client/ClusterStatus.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/client/Connection.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/client/ConnectionSource.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/client/Delivered.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/client/KeptSession.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/client/LogGapException.java</sourceFileInclude>
+            <sourceFileInclude>io/balsa/client/LogSubscription.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/client/MachineClient.java</sourceFileInclude>
+            <sourceFileInclude>io/balsa/client/NodeAdmin.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/client/OutcomeUnknownException.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/client/RaftClient.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/client/RefusedException.java</sourceFileInclude>

@@ -2,7 +2,6 @@ package io.balsa;
 
 import io.balsa.client.Connection;
 import io.balsa.config.host.ActorSystemStarter;
-import io.balsa.protocol.Local;
 import io.balsa.threads.OwnThreads;
 import io.balsa.threads.TimerThread;
 import io.balsa.threads.Waits;

@@ -65,7 +65,10 @@ public final class Admin {
         return change(Members.removing(ids));
     }
 
-    /** Makes a voter the leader (thesis §3.10). The stage completes when it leads. */
+    /**
+     * Makes a voter the leader (thesis §3.10). The stage completes when it leads. A node declines until it has run for
+     * {@code raft.election-timeout.min}.
+     */
     public CompletionStage<Void> transferLeadership(String id) {
         return toLeader(before -> unknownIfUnanswered(direct.transfer(leaderAddress(before), Optional.of(id)))
                 .thenCompose(answer -> {

@@ -26,7 +26,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -56,7 +55,7 @@ public final class Connection implements BalsaClient, AutoCloseable {
     private final Optional<CallbackThread> callbacks;
 
     private final Connection direct;
-    private final AtomicReference<CompletableFuture<Void>> namedMachines = new AtomicReference<>();
+    private final NamedMachineCheck namedMachines = new NamedMachineCheck();
 
     private Connection(
             RequestQueue requestQueue,
@@ -132,7 +131,11 @@ public final class Connection implements BalsaClient, AutoCloseable {
                 requestQueue, new PendingFutures(), client, Optional.empty(), Optional.empty(), Optional.empty());
     }
 
-    /** Returns this connection with a thread for the callbacks of a program. */
+    /**
+     * Returns this connection with a thread for the callbacks of a program.
+     *
+     * @hidden
+     */
     @InternalApi
     public Connection forProgram() {
         return forProgram(system);
@@ -146,6 +149,8 @@ public final class Connection implements BalsaClient, AutoCloseable {
     /**
      * Returns this connection for Balsa's own code: its stages complete on the client's thread, whatever the callbacks
      * of the program do. No code of the program may depend on them.
+     *
+     * @hidden
      */
     @InternalApi
     public Connection direct() {
@@ -155,6 +160,8 @@ public final class Connection implements BalsaClient, AutoCloseable {
     /**
      * Returns a connection over the same client that can be closed by itself, which ends its {@link KeptSession}s and
      * subscriptions. Its requests under way go on.
+     *
+     * @hidden
      */
     @InternalApi
     public Connection share() {
@@ -165,6 +172,8 @@ public final class Connection implements BalsaClient, AutoCloseable {
     /**
      * Begins a request over {@link #direct}, and returns a stage for the program. Refuses the request while too many
      * answers wait for the callbacks of the program.
+     *
+     * @hidden
      */
     @InternalApi
     public <T> CompletionStage<T> request(Supplier<CompletionStage<T>> request) {
@@ -175,7 +184,11 @@ public final class Connection implements BalsaClient, AutoCloseable {
         return handOver(request.get());
     }
 
-    /** Returns a stage for the program. A request that has failed at once does so without another thread. */
+    /**
+     * Returns a stage for the program. A request that has failed at once does so without another thread.
+     *
+     * @hidden
+     */
     @InternalApi
     public <T> CompletionStage<T> handOver(CompletionStage<T> stage) {
         return callbacks.isEmpty() || stage.toCompletableFuture().isCompletedExceptionally()
@@ -183,7 +196,11 @@ public final class Connection implements BalsaClient, AutoCloseable {
                 : callbacks.get().completing(stage);
     }
 
-    /** Returns whether the calling thread runs a callback of a stage of this connection. */
+    /**
+     * Returns whether the calling thread runs a callback of a stage of this connection.
+     *
+     * @hidden
+     */
     @InternalApi
     public boolean isInCallback() {
         return callbacks.filter(CallbackThread::isCurrentThread).isPresent();
@@ -314,7 +331,11 @@ public final class Connection implements BalsaClient, AutoCloseable {
         });
     }
 
-    /** Fails all open and later requests, and ends all sessions. Waits for nothing. */
+    /**
+     * Fails all open and later requests, and ends all sessions. Waits for nothing.
+     *
+     * @hidden
+     */
     @InternalApi
     public void endRequests() {
         requestQueue.close();
@@ -324,6 +345,8 @@ public final class Connection implements BalsaClient, AutoCloseable {
     /**
      * Closes the client's own session when all requests are answered, so that the cluster need not keep it. A later
      * command opens another one.
+     *
+     * @hidden
      */
     @InternalApi
     public CompletionStage<Long> releaseSession() {
@@ -336,8 +359,7 @@ public final class Connection implements BalsaClient, AutoCloseable {
     }
 
     /** Returns how long, by the clock of this machine, a session with this time to live certainly stays open. */
-    @InternalApi
-    public Duration certain(Duration timeToLive) {
+    Duration certain(Duration timeToLive) {
         return requestQueue.settings().certain(timeToLive);
     }
 
@@ -420,29 +442,9 @@ public final class Connection implements BalsaClient, AutoCloseable {
                 .thenApply(Map::values);
     }
 
-    /**
-     * Fails with a {@link RefusedException} unless all nodes know named machines. After a success it does not ask the
-     * cluster again, because a cluster never returns to an older format level.
-     */
+    /** Fails with a {@link RefusedException} unless all nodes know named machines. */
     CompletionStage<Void> requireNamedMachines() {
-        CompletableFuture<Void> known = namedMachines.get();
-        if (known != null && !known.isCompletedExceptionally()) {
-            return known;
-        }
-        CompletableFuture<Void> asked = new CompletableFuture<>();
-        if (!namedMachines.compareAndSet(known, asked)) {
-            return requireNamedMachines();
-        }
-        openSession(Duration.ofSeconds(1)).whenComplete((opened, failure) -> {
-            if (failure == null) {
-                asked.complete(null);
-            } else if (failure.getCause() instanceof OutcomeUnknownException unknown) {
-                asked.completeExceptionally(new UnavailableException(unknown.getMessage())); // no command was sent
-            } else {
-                asked.completeExceptionally(failure);
-            }
-        });
-        return asked;
+        return namedMachines.require(this);
     }
 
     static RefusedException tooOld() {

@@ -1,5 +1,6 @@
 package io.balsa.client;
 
+import io.balsa.LowLevel;
 import io.balsa.model.Entries;
 
 /**
@@ -8,4 +9,5 @@ import io.balsa.model.Entries;
  * @param entries the next entries
  * @param commitIndex commit index of the server that sent them
  */
+@LowLevel
 public record Delivered(Entries entries, long commitIndex) {}

@@ -1,6 +1,7 @@
 package io.balsa.client;
 
 import io.balsa.Applied;
+import io.balsa.LowLevel;
 import io.balsa.client.delivery.Outcome;
 import io.balsa.model.MachineAddress;
 import io.balsa.protocol.reply.ClientReply.SessionOpened;
@@ -35,6 +36,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A lost session never comes back. Open another one.
  */
+@LowLevel
 public final class KeptSession implements AutoCloseable {
     /** The reason with which a session ends when its program closes it. */
     @InternalApi

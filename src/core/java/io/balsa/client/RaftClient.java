@@ -2,6 +2,7 @@ package io.balsa.client;
 
 import io.balsa.Applied;
 import io.balsa.Consistency;
+import io.balsa.LowLevel;
 import io.balsa.client.delivery.Freshness;
 import io.balsa.client.delivery.InFlightRequests;
 import io.balsa.client.delivery.Outcome;
@@ -46,6 +47,7 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
  * block; an actor can pass {@code replyTo::tell}. Commands of one client are applied in the order in which it received
  * them, unless a message is lost or a server fails.
  */
+@LowLevel
 public final class RaftClient extends AbstractBehavior<RaftClient.Command> {
     /** The name to spawn the client with. */
     public static final String NAME = "client";

@@ -1,5 +1,6 @@
 package io.balsa.client;
 
+import io.balsa.LowLevel;
 import io.balsa.client.delivery.Outcome;
 
 /** The request was refused and not carried out. Repeating it will not help. */
@@ -11,6 +12,8 @@ public final class RefusedException extends RuntimeException {
         this.refusal = refusal;
     }
 
+    /** Returns the kind of the refusal. */
+    @LowLevel
     public Outcome.Refusal refusal() {
         return refusal;
     }

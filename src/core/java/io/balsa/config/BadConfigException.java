@@ -1,6 +1,7 @@
 package io.balsa.config;
 
 import com.typesafe.config.ConfigOrigin;
+import io.balsa.LowLevel;
 import java.util.List;
 import org.apache.pekko.annotation.InternalApi;
 
@@ -8,6 +9,7 @@ import org.apache.pekko.annotation.InternalApi;
  * A configuration with which a node cannot start. The node's process then ends with exit code 6. The message lists
  * every problem on a line of its own, with file and line number.
  */
+@LowLevel
 public final class BadConfigException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

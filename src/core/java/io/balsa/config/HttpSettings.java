@@ -1,5 +1,6 @@
 package io.balsa.config;
 
+import io.balsa.LowLevel;
 import io.balsa.model.HostName;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -22,6 +23,7 @@ import org.apache.pekko.annotation.InternalApi;
  * @param embedded {@code raft.http.embedded}: whether a node inside another program serves HTTP too
  * @param peers {@code raft.http.peers}: the HTTP addresses of members, by name, as {@code HOST:PORT}
  */
+@LowLevel
 public record HttpSettings(
         boolean enabled,
         String host,

@@ -2,6 +2,7 @@ package io.balsa.config;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigValueFactory;
+import io.balsa.LowLevel;
 import io.balsa.model.PeerAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,6 +21,7 @@ import org.apache.pekko.annotation.InternalApi;
  * @param actorSystemConfig the whole configuration, for {@code ActorSystem.create}: with everything that a node needs
  *     from Pekko, with TLS if it is on, and with host and port of the node's own peer address
  */
+@LowLevel
 public record NodeConfig(
         Settings settings,
         ClientSettings client,

@@ -6,6 +6,7 @@ import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigOrigin;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueFactory;
+import io.balsa.LowLevel;
 import io.balsa.config.file.UnexpandedPath;
 import io.balsa.model.HostName;
 import io.balsa.model.NodeId;
@@ -26,6 +27,7 @@ import org.apache.pekko.annotation.InternalApi;
  * <p>Pekko's defaults are in a {@code reference.conf}, like Balsa's, and the class path decides which of two such files
  * has priority. So this class puts Balsa's values above Pekko's defaults, and below everything that the user has set.
  */
+@LowLevel
 public final class PekkoSettings {
     private static final String TICK = "pekko.scheduler.tick-duration";
     private static final int TICKS_IN_A_HEARTBEAT = 20;

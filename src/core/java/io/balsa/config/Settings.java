@@ -1,5 +1,6 @@
 package io.balsa.config;
 
+import io.balsa.LowLevel;
 import io.balsa.model.Configuration;
 import io.balsa.model.NodeId;
 import java.nio.file.Path;
@@ -18,6 +19,7 @@ import org.apache.pekko.annotation.InternalApi;
  * @param dataDir {@code raft.data-dir}/node-id/group
  * @param tls {@code raft.tls.enabled}: whether the actor system's transport must use TLS
  */
+@LowLevel
 public record Settings(
         String clusterId,
         String group,

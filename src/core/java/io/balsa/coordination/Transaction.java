@@ -69,7 +69,11 @@ public final class Transaction {
         return committing().start();
     }
 
-    /** Does {@link #commit} to its end, also when the thread is interrupted. The thread keeps the interrupt. */
+    /**
+     * Does {@link #commit} to its end, also when the thread is interrupted. The thread keeps the interrupt.
+     *
+     * @hidden
+     */
     @InternalApi
     public boolean commitUninterruptibly() {
         return committing().awaitUninterruptibly();

@@ -1,5 +1,6 @@
 package io.balsa.kv;
 
+import io.balsa.LowLevel;
 import io.balsa.machine.codec.ByteReader;
 import io.balsa.machine.codec.ByteWriter;
 import io.balsa.model.FormatLevel;
@@ -12,6 +13,7 @@ import org.apache.pekko.annotation.InternalApi;
  * components of the record in their order, the last one without a length. A list is encoded as its size, then its
  * elements.
  */
+@LowLevel
 public sealed interface KvCommand {
     /** Largest size of a key in bytes. A key has at least one byte. */
     int MAX_KEY_BYTES = 4 * 1024;

@@ -1,5 +1,6 @@
 package io.balsa.kv;
 
+import io.balsa.LowLevel;
 import io.balsa.machine.codec.ByteReader;
 import io.balsa.machine.codec.ByteWriter;
 import io.balsa.model.FormatLevel;
@@ -8,6 +9,7 @@ import java.util.Optional;
 import org.apache.pekko.annotation.InternalApi;
 
 /** A query to the key-value machine, which changes nothing. It is encoded like a {@link KvCommand}. */
+@LowLevel
 public sealed interface KvQuery {
 
     /** Reads a value. Answered with the value, or {@code NOT_FOUND}. */

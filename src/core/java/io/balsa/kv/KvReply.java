@@ -1,5 +1,6 @@
 package io.balsa.kv;
 
+import io.balsa.LowLevel;
 import io.balsa.machine.codec.ByteReader;
 import io.balsa.machine.codec.ByteWriter;
 import java.nio.ByteBuffer;
@@ -12,6 +13,7 @@ import java.util.zip.CRC32C;
  *
  * @param body depends on the command or query; empty unless the status is {@link Status#OK}
  */
+@LowLevel
 public record KvReply(Status status, byte[] body) {
     /** Encoded replies without a body, one for each status. They are shared. */
     private static final byte[][] WITHOUT_BODY = withoutBody();

@@ -1,5 +1,6 @@
 package io.balsa.lock;
 
+import io.balsa.LowLevel;
 import io.balsa.machine.codec.ByteReader;
 import io.balsa.machine.codec.ByteWriter;
 
@@ -15,6 +16,7 @@ import io.balsa.machine.codec.ByteWriter;
  * <p>A command is encoded as the version of the format, the kind, and the components of the record in their order. A
  * value, which is always the last one, has no length.
  */
+@LowLevel
 public sealed interface LockCommand {
     /** Largest size of a name in bytes of UTF-8. */
     int MAX_NAME_BYTES = 4 * 1024;

@@ -1,5 +1,6 @@
 package io.balsa.lock;
 
+import io.balsa.LowLevel;
 import io.balsa.lock.LockCommand.Acquire;
 import io.balsa.lock.LockCommand.Announce;
 import io.balsa.lock.LockCommand.Release;
@@ -26,6 +27,7 @@ import java.util.function.Consumer;
  * <p>It applies {@link LockCommand}s and answers {@link LockQuery}s. Invalid bytes get a {@link LockReply} with {@code
  * MALFORMED}, and the same one on every server. What a session holds ends with the session; nothing else expires.
  */
+@LowLevel
 public final class LockMachine implements SessionMachine, Watchable, Freezable {
     private final NameChanges changes = new NameChanges();
     private LockTable table = new LockTable(changes);

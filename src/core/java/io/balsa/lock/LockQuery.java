@@ -1,5 +1,6 @@
 package io.balsa.lock;
 
+import io.balsa.LowLevel;
 import io.balsa.machine.codec.ByteReader;
 import io.balsa.machine.codec.ByteWriter;
 import java.util.Optional;
@@ -8,6 +9,7 @@ import java.util.Optional;
  * A query to the lock machine, which changes nothing. It is encoded like a {@link LockCommand}, and its constructors
  * check names in the same way. The answer to an invalid query is a {@link LockReply} with {@code MALFORMED}.
  */
+@LowLevel
 public sealed interface LockQuery {
 
     /**

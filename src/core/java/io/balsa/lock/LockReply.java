@@ -1,5 +1,6 @@
 package io.balsa.lock;
 
+import io.balsa.LowLevel;
 import io.balsa.machine.codec.ByteReader;
 import io.balsa.machine.codec.ByteWriter;
 
@@ -10,6 +11,7 @@ import io.balsa.machine.codec.ByteWriter;
  * @param fence the fence of the hold when it is {@link Status#GRANTED}; otherwise 0
  * @param count depends on the status; 0 for those that do not mention it
  */
+@LowLevel
 public record LockReply(Status status, long fence, int count) {
 
     /** The result of a command or query. The numbers are used in encoded replies. */

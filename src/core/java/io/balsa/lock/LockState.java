@@ -1,5 +1,6 @@
 package io.balsa.lock;
 
+import io.balsa.LowLevel;
 import io.balsa.lock.LockReply.Status;
 import io.balsa.machine.codec.ByteReader;
 import io.balsa.machine.codec.ByteWriter;
@@ -17,6 +18,7 @@ import java.util.Optional;
  * @param waitingCount the number of all owners in the queue
  * @param fence the fence of the newest holder; 0 when the name is free
  */
+@LowLevel
 public record LockState(
         String name,
         int limit,

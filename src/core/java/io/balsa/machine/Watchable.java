@@ -1,5 +1,6 @@
 package io.balsa.machine;
 
+import io.balsa.LowLevel;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -7,6 +8,7 @@ import java.util.function.BooleanSupplier;
  * client that sends a query with a time to wait gets the answer as soon as the state has changed in the way that it
  * waits for, or when the time is over.
  */
+@LowLevel
 public interface Watchable extends StateMachine {
 
     /**

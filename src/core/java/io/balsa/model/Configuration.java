@@ -1,5 +1,6 @@
 package io.balsa.model;
 
+import io.balsa.LowLevel;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Map;
@@ -25,6 +26,7 @@ import java.util.function.ToLongFunction;
  *     one here was among the first members; each server accepts it only with the folder that it first saw it with.
  * @param formatLevel what every member can read; see {@link FormatLevel}
  */
+@LowLevel
 public record Configuration(
         SortedMap<NodeId, String> members,
         SortedSet<NodeId> voters,

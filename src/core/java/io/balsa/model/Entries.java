@@ -1,5 +1,6 @@
 package io.balsa.model;
 
+import io.balsa.LowLevel;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -15,6 +16,7 @@ import java.util.function.BiConsumer;
  * <p>The same bytes go to the leader's disk, to every follower and to the followers' disks. An entry is decoded only
  * when it is needed. Parts of a block share its bytes.
  */
+@LowLevel
 public final class Entries implements Iterable<LogEntry> {
     public static final Entries EMPTY = new Entries(ByteBuffer.allocate(0), new int[] {0}, 0, 0);
 

@@ -1,6 +1,9 @@
 package io.balsa.model;
 
+import io.balsa.LowLevel;
+
 /** The content of an entry. Each kind has a number that is part of the format on the wire and on disk. */
+@LowLevel
 public sealed interface Payload {
 
     /** The first entry of every leader's term. When it is committed, so are all entries before it (§8, §5.4.2). */

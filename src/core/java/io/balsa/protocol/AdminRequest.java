@@ -1,6 +1,7 @@
 package io.balsa.protocol;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
+import io.balsa.LowLevel;
 import io.balsa.protocol.reply.AdminReply;
 import java.util.Collection;
 import java.util.List;
@@ -14,6 +15,7 @@ import org.apache.pekko.actor.typed.ActorRef;
  * The requests of operators to one server: about its state, its log and its snapshots, and, if it leads, for another
  * leader or other members.
  */
+@LowLevel
 public sealed interface AdminRequest extends RaftMessage {
     Target target();
 

@@ -1,5 +1,6 @@
 package io.balsa.protocol;
 
+import io.balsa.LowLevel;
 import io.balsa.protocol.reply.ClientReply;
 import org.apache.pekko.actor.typed.ActorRef;
 
@@ -9,6 +10,7 @@ import org.apache.pekko.actor.typed.ActorRef;
  * @param ref for small answers
  * @param bulk for answers above {@link #SMALL} bytes; its path is listed in {@code large-message-destinations}
  */
+@LowLevel
 public record Client(ActorRef<ClientReply> ref, ActorRef<ClientReply> bulk) {
     /** The largest message, in bytes, that may share a connection with heartbeats. */
     public static final int SMALL = 64 * 1024;

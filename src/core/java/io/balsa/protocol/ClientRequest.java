@@ -1,6 +1,7 @@
 package io.balsa.protocol;
 
 import io.balsa.Consistency;
+import io.balsa.LowLevel;
 import io.balsa.protocol.reply.ClientReply;
 import java.time.Duration;
 import java.util.Objects;
@@ -13,6 +14,7 @@ import org.apache.pekko.annotation.InternalApi;
  *
  * <p>A server that cannot serve a request answers with {@link ClientReply.Rejected}; it never drops a request silently.
  */
+@LowLevel
 public sealed interface ClientRequest extends RaftMessage {
     /**
      * The bytes by which a command may exceed {@code raft.max-command-size}. That setting limits the value that users

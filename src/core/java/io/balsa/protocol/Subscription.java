@@ -1,5 +1,6 @@
 package io.balsa.protocol;
 
+import io.balsa.LowLevel;
 import io.balsa.model.Entries;
 import io.balsa.protocol.reply.ClientReply;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -8,6 +9,7 @@ import org.apache.pekko.actor.typed.ActorRef;
  * The stream of committed entries to a subscriber: in order, without gaps, and with a limited number of unconfirmed
  * bytes in flight.
  */
+@LowLevel
 public final class Subscription {
     private Subscription() {}
 

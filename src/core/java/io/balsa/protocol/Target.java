@@ -1,11 +1,13 @@
 package io.balsa.protocol;
 
+import io.balsa.LowLevel;
 import io.balsa.model.Sender;
 
 /**
  * The cluster and group that a client wants to reach. A client that does not know them leaves them empty; it can then
  * only ask servers about themselves.
  */
+@LowLevel
 public record Target(String cluster, String group) {
     /**
      * @throws IllegalArgumentException when one of them is longer than {@link Sender#LONGEST_ID} or contains a control

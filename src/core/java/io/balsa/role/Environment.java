@@ -1,5 +1,6 @@
 package io.balsa.role;
 
+import io.balsa.LowLevel;
 import io.balsa.config.ActorSystemCheck;
 import io.balsa.config.Settings;
 import io.balsa.machine.NamedMachines;
@@ -37,6 +38,7 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
  * @param observer is called when the server has recovered
  * @param trace records what the server does; {@link Trace#NONE} costs nothing
  */
+@LowLevel
 public record Environment(
         Settings settings,
         Disk disk,

@@ -1,5 +1,6 @@
 package io.balsa.role;
 
+import io.balsa.LowLevel;
 import io.balsa.machine.AppliedIndex;
 import io.balsa.measure.Measures;
 import io.balsa.model.NodeId;
@@ -9,6 +10,7 @@ import java.util.Optional;
  * What one server is doing, for any thread to read at any time. Two values that are read one after the other may be of
  * different moments.
  */
+@LowLevel
 public final class NodeView {
     private final AppliedIndex applied = new AppliedIndex();
     private final Measures measures = new Measures();

@@ -1,5 +1,6 @@
 package io.balsa.role;
 
+import io.balsa.LowLevel;
 import io.balsa.config.Settings;
 import io.balsa.journal.Journal;
 import io.balsa.journal.LogReader;
@@ -32,6 +33,7 @@ import org.slf4j.helpers.NOPLogger;
  * {@code raft.node-dispatcher}. The actor fails when its disk fails, is damaged or belongs to another server, and when
  * an invariant is violated. The parent must watch it and end the process.
  */
+@LowLevel
 public final class RaftNode {
     /** The name under which peers and clients look for the actor. */
     public static final String NAME = "raft";

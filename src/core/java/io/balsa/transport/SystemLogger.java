@@ -1,5 +1,6 @@
 package io.balsa.transport;
 
+import io.balsa.LowLevel;
 import io.balsa.tls.RateLimitedLogger;
 import org.apache.pekko.event.Logging;
 import org.apache.pekko.event.slf4j.Slf4jLogger;
@@ -13,6 +14,7 @@ import scala.runtime.BoxedUnit;
  *
  * <p>Also reports a quarantine, because {@link LinkLogFilter} removes Artery's own warning with all its others.
  */
+@LowLevel
 public final class SystemLogger extends Slf4jLogger {
     private static final String ADVICE_SOURCE = "org.apache.pekko.remote.RemoteActorRefProvider";
 

@@ -1,7 +1,7 @@
 package io.balsa.cli;
 
-import io.balsa.model.PeerAddress;
 import io.balsa.config.PeerList;
+import io.balsa.model.PeerAddress;
 import io.balsa.protocol.AdminRequest.Members;
 import io.balsa.protocol.reply.AdminReply.MembersChanged;
 import io.balsa.show.Answer;

@@ -12,6 +12,7 @@ import io.balsa.show.MemberList;
 import io.balsa.threads.TimerThread;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

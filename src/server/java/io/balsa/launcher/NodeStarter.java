@@ -5,8 +5,6 @@ import io.balsa.config.InstalledFile;
 import io.balsa.config.NodeConfig;
 import io.balsa.config.Settings;
 import io.balsa.coordination.CoordinationMachines;
-import io.balsa.http.EventListener;
-import io.balsa.http.HttpServer;
 import io.balsa.http.HttpServerProvider;
 import io.balsa.kv.KeyValueMachine;
 import io.balsa.node.Guardian;

@@ -1,6 +1,7 @@
 package io.balsa.architecture;
 
 import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.equivalentTo;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
@@ -25,6 +26,7 @@ import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
+import io.balsa.LowLevel;
 import io.balsa.Raft;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -42,7 +44,7 @@ final class ArchitectureTest {
 
     /**
      * Each package with the packages that it may import. Every package may also import itself, {@code model}, {@code
-     * threads}, and the {@link #FRONT_DOOR}. A nested package has its own rules: the verbs for the folder of a stopped
+     * threads}, and the {@link #SHARED_VALUES}. A nested package has its own rules: the verbs for the folder of a stopped
      * node do not use the cluster, and they are the only verbs that use the storage.
      */
     private static final Map<String, List<String>> ALLOWED_IMPORTS = Map.ofEntries(
@@ -113,11 +115,11 @@ final class ArchitectureTest {
     private static final List<String> ENTRY_POINTS = List.of("io.balsa", "io.balsa.launcher..", "io.balsa.pekko..");
 
     /**
-     * The values and interfaces in {@code io.balsa}, which every package may use. The other classes there are {@link
+     * The values and annotations in {@code io.balsa}, which every package may use. The other classes there are {@link
      * Raft} and its package-private parts, which may use every package.
      */
-    private static final DescribedPredicate<JavaClass> FRONT_DOOR = DescribedPredicate.describe(
-            "belong to the front door",
+    private static final DescribedPredicate<JavaClass> SHARED_VALUES = DescribedPredicate.describe(
+            "are the values in io.balsa",
             type -> type.getPackageName().equals("io.balsa")
                     && outermost(type).getModifiers().contains(JavaModifier.PUBLIC)
                     && !outermost(type).isEquivalentTo(Raft.class));
@@ -126,7 +128,7 @@ final class ArchitectureTest {
     private static final class Packages implements SliceAssignment {
         @Override
         public SliceIdentifier getIdentifierOf(JavaClass type) {
-            return SliceIdentifier.of(FRONT_DOOR.test(type) ? "front door" : type.getPackageName());
+            return SliceIdentifier.of(SHARED_VALUES.test(type) ? "values" : type.getPackageName());
         }
 
         @Override
@@ -165,14 +167,14 @@ final class ArchitectureTest {
                             ALLOWED_IMPORTS.keySet().stream().map(ArchitectureTest::room))
                     .toArray(String[]::new));
 
-    /** The annotation for internal classes is ignored, because it does not exist at run time. */
+    /** The annotations for internal and low-level classes are ignored, because they do not exist at run time. */
     @ArchTest
     static final ArchRule modelIsPlainJava = classes()
             .that()
             .resideInAPackage("io.balsa.model..")
             .should()
-            .onlyDependOnClassesThat(
-                    resideInAnyPackage("java..", "io.balsa.model..").or(equivalentTo(InternalApi.class)));
+            .onlyDependOnClassesThat(resideInAnyPackage("java..", "io.balsa.model..")
+                    .or(belongToAnyOf(InternalApi.class, LowLevel.class)));
 
     @ArchTest
     static final ArchRule modelAndStorageNeverSeePekko = noClasses()
@@ -229,7 +231,7 @@ final class ArchitectureTest {
                 .should()
                 .dependOnClassesThat(resideInAPackage("io.balsa..")
                         .and(not(resideInAnyPackage(open)))
-                        .and(not(FRONT_DOOR)))
+                        .and(not(SHARED_VALUES)))
                 .as(room + " imports only itself, model, threads and " + doors);
     }
 

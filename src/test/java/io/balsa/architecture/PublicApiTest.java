@@ -66,7 +66,10 @@ final class PublicApiTest {
 
     /** Returns the supertypes of a class, and the abstract methods that a program must implement. */
     private static Stream<String> kinds(JavaClass type) {
-        Stream<String> above = Stream.concat(type.getRawSuperclass().stream(), type.getRawInterfaces().stream())
+        Stream<JavaClass> interfaces = type.getAllRawInterfaces().stream()
+                .filter(other -> type.getRawInterfaces().contains(other)
+                        || other.getPackageName().startsWith("io.balsa"));
+        Stream<String> above = Stream.concat(type.getRawSuperclass().stream(), interfaces)
                 .filter(other -> isKnown(other) && !OF_THE_LANGUAGE.contains(other.getName()))
                 .map(other -> "is a " + other.getName());
         boolean closed = !type.isInterface() || type.reflect().isSealed();
@@ -87,7 +90,7 @@ final class PublicApiTest {
         return member instanceof Executable code ? code.toGenericString() : ((Field) member).toGenericString();
     }
 
-    private static boolean isPublic(JavaClass type) {
+    static boolean isPublic(JavaClass type) {
         return isOpen(type.getModifiers())
                 && !type.isAnnotatedWith(InternalApi.class)
                 && !type.getPackage().isAnnotatedWith(InternalApi.class)

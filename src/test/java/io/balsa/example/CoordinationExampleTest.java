@@ -19,7 +19,6 @@ import io.balsa.coordination.shedlock.BalsaLockProvider;
 import io.balsa.it.fixture.Ports;
 import io.balsa.kv.KeyValueMachine;
 import io.balsa.machine.NamedMachines;
-import io.balsa.protocol.Target;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -11,7 +11,6 @@ import io.balsa.client.Connection;
 import io.balsa.client.KeptSession;
 import io.balsa.config.NodeConfig;
 import io.balsa.it.fixture.Ports;
-import io.balsa.protocol.Target;
 import io.balsa.role.Environment;
 import io.balsa.role.NodeView;
 import io.balsa.role.RaftNode;
@@ -120,7 +119,8 @@ final class DoorCrashTest {
     // end crash
 
     private Connection connect() {
-        return Connection.open(ConfigFactory.parseString("raft.client.timeout = 30 s").withFallback(settings(1)));
+        return Connection.open(
+                ConfigFactory.parseString("raft.client.timeout = 30 s").withFallback(settings(1)));
     }
 
     private Config settings(int number) {

@@ -90,7 +90,8 @@ final class DeprecatedMethodsTest {
         assertThat(join(connection.transfer(address, Optional.of("node-1"))).refusal())
                 .isEmpty();
         assertThat(join(connection.snapshot(address)).last())
-                .isEqualTo(join(connection.snapshots(address)).snapshots().get(0).last());
+                .isEqualTo(
+                        join(connection.snapshots(address)).snapshots().get(0).last());
         assertThat(join(connection.changeMembers(address, Members.removing("node-9")))
                         .refusal())
                 .contains(MembersChanged.Refusal.NOT_A_MEMBER);

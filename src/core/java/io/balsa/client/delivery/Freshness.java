@@ -1,6 +1,7 @@
 package io.balsa.client.delivery;
 
 import io.balsa.Consistency;
+import io.balsa.LowLevel;
 import io.balsa.protocol.ClientRequest;
 import java.time.Duration;
 
@@ -12,6 +13,7 @@ import java.time.Duration;
  * @param anywhere whether any server may give a linearizable answer, after asking the leader up to which index it must
  *     have applied; if false, only the leader answers
  */
+@LowLevel
 public record Freshness(Consistency consistency, long maxAgeMillis, boolean anywhere) {
 
     /**

@@ -1,5 +1,6 @@
 package io.balsa.client.delivery;
 
+import io.balsa.LowLevel;
 import io.balsa.protocol.reply.WithheldReply;
 import java.util.OptionalLong;
 
@@ -8,6 +9,7 @@ import java.util.OptionalLong;
  *
  * @param <T> type of the answer
  */
+@LowLevel
 public sealed interface Outcome<T> {
 
     /** The request was carried out. */

@@ -1,6 +1,9 @@
 package io.balsa.config.host;
 
+import io.balsa.LowLevel;
+
 /** This machine does not have the address to listen at, or cannot resolve its name. It may work later. */
+@LowLevel
 public final class MissingAddressException extends RuntimeException {
     MissingAddressException(String message) {
         super(message);

@@ -1,6 +1,7 @@
 package io.balsa.config.system;
 
 import com.fasterxml.jackson.databind.cfg.PackageVersion;
+import io.balsa.LowLevel;
 import java.util.function.Supplier;
 import org.apache.pekko.Version;
 import org.apache.pekko.annotation.InternalApi;
@@ -11,6 +12,7 @@ import scala.util.Properties;
  * self-test, or a library on the class path lacks a class or method that another one needs. The message has the
  * versions.
  */
+@LowLevel
 public final class IncompatibleLibrariesException extends IllegalStateException {
     private static final long serialVersionUID = 1;
 

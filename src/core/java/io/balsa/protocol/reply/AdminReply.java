@@ -1,6 +1,7 @@
 package io.balsa.protocol.reply;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
+import io.balsa.LowLevel;
 import io.balsa.model.Entries;
 import io.balsa.model.EntryId;
 import java.util.List;
@@ -8,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** The answers of servers to operators. */
+@LowLevel
 public sealed interface AdminReply {
     long request();
 

@@ -2,9 +2,11 @@ package io.balsa.protocol.reply;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.balsa.Consistency;
+import io.balsa.LowLevel;
 import java.util.Optional;
 
 /** The answers of servers to clients. */
+@LowLevel
 public sealed interface ClientReply {
     long request();
 

@@ -8,7 +8,6 @@ import io.balsa.show.Answer;
 import io.balsa.show.Table;
 import io.balsa.storage.CorruptionException;
 import io.balsa.storage.HardState;
-import io.balsa.storage.Storage;
 import io.balsa.storage.offline.FolderCheck;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;

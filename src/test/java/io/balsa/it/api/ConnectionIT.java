@@ -57,7 +57,7 @@ final class ConnectionIT {
     void commandsAndQueriesFindTheLeader() {
         for (int i = 1; i <= 10; i++) {
             join(connection.submit(new byte[] {1}));
-            assertThat(EmbeddedCluster.number(join(connection.read(new byte[0]).thenApply(Applied::reply))))
+            assertThat(EmbeddedCluster.number(join(connection.read(new byte[0])).reply()))
                     .isEqualTo(i);
         }
     }
@@ -73,7 +73,7 @@ final class ConnectionIT {
             }
         }
 
-        assertThat(EmbeddedCluster.number(join(connection.read(new byte[0]).thenApply(Applied::reply))))
+        assertThat(EmbeddedCluster.number(join(connection.read(new byte[0])).reply()))
                 .isEqualTo(1);
         join(connection.closeSession(session));
         assertThatThrownBy(() -> join(connection.submit(session, 2, new byte[] {1})))
@@ -95,6 +95,19 @@ final class ConnectionIT {
                             .index())
                     .isEqualTo(index);
         }
+    }
+
+    /** A node declines until it has run for an election timeout, which the test cannot see from outside. */
+    @Test
+    void theLeadershipMovesToTheNamedNode() {
+        int next = (cluster.all().indexOf(cluster.leader()) + 1) % 3;
+
+        cluster.await(() -> join(connection
+                .admin()
+                .transferLeadership("node-" + (next + 1))
+                .handle((moved, declined) -> declined == null)));
+
+        assertThat(cluster.all().get(next).isLeader()).isTrue();
     }
 
     @Test

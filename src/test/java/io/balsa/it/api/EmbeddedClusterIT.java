@@ -76,7 +76,7 @@ final class EmbeddedClusterIT {
         for (int i = 1; i <= 20; i++) {
             join(cluster.all().get(i % 3).submit(new byte[] {1}));
             Raft other = cluster.all().get((i + 1) % 3);
-            byte[] count = join(other.read(new byte[0]).thenApply(Applied::reply));
+            byte[] count = join(other.read(new byte[0])).reply();
             assertThat(EmbeddedCluster.number(count)).isEqualTo(i);
         }
     }
@@ -102,7 +102,7 @@ final class EmbeddedClusterIT {
                             .send(get, BodyHandlers.ofString())
                             .body())
                     .contains("\"code\":\"other-machine\"", "\"outcome\":\"none\"");
-            byte[] count = join(serving.all().get(0).read(new byte[0]).thenApply(Applied::reply));
+            byte[] count = join(serving.all().get(0).read(new byte[0])).reply();
             assertThat(EmbeddedCluster.number(count)).isZero();
         }
     }
@@ -140,7 +140,7 @@ final class EmbeddedClusterIT {
         for (Raft raft : cluster.all()) {
             cluster.await(() -> raft.appliedIndex() >= index);
             assertThat(EmbeddedCluster.number(
-                            join(raft.read(new byte[0], Consistency.STALE).thenApply(Applied::reply))))
+                            join(raft.read(new byte[0], Consistency.STALE)).reply()))
                     .isEqualTo(1);
         }
     }
@@ -171,7 +171,7 @@ final class EmbeddedClusterIT {
         Set<Long> indexes =
                 futures.stream().map(future -> future.join().index()).collect(Collectors.toSet());
         assertThat(indexes).hasSize(threads * each);
-        byte[] count = join(cluster.all().get(0).read(new byte[0]).thenApply(Applied::reply));
+        byte[] count = join(cluster.all().get(0).read(new byte[0])).reply();
         assertThat(EmbeddedCluster.number(count)).isEqualTo((long) threads * each);
     }
 
@@ -191,7 +191,7 @@ final class EmbeddedClusterIT {
             sent++;
         }
 
-        byte[] count = join(other.read(new byte[0]).thenApply(Applied::reply));
+        byte[] count = join(other.read(new byte[0])).reply();
         assertThat(EmbeddedCluster.number(count)).isEqualTo(sent + 1);
     }
 
@@ -215,7 +215,7 @@ final class EmbeddedClusterIT {
                 .cause()
                 .isInstanceOfAny(UnavailableException.class, OutcomeUnknownException.class);
         assertThat(EmbeddedCluster.number(
-                        join(last.read(new byte[0], Consistency.STALE).thenApply(Applied::reply))))
+                        join(last.read(new byte[0], Consistency.STALE)).reply()))
                 .isLessThanOrEqualTo(2);
     }
 
@@ -226,7 +226,7 @@ final class EmbeddedClusterIT {
         cluster.reopen();
 
         Raft first = cluster.all().get(0);
-        byte[] count = join(first.read(new byte[0]).thenApply(Applied::reply));
+        byte[] count = join(first.read(new byte[0])).reply();
         assertThat(EmbeddedCluster.number(count)).isEqualTo(1);
         assertThat(first.appliedIndex()).isGreaterThanOrEqualTo(index);
     }

@@ -7,7 +7,6 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import io.balsa.Applied;
 import io.balsa.Raft;
 import io.balsa.it.fixture.EmbeddedCluster;
 import io.balsa.it.fixture.Waiting;
@@ -60,7 +59,7 @@ final class EmbeddedLogIT {
             for (int i = 0; i < REQUESTS; i++) {
                 Raft raft = cluster.all().get(i % 3);
                 Waiting.join(raft.submit(secret));
-                Waiting.join(raft.read(secret).thenApply(Applied::reply));
+                Waiting.join(raft.read(secret)).reply();
             }
             added += said().size();
         }

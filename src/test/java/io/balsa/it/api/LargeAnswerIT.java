@@ -78,7 +78,7 @@ final class LargeAnswerIT {
                         .isPositive())
                 .hasMessageContaining("it was applied at index")
                 .hasMessageContaining(TOO_LARGE + " bytes");
-        assertThat(ByteBuffer.wrap(join(client.read(request(Integer.BYTES)).thenApply(Applied::reply)))
+        assertThat(ByteBuffer.wrap(join(client.read(request(Integer.BYTES))).reply())
                         .getInt())
                 .as("commands applied")
                 .isEqualTo(1);
@@ -114,8 +114,7 @@ final class LargeAnswerIT {
     @Test
     void withinTheProcessThereIsNoLimit() {
         assertThat(join(raft.submit(request(TOO_LARGE))).reply()).hasSize(TOO_LARGE);
-        assertThat(join(raft.read(request(TOO_LARGE)).thenApply(Applied::reply)))
-                .hasSize(TOO_LARGE);
+        assertThat(join(raft.read(request(TOO_LARGE))).reply()).hasSize(TOO_LARGE);
     }
 
     private static byte[] request(int size) {

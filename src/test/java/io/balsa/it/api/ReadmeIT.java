@@ -12,8 +12,6 @@ import io.balsa.it.fixture.Ports;
 import io.balsa.it.fixture.Shell;
 import io.balsa.kv.KeyValueMachine;
 import java.io.IOException;
-import io.balsa.it.fixture.EmbeddedCluster.Counter;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

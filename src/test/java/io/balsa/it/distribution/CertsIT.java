@@ -2,10 +2,10 @@ package io.balsa.it.distribution;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.it.fixture.Shell;
 import io.balsa.tls.CertificateIdentity;
 import io.balsa.tls.KeyFiles;
 import io.balsa.tls.TlsSettings;
-import io.balsa.it.fixture.Shell;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;

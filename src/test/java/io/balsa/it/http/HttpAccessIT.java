@@ -3,15 +3,15 @@ package io.balsa.it.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.balsa.it.fixture.HttpNodes.Answer;
-import io.balsa.tls.ReloadedFiles;
 import io.balsa.it.fixture.HttpNodes;
+import io.balsa.it.fixture.HttpNodes.Answer;
 import io.balsa.it.fixture.LogLines;
 import io.balsa.it.fixture.RawHttp;
 import io.balsa.it.fixture.TlsClient;
 import io.balsa.it.fixture.Waiting;
 import io.balsa.model.FormatLevel;
 import io.balsa.tls.CertificateAuthority;
+import io.balsa.tls.ReloadedFiles;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;

@@ -8,12 +8,12 @@ import io.balsa.Consistency;
 import io.balsa.client.LogGapException;
 import io.balsa.client.RefusedException;
 import io.balsa.client.UnavailableException;
-import io.balsa.model.PeerAddress;
 import io.balsa.it.fixture.EmbeddedCluster;
 import io.balsa.it.fixture.PekkoApplications;
 import io.balsa.it.fixture.Relays;
 import io.balsa.it.fixture.Waiting;
 import io.balsa.model.LogEntry;
+import io.balsa.model.PeerAddress;
 import io.balsa.pekko.Balsa;
 import io.balsa.pekko.BalsaMessages;
 import io.balsa.pekko.BalsaMessages.Committed;
@@ -218,7 +218,7 @@ final class ActorsAndStreamsIT {
         assertThat(indexes)
                 .isEqualTo(LongStream.rangeClosed(1, indexes.size()).boxed().toList());
         assertThat(EmbeddedCluster.number(
-                        Waiting.join(balsa.connection().read(ECHO).thenApply(Applied::reply))))
+                        Waiting.join(balsa.connection().read(ECHO)).reply()))
                 .isEqualTo(1503);
     }
 

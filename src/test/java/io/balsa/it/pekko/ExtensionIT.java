@@ -3,7 +3,6 @@ package io.balsa.it.pekko;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.Applied;
 import io.balsa.Raft;
 import io.balsa.config.BadConfigException;
 import io.balsa.coordination.Coordination;
@@ -192,6 +191,6 @@ final class ExtensionIT {
 
     private static long count(Balsa balsa) {
         return EmbeddedCluster.number(
-                Waiting.join(balsa.connection().read(COMMAND).thenApply(Applied::reply)));
+                Waiting.join(balsa.connection().read(COMMAND)).reply());
     }
 }

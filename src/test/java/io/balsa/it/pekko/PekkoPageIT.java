@@ -1,11 +1,10 @@
 package io.balsa.it.pekko;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.coordination.Coordination;
 import com.typesafe.config.ConfigFactory;
 import io.balsa.Applied;
+import io.balsa.coordination.Coordination;
 import io.balsa.it.fixture.JavaPrograms;
 import io.balsa.it.fixture.PekkoApplications;
 import io.balsa.it.fixture.Ports;

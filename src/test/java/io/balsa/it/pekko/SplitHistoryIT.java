@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.balsa.model.PeerAddress;
 import io.balsa.it.fixture.LogLines;
 import io.balsa.it.fixture.NodeProcesses;
 import io.balsa.it.fixture.PekkoApplications;
 import io.balsa.it.fixture.Ports;
 import io.balsa.it.fixture.Relays;
 import io.balsa.it.fixture.Waiting;
+import io.balsa.model.PeerAddress;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
