@@ -1,10 +1,11 @@
 /**
  * Raft for Apache Pekko: a replicated log and state machine as an actor cluster.
  *
- * <p>Programs begin with {@link io.balsa.client.BalsaClient}: {@code submit}, {@code read}, {@code subscribe}, {@code admin()} and
- * {@code machine(name)}. Three classes implement it: {@link io.balsa.Raft} (a node in the program's process), {@code
- * client.Connection} (a cluster elsewhere) and {@code client.MachineClient} (one named machine). A state machine
- * implements {@code machine.StateMachine}; locks, elections and shared values are in {@code coordination.Coordination}.
+ * <p>Programs begin with {@link io.balsa.client.BalsaClient}: {@code submit}, {@code read}, {@code subscribe}, {@code
+ * admin()} and {@code machine(name)}. Three classes implement it: {@link io.balsa.Raft} (a node in the program's
+ * process), {@code client.Connection} (a cluster elsewhere) and {@code client.MachineClient} (one named machine). A
+ * state machine implements {@code machine.StateMachine}; locks, elections and shared values are in {@code
+ * coordination.Coordination}.
  *
  * <p>The sources have five modules. Packages are below {@code io.balsa}:
  *

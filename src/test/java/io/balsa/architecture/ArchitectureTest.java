@@ -44,8 +44,8 @@ final class ArchitectureTest {
 
     /**
      * Each package with the packages that it may import. Every package may also import itself, {@code model}, {@code
-     * threads}, and the {@link #SHARED_VALUES}. A nested package has its own rules: the verbs for the folder of a stopped
-     * node do not use the cluster, and they are the only verbs that use the storage.
+     * threads}, and the {@link #SHARED_VALUES}. A nested package has its own rules: the verbs for the folder of a
+     * stopped node do not use the cluster, and they are the only verbs that use the storage.
      */
     private static final Map<String, List<String>> ALLOWED_IMPORTS = Map.ofEntries(
             Map.entry("model", List.of()),

@@ -29,7 +29,6 @@ import java.util.Map;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -124,22 +123,20 @@ final class EmbeddingExampleTest {
         long from = join(cluster.submit("first".getBytes(UTF_8))).index();
         BalsaClient other = cluster.equals(raft) || cluster.equals(connection) ? raft.machine("visits") : raft;
         join(other.submit("of another machine".getBytes(UTF_8)));
-        long last = join(cluster.submit("second".getBytes(UTF_8))).index();
-        List<String> seen = new ArrayList<>();
-        Consumer<byte[]> view = command -> seen.add(new String(command, UTF_8));
+        join(cluster.submit("second".getBytes(UTF_8)));
+        List<byte[]> commands = new ArrayList<>();
+        int wanted = 2;
 
         // begin subscribe
         try (LogSubscription log = cluster.subscribe(from)) {
-            for (long done = 0; done < last; ) {
-                for (LogEntry entry : log.next().toCompletableFuture().join()) {
-                    entry.command().ifPresent(view);
-                    done = entry.index();
-                }
+            while (commands.size() < wanted) {
+                List<LogEntry> entries = log.next().toCompletableFuture().join();
+                entries.forEach(entry -> entry.command().ifPresent(commands::add));
             }
         }
         // end subscribe
 
-        assertThat(seen).containsExactly("first", "second");
+        assertThat(commands).map(bytes -> new String(bytes, UTF_8)).containsExactly("first", "second");
     }
 
     @Test
