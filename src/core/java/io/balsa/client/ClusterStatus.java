@@ -17,7 +17,6 @@ import org.apache.pekko.annotation.InternalApi;
  * @param members in the order of their ids
  */
 public record ClusterStatus(long term, Optional<String> leader, List<Member> members) {
-    /** @hidden */
     @InternalApi
     public ClusterStatus {
         members = List.copyOf(members);
@@ -30,7 +29,6 @@ public record ClusterStatus(long term, Optional<String> leader, List<Member> mem
      * @param appliedIndex the last entry that it has applied; empty when it does not answer
      */
     public record Member(String id, String address, boolean voter, OptionalLong appliedIndex) {
-        /** @hidden */
         @InternalApi
         public Member {}
     }

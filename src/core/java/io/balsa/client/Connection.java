@@ -131,11 +131,7 @@ public final class Connection implements BalsaClient, AutoCloseable {
                 requestQueue, new PendingFutures(), client, Optional.empty(), Optional.empty(), Optional.empty());
     }
 
-    /**
-     * Returns this connection with a thread for the callbacks of a program.
-     *
-     * @hidden
-     */
+    /** Returns this connection with a thread for the callbacks of a program. */
     @InternalApi
     public Connection forProgram() {
         return forProgram(system);
@@ -149,8 +145,6 @@ public final class Connection implements BalsaClient, AutoCloseable {
     /**
      * Returns this connection for Balsa's own code: its stages complete on the client's thread, whatever the callbacks
      * of the program do. No code of the program may depend on them.
-     *
-     * @hidden
      */
     @InternalApi
     public Connection direct() {
@@ -160,8 +154,6 @@ public final class Connection implements BalsaClient, AutoCloseable {
     /**
      * Returns a connection over the same client that can be closed by itself, which ends its {@link KeptSession}s and
      * subscriptions. Its requests under way go on.
-     *
-     * @hidden
      */
     @InternalApi
     public Connection share() {
@@ -172,8 +164,6 @@ public final class Connection implements BalsaClient, AutoCloseable {
     /**
      * Begins a request over {@link #direct}, and returns a stage for the program. Refuses the request while too many
      * answers wait for the callbacks of the program.
-     *
-     * @hidden
      */
     @InternalApi
     public <T> CompletionStage<T> request(Supplier<CompletionStage<T>> request) {
@@ -184,11 +174,7 @@ public final class Connection implements BalsaClient, AutoCloseable {
         return handOver(request.get());
     }
 
-    /**
-     * Returns a stage for the program. A request that has failed at once does so without another thread.
-     *
-     * @hidden
-     */
+    /** Returns a stage for the program. A request that has failed at once does so without another thread. */
     @InternalApi
     public <T> CompletionStage<T> handOver(CompletionStage<T> stage) {
         return callbacks.isEmpty() || stage.toCompletableFuture().isCompletedExceptionally()
@@ -196,11 +182,7 @@ public final class Connection implements BalsaClient, AutoCloseable {
                 : callbacks.get().completing(stage);
     }
 
-    /**
-     * Returns whether the calling thread runs a callback of a stage of this connection.
-     *
-     * @hidden
-     */
+    /** Returns whether the calling thread runs a callback of a stage of this connection. */
     @InternalApi
     public boolean isInCallback() {
         return callbacks.filter(CallbackThread::isCurrentThread).isPresent();
@@ -331,11 +313,7 @@ public final class Connection implements BalsaClient, AutoCloseable {
         });
     }
 
-    /**
-     * Fails all open and later requests, and ends all sessions. Waits for nothing.
-     *
-     * @hidden
-     */
+    /** Fails all open and later requests, and ends all sessions. Waits for nothing. */
     @InternalApi
     public void endRequests() {
         requestQueue.close();
@@ -345,8 +323,6 @@ public final class Connection implements BalsaClient, AutoCloseable {
     /**
      * Closes the client's own session when all requests are answered, so that the cluster need not keep it. A later
      * command opens another one.
-     *
-     * @hidden
      */
     @InternalApi
     public CompletionStage<Long> releaseSession() {

@@ -86,8 +86,6 @@ public final class Held implements AutoCloseable {
     /**
      * Releases it without waiting. Completes with false when it was released or lost before, on one of Balsa's own
      * threads.
-     *
-     * @hidden
      */
     @InternalApi
     public CompletionStage<Boolean> release() {

@@ -69,11 +69,7 @@ public final class Transaction {
         return committing().start();
     }
 
-    /**
-     * Does {@link #commit} to its end, also when the thread is interrupted. The thread keeps the interrupt.
-     *
-     * @hidden
-     */
+    /** Does {@link #commit} to its end, also when the thread is interrupted. The thread keeps the interrupt. */
     @InternalApi
     public boolean commitUninterruptibly() {
         return committing().awaitUninterruptibly();

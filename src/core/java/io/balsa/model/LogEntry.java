@@ -28,11 +28,7 @@ public record LogEntry(EntryId id, long time, Payload payload) {
                 : Optional.empty();
     }
 
-    /**
-     * Returns this entry without the name before its command; empty unless it is a command for that machine.
-     *
-     * @hidden
-     */
+    /** Returns this entry without the name before its command; empty unless it is a command for that machine. */
     @InternalApi
     public Optional<LogEntry> forMachine(String name) {
         if (payload instanceof Payload.Command sent
