@@ -78,6 +78,8 @@
  *
  * Disk and snapshots
  *   a torn tail is cut off after a crash        storage.LogRecovery#cutTornTail, which also tells it from corruption
+ *   an acknowledgement waits for its sync       role.Follower#onPersisted and role.Leader#onPersisted, after
+ *                                               journal.Journal#onFlush
  *   conflicting entries are removed             role.Follower#onAppendEntries; on disk storage.Truncation
  *   the disk is full                            journal.Journal, storage.StorageFullException
  *   a snapshot is due                           machine.snapshot.SnapshotPolicy#isDue
@@ -118,6 +120,7 @@
  *   add a verb to the command line              cli.Verbs has the list; cli.KeyValueVerbs is an example
  *   add a key-value operation                   kv.KvCommand
  *   add a metric                                http.NodeMeters; measure.Measures if the core must measure it
+ *   the wire format, or a new message           the package-info of protocol; balsa-pekko.conf binds Jackson's CBOR
  *   add a field to a message                    the records in protocol; protocol.GrowingMessagesTest has the rules
  *   add a kind of entry                         model.Payload, model.EntryCodec, model.FormatLevel
  *   add a setting                               reference.conf, config.SettingsReader, config.Settings

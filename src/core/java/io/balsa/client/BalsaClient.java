@@ -75,7 +75,8 @@ public interface BalsaClient extends ConnectionSource {
 
     /**
      * Returns the client of one of several state machines. Its requests are refused when the nodes have no machine of
-     * this name, or some of them are too old to have named machines.
+     * this name, or some of them are too old to have named machines. The first request of a connection checks
+     * that, and may take twice the timeout.
      *
      * @param name the name under which it was added to {@link io.balsa.machine.NamedMachines}
      */

@@ -25,6 +25,8 @@
  *       {@link io.balsa.protocol.link.Link#bulk}.
  * </ul>
  *
+ * <p>Artery carries them as CBOR, written by Jackson; {@code balsa-pekko.conf} has the bindings.
+ *
  * <p>The names of these records and of their components are the format on the wire. Servers of different versions
  * exchange them during an upgrade, so no name may change, and a new component must be an {@code Optional} at the end,
  * with a defined meaning when an older sender leaves it out.
