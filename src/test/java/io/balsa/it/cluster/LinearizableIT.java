@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * must fit some order in which one operation was done at a time (linearizability). {@code -Dbalsa.linear.rounds=100}
  * runs it long.
  */
+@Tag("long")
 final class LinearizableIT {
     private static final int ROUNDS = Integer.getInteger("balsa.linear.rounds", 2);
     private static final int CLIENTS = 24;
