@@ -60,7 +60,7 @@ public final class Admin {
         return change(Members.demoting(ids));
     }
 
-    /** Removes members. Stop their nodes afterwards. */
+    /** Removes members. Stop their nodes afterwards. A repetition is refused once they are no longer members. */
     public CompletionStage<Void> remove(String... ids) {
         return change(Members.removing(ids));
     }
@@ -106,23 +106,30 @@ public final class Admin {
 
     private CompletionStage<Void> change(Members members) {
         long deadline = deadline();
-        return toLeader(status -> change(leaderAddress(status), members, deadline));
+        return toLeader(status -> change(status, members, deadline));
     }
 
     /** A leader that was just elected is ready as soon as it has committed an entry. */
-    private CompletionStage<Void> change(String leader, Members members, long deadline) {
-        return unknownIfUnanswered(direct.changeMembers(leader, members)).thenCompose(answer -> {
-            if (answer.refusal().equals(Optional.of(MembersChanged.Refusal.NOT_READY)) && isBefore(deadline)) {
-                return TimerThread.pause(PAUSE).thenCompose(later -> change(leader, members, deadline));
-            }
-            answer.refusal()
-                    .map(why -> answer.reason().map(Admin::refused).orElseGet(() -> failure(why)))
-                    .ifPresent(Admin::raise);
-            return CompletableFuture.completedFuture(null);
-        });
+    private CompletionStage<Void> change(ClusterStatus before, Members members, long deadline) {
+        boolean isRemoval = !members.remove().isEmpty()
+                && members.remove().stream().allMatch(id -> before.member(id).isPresent());
+        return unknownIfUnanswered(direct.changeMembers(leaderAddress(before), members))
+                .thenCompose(answer -> {
+                    if (answer.refusal().equals(Optional.of(MembersChanged.Refusal.NOT_READY)) && isBefore(deadline)) {
+                        return TimerThread.pause(PAUSE).thenCompose(later -> change(before, members, deadline));
+                    }
+                    answer.refusal()
+                            .map(why -> answer.reason().map(Admin::refused).orElseGet(() -> failure(why, isRemoval)))
+                            .ifPresent(Admin::raise);
+                    return CompletableFuture.completedFuture(null);
+                });
     }
 
-    private static RuntimeException failure(MembersChanged.Refusal refusal) {
+    /**
+     * @param isRemoval whether the request removes nodes that were members just before. The client may have sent it
+     *     twice, and the first one may be the reason why they are none now
+     */
+    private static RuntimeException failure(MembersChanged.Refusal refusal, boolean isRemoval) {
         return switch (refusal) {
             case NOT_LEADER, LEADERSHIP_LOST -> unknown("the leader has stepped down");
             case NOT_CAUGHT_UP -> unknown("a member to promote does not answer or does not keep up; start its node");
@@ -130,7 +137,10 @@ public final class Admin {
             case UNDER_WAY -> new UnavailableException("another change of members is under way; wait for its end");
             case NO_ROOM -> new UnavailableException("the leader's disk has no room; free some");
             case NO_QUORUM -> new UnavailableException("no majority of the new voters answers; start their nodes");
-            case NOT_A_MEMBER -> refused("one of these nodes is not a member; status() lists the members");
+            case NOT_A_MEMBER ->
+                isRemoval
+                        ? unknown("one of these nodes has just ceased to be a member")
+                        : refused("one of these nodes is not a member; status() lists the members");
             case TAKEN -> refused("that id or address belongs to another member; status() lists the members");
             case SENSELESS -> refused("no voter would be left, or an id or an address is invalid");
         };

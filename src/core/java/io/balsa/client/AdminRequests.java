@@ -5,6 +5,7 @@ import io.balsa.client.delivery.RequestDispatcher;
 import io.balsa.client.link.Endpoint;
 import io.balsa.client.link.Endpoints;
 import io.balsa.client.link.PendingAdminRequests;
+import io.balsa.model.PeerAddress;
 import io.balsa.protocol.AdminRequest.GetStatus;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.AdminReply;
@@ -27,6 +28,7 @@ final class AdminRequests implements RequestDispatcher.Context {
     private final PendingAdminRequests pendingAdminRequests;
     private final Set<Endpoint> asked = new LinkedHashSet<>();
     private Target target;
+    private boolean learnsMembers;
 
     /**
      * The actors that receive answers.
@@ -77,7 +79,7 @@ final class AdminRequests implements RequestDispatcher.Context {
             Class<T> kind, boolean bulk, RaftClient.AskServer.Question message, Consumer<? super Outcome<T>> answer) {}
 
     <T extends AdminReply> void ask(String address, long deadline, Question<T> question) {
-        Endpoint endpoint = endpoints.at(address);
+        Endpoint endpoint = endpoints.at(PeerAddress.expand(address));
         ActorRef<AdminReply> replyTo = question.bulk() ? inbound.bulk() : inbound.small();
         PendingAdminRequests.Inquiry inquiry = new PendingAdminRequests.Inquiry(
                 endpoint,
@@ -85,6 +87,10 @@ final class AdminRequests implements RequestDispatcher.Context {
                 request -> question.message().of(target, request, replyTo),
                 reply -> question.answer().accept(outcome(question.kind(), endpoint, reply)));
         pendingAdminRequests.ask(inquiry, nanos());
+    }
+
+    void learnMembers() {
+        learnsMembers = true;
     }
 
     void onReply(AdminReply reply) {
@@ -132,6 +138,9 @@ final class AdminRequests implements RequestDispatcher.Context {
     }
 
     private void onStatus(Endpoint endpoint, AdminReply.Status status) {
+        if (learnsMembers) {
+            status.peers().forEach(peer -> endpoints.at(peer.address()));
+        }
         if (status.leader().equals(Optional.of(status.node()))) {
             endpoints.leadershipClaimed(endpoint, status.term(), status.quorum());
         } else {

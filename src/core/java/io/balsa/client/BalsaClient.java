@@ -66,7 +66,7 @@ public interface BalsaClient extends ConnectionSource {
 
     /**
      * Subscribes to the committed entries of the log. The client of a named machine gets only the commands that were
-     * sent to that name. Close the subscription when you no longer need it.
+     * sent to that name, so none if the name is wrong. Close the subscription when you no longer need it.
      *
      * @param from index of the first entry, from 1 on; the subscription waits for one that is not committed yet
      * @throws IllegalArgumentException when the index is less than 1
@@ -74,9 +74,9 @@ public interface BalsaClient extends ConnectionSource {
     LogSubscription subscribe(long from);
 
     /**
-     * Returns the client of one of several state machines. Its requests are refused when the nodes have no machine of
-     * this name, or some of them are too old to have named machines. The first request of a connection checks
-     * that, and may take twice the timeout.
+     * Returns the client of one of several state machines. Its commands and queries are refused when the nodes have no
+     * machine of this name, or some of them are too old to have named machines. The first request of a connection
+     * checks that, and may take twice the timeout.
      *
      * @param name the name under which it was added to {@link io.balsa.machine.NamedMachines}
      */

@@ -7,13 +7,17 @@ import io.balsa.threads.Waits;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,6 +45,9 @@ final class CallbackThread {
     private final ClassLoader loader = Thread.currentThread().getContextClassLoader();
     private final Deque<Answer<?>> waiting = new ArrayDeque<>();
     private volatile long waitingBytes;
+
+    /** The calls of subscribers that are running, each on its own thread. */
+    private final Map<Thread, CompletableFuture<Void>> calls = new ConcurrentHashMap<>();
 
     /** The turn that takes the waiting answers; null while there are none. */
     private Turn turn;
@@ -159,6 +166,23 @@ final class CallbackThread {
         return answer.future;
     }
 
+    /** Returns a stage that the caller completes on this thread. */
+    <T> CompletableFuture<T> newStage() {
+        return new Stage<>();
+    }
+
+    /** Returns a subscriber, for another thread, whose calls {@link #awaitCallbacks} waits for too. */
+    <T> Consumer<T> awaited(Consumer<T> subscriber) {
+        return value -> {
+            calls.put(Thread.currentThread(), new CompletableFuture<>());
+            try {
+                subscriber.accept(value);
+            } finally {
+                calls.remove(Thread.currentThread()).complete(null);
+            }
+        };
+    }
+
     /** Returns whether the program submits requests faster than its callbacks take the answers. */
     boolean isFull() {
         return waitingBytes > maxBytes;
@@ -168,11 +192,18 @@ final class CallbackThread {
         return CURRENT.get() == this;
     }
 
-    /** Waits until the callbacks of all answers so far have run, unless one of them calls this. */
+    /** Waits until the callbacks of all answers so far, and all subscribers, have returned; but not for the caller. */
     void awaitCallbacks(Duration limit) {
-        if (!isCurrentThread()) {
-            Waits.uninterruptibly(completing(CompletableFuture.completedFuture(null)), limit);
-        }
+        Stream<CompletionStage<?>> answers =
+                isCurrentThread() ? Stream.empty() : Stream.of(completing(CompletableFuture.completedFuture(null)));
+        Stream<CompletableFuture<Void>> subscribers = calls.entrySet().stream()
+                .filter(call -> !call.getKey().equals(Thread.currentThread()))
+                .map(Map.Entry::getValue);
+        Waits.uninterruptibly(
+                CompletableFuture.allOf(Stream.concat(answers, subscribers)
+                        .map(CompletionStage::toCompletableFuture)
+                        .toArray(CompletableFuture<?>[]::new)),
+                limit);
         synchronized (this) {
             if (waiting.isEmpty() && check.cancel(false)) {
                 checking = false;

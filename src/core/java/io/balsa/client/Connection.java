@@ -76,7 +76,8 @@ public final class Connection implements BalsaClient, AutoCloseable {
     }
 
     /**
-     * Opens a connection with the default settings, to whichever cluster these nodes belong to.
+     * Opens a connection with the default settings, to whichever cluster these nodes belong to. It learns the other
+     * members from the first answer.
      *
      * @param nodes {@code host:port} of at least one node, as in {@code raft.peers}
      * @throws IllegalArgumentException when there is none, or one is not such an address
@@ -85,7 +86,9 @@ public final class Connection implements BalsaClient, AutoCloseable {
         if (nodes.length == 0) {
             throw new IllegalArgumentException("no node is given: name at least one, such as \"127.0.0.1:7051\"");
         }
-        return open(List.of(nodes), new Target("", ""), ConfigFactory.empty());
+        Connection connection = open(List.of(nodes), new Target("", ""), ConfigFactory.empty());
+        connection.client.tell(new RaftClient.LearnMembers());
+        return connection;
     }
 
     /**
@@ -290,7 +293,11 @@ public final class Connection implements BalsaClient, AutoCloseable {
         Objects.requireNonNull(subscriber, "subscriber");
         CompletableFuture<String> closed = new CompletableFuture<>();
         shared.ifPresent(share -> share.addListener(closed::complete));
-        return inquire(ended -> BlockingSubscriber.of(new RaftClient.Subscribe(from, subscriber, ended), closed));
+        Consumer<Delivered> whileOpen =
+                delivered -> Optional.of(delivered).filter(any -> !isClosed()).ifPresent(subscriber);
+        Consumer<Delivered> awaited =
+                callbacks.map(thread -> thread.awaited(whileOpen)).orElse(whileOpen);
+        return inquire(ended -> BlockingSubscriber.of(new RaftClient.Subscribe(from, awaited, ended), closed));
     }
 
     /**
@@ -404,6 +411,11 @@ public final class Connection implements BalsaClient, AutoCloseable {
 
     PendingFutures pending() {
         return futures;
+    }
+
+    /** Returns a stage for the program that the caller completes on the thread for callbacks. */
+    <T> CompletableFuture<T> newStage() {
+        return callbacks.map(CallbackThread::<T>newStage).orElseGet(CompletableFuture::new);
     }
 
     /** Returns what {@link #close} of this connection closes. */

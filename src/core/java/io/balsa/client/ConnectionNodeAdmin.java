@@ -4,6 +4,8 @@ import io.balsa.client.RaftClient.AskServer;
 import io.balsa.model.PeerAddress;
 import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.reply.AdminReply;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
@@ -45,8 +47,12 @@ record ConnectionNodeAdmin(Connection connection) implements NodeAdmin {
     @Override
     public CompletionStage<AdminReply.MembersChanged> changeMembers(String address, AdminRequest.Members members) {
         String node = PeerAddress.checked(address);
+        Map<String, String> add = new LinkedHashMap<>(members.add());
+        add.replaceAll((id, added) -> PeerAddress.expand(added));
+        AdminRequest.Members change = new AdminRequest.Members(
+                add, members.promote(), members.demote(), members.remove(), members.renew(), members.withoutQuorum());
         AskServer.Question question =
-                (target, request, replyTo) -> new AdminRequest.ChangeMembers(target, request, replyTo, members);
+                (target, request, replyTo) -> new AdminRequest.ChangeMembers(target, request, replyTo, change);
         return connection
                 .<AdminReply>change(answer -> new AskServer(node, question, answer))
                 .thenApply(AdminReply.MembersChanged.class::cast);

@@ -37,6 +37,11 @@ public final class LogSubscription implements AutoCloseable {
     private final Deque<Block> received = new ArrayDeque<>();
     private CompletableFuture<Void> cancelled = new CompletableFuture<>();
     private CompletableFuture<Entries> asked = CompletableFuture.completedFuture(Entries.EMPTY);
+
+    /** The stage of the last {@link #next}, and the entries that it was offered. */
+    private CompletableFuture<List<LogEntry>> stage = CompletableFuture.completedFuture(List.of());
+
+    private List<LogEntry> offered = List.of();
     private Optional<Throwable> failure = Optional.empty();
     private long next;
     private boolean reading;
@@ -66,8 +71,8 @@ public final class LogSubscription implements AutoCloseable {
     }
 
     /**
-     * Returns the next entries, at least one. The stage has no time limit. If you give up waiting for it, keep it: it
-     * will have the entries.
+     * Returns the next entries, at least one. The stage has no time limit. You may cancel it or give it one, as with
+     * {@code orTimeout}: the next call then returns its entries. That does not hold for a stage that depends on it.
      *
      * @return fails with a {@link LogGapException} when a snapshot has replaced the next entry, with a {@link
      *     RefusedException} when the nodes belong to another cluster, and with an {@link UnavailableException} when no
@@ -75,15 +80,28 @@ public final class LogSubscription implements AutoCloseable {
      * @throws IllegalStateException when the stage of the last call is still waiting for entries
      */
     public CompletionStage<List<LogEntry>> next() {
-        synchronized (this) {
-            if (reading) {
-                throw new IllegalStateException("next() is still waiting: call it again when its stage has completed");
-            }
-            reading = true;
+        CompletableFuture<List<LogEntry>> fresh = connection.newStage();
+        if (replaceStage(fresh)) {
+            read();
         }
-        CompletableFuture<List<LogEntry>> entries = new CompletableFuture<>();
-        read(entries);
-        return connection.handOver(entries);
+        return fresh;
+    }
+
+    /** Returns whether the caller must read: the last stage has left no entries, and no read is under way. */
+    private synchronized boolean replaceStage(CompletableFuture<List<LogEntry>> fresh) {
+        if (!stage.isDone()) {
+            throw new IllegalStateException("next() is still waiting: call it again when its stage has completed");
+        }
+        boolean accepted = !stage.isCompletedExceptionally() && offered.equals(stage.getNow(List.of()));
+        stage = fresh;
+        if (!accepted && !offered.isEmpty()) {
+            fresh.complete(offered);
+            return false;
+        }
+        offered = List.of();
+        boolean idle = !reading;
+        reading = true;
+        return idle;
     }
 
     /** Ends the subscription. A stage of {@link #next} that is still waiting fails. */
@@ -92,19 +110,24 @@ public final class LogSubscription implements AutoCloseable {
         end("the subscription is closed");
     }
 
-    /** Decodes on a thread for callbacks, because the client's own thread renews sessions. */
-    private void read(CompletableFuture<List<LogEntry>> result) {
-        CompletionStage<List<LogEntry>> selected = connection.handOver(take()).thenApply(this::select);
-        selected.whenComplete((entries, why) -> {
-            if (why == null && entries.isEmpty()) {
-                read(result);
-                return;
-            }
-            synchronized (this) {
-                reading = false;
-            }
-            boolean unused = why == null ? result.complete(entries) : result.completeExceptionally(causeOf(why));
-        });
+    private void read() {
+        connection.handOver(take()).whenComplete(this::onTaken);
+    }
+
+    /** Decodes on the thread for callbacks, because the client's own thread renews sessions. */
+    private void onTaken(Entries block, Throwable why) {
+        List<LogEntry> entries = why == null ? select(block) : List.of();
+        if (why == null && entries.isEmpty()) {
+            read();
+            return;
+        }
+        CompletableFuture<List<LogEntry>> waiting;
+        synchronized (this) {
+            reading = false;
+            offered = entries;
+            waiting = stage;
+        }
+        boolean unused = why == null ? waiting.complete(entries) : waiting.completeExceptionally(why);
     }
 
     private List<LogEntry> select(Entries entries) {
@@ -193,6 +216,7 @@ public final class LogSubscription implements AutoCloseable {
 
     private synchronized void end(String why) {
         received.clear();
+        offered = List.of();
         fail(new UnavailableException(why));
     }
 

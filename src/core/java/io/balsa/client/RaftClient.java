@@ -170,6 +170,9 @@ public final class RaftClient extends AbstractBehavior<RaftClient.Command> {
 
     record ListServers(Consumer<? super Outcome<List<String>>> answer) implements Command {}
 
+    /** From now on the client also uses the members that servers name. */
+    record LearnMembers() implements Command {}
+
     private enum Signal implements Command {
         SEND,
         TICK
@@ -271,6 +274,7 @@ public final class RaftClient extends AbstractBehavior<RaftClient.Command> {
                 .onMessage(Subscribe.class, this::onSubscribe)
                 .onMessage(SubscribeAsync.class, this::onSubscribeAsync)
                 .onMessage(ListServers.class, this::onListServers)
+                .onMessage(LearnMembers.class, this::onLearnMembers)
                 .onMessage(OfSubscription.class, this::onSubscriptionEvent)
                 .onSignal(PostStop.class, this::onStop)
                 .build();
@@ -423,6 +427,11 @@ public final class RaftClient extends AbstractBehavior<RaftClient.Command> {
 
     private Behavior<Command> onListServers(ListServers request) {
         request.answer().accept(new Outcome.Done<>(subscriptions.servers()));
+        return this;
+    }
+
+    private Behavior<Command> onLearnMembers(LearnMembers request) {
+        adminRequests.learnMembers();
         return this;
     }
 

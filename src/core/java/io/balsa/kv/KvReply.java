@@ -32,6 +32,8 @@ public record KvReply(Status status, byte[] body) {
         /** The value is not a 64-bit integer, or the sum would not be. */
         NOT_A_NUMBER(5);
 
+        private static final Status[] ALL = values();
+
         private final int number;
 
         Status(int number) {
@@ -221,11 +223,11 @@ public record KvReply(Status status, byte[] body) {
      */
     public static KvReply decode(byte[] bytes) throws MalformedException {
         ByteReader<MalformedException> in = new ByteReader<>(bytes, MalformedException::new);
-        return new KvReply(in.oneOf(Status.values(), status -> status.number, "status"), in.rest());
+        return new KvReply(in.oneOf(Status.ALL, status -> status.number, "status"), in.rest());
     }
 
     private static byte[][] withoutBody() {
-        Status[] known = Status.values();
+        Status[] known = Status.ALL;
         byte[][] replies = new byte[known.length][];
         for (Status status : known) {
             replies[status.number] = new KvReply(status, new byte[0]).encode();

@@ -40,6 +40,8 @@ public record LockReply(Status status, long fence, int count) {
         /** The command was carried out. */
         DONE(8);
 
+        private static final Status[] ALL = values();
+
         private final int number;
 
         Status(int number) {
@@ -72,6 +74,6 @@ public record LockReply(Status status, long fence, int count) {
 
     /** Reads what {@link #begin} has written. */
     static Status status(ByteReader<LockFormatException> in) throws LockFormatException {
-        return in.oneOf(Status.values(), status -> status.number, "status");
+        return in.oneOf(Status.ALL, status -> status.number, "status");
     }
 }

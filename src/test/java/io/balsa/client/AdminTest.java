@@ -96,6 +96,15 @@ final class AdminTest {
     }
 
     @Test
+    void aMemberThatIsGoneMayHaveBeenRemovedByThisRequest() {
+        answers.add(changed(Optional.of(MembersChanged.Refusal.NOT_A_MEMBER)));
+        answers.add(changed(Optional.of(MembersChanged.Refusal.NOT_A_MEMBER)));
+
+        assertFails(admin(LIMIT).remove("n3"), "OutcomeUnknownException");
+        assertFails(admin(LIMIT).remove("n9"), "RefusedException");
+    }
+
+    @Test
     void aTransferEndsWhenTheMemberLeads() {
         assertThat(admin(LIMIT).transferLeadership("n1")).succeedsWithin(LIMIT);
         assertThat(asked).containsExactly(address("n2"));

@@ -200,6 +200,45 @@ final class SubscriptionTest {
     }
 
     @Test
+    void theEntriesOfAStageThatWasGivenUpComeWithTheNextOne() {
+        LogSubscription log = connection.subscribe(3);
+        ActorRef<Deliver> feed = subscribedFrom(3);
+        log.next().toCompletableFuture().cancel(false);
+        deliver(feed, server, 3, 3);
+        server.receiveMessage();
+        deliver(feed, server, 4, 4);
+
+        expectNext(log, 3);
+        expectNext(log, 4);
+        log.next().toCompletableFuture().complete(List.of());
+        CompletionStage<List<LogEntry>> after = log.next();
+        deliver(feed, server, 5, 5);
+        assertThat(join(after)).extracting(LogEntry::index).containsExactly(5L);
+    }
+
+    @Test
+    void closingWaitsForASubscriberThatIsRunning() {
+        Semaphore turns = new Semaphore(0);
+        TestProbe<String> events = KIT.createTestProbe();
+        connection.subscribe(3, delivered -> {
+            events.getRef().tell("called");
+            turns.acquireUninterruptibly();
+        });
+        deliver(subscribedFrom(3), server, 3, 3);
+        events.expectMessage("called");
+
+        new Thread(() -> {
+                    connection.close();
+                    events.getRef().tell("closed");
+                })
+                .start();
+
+        events.expectNoMessage(Duration.ofMillis(200));
+        turns.release();
+        events.expectMessage("closed");
+    }
+
+    @Test
     void mistakesAreNamed() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> connection.subscribe(0))

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.balsa.Applied;
+import io.balsa.Raft;
 import io.balsa.client.Connection;
 import io.balsa.client.RefusedException;
 import io.balsa.client.UnavailableException;
@@ -94,6 +95,19 @@ final class ConnectionIT {
                             .first()
                             .index())
                     .isEqualTo(index);
+        }
+    }
+
+    @Test
+    void aConnectionToTheLeaderAloneSurvivesIt() {
+        Raft leader = cluster.leader();
+        try (Connection one =
+                Connection.open(cluster.addresses().get(cluster.all().indexOf(leader)))) {
+            long before = join(one.submit(new byte[] {1})).index();
+
+            leader.close();
+
+            assertThat(join(one.submit(new byte[] {1})).index()).isGreaterThan(before);
         }
     }
 
