@@ -81,6 +81,7 @@
                     <tokenfilter>
                       <filetokenizer/>
                       <replaceregex pattern="!\[[^]]*\]\(src/[^)]*\)\n\n" replace="" flags="g"/>
+                      <replaceregex pattern="target/balsa-[^/]*/lib" replace="lib" flags="g"/>
                       <replaceregex pattern="\]\(src/site/markdown/" replace="](manual/" flags="g"/>
                       <replaceregex pattern="\[([^]]+)\]\(src/[^)]*\)" replace="\1" flags="g"/>
                     </tokenfilter>

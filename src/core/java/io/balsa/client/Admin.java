@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /**
  * The administration of a cluster, from {@link BalsaClient#admin}. Nodes are named by their ids, and each request finds
@@ -113,7 +114,7 @@ public final class Admin {
     private CompletionStage<Void> change(ClusterStatus before, Members members, long deadline) {
         boolean isRemoval = !members.remove().isEmpty()
                 && members.remove().stream().allMatch(id -> before.member(id).isPresent());
-        return unknownIfUnanswered(direct.changeMembers(leaderAddress(before), members))
+        return unknownIfUnanswered(direct.changeMembers(leaderAddress(before), members), silence(members))
                 .thenCompose(answer -> {
                     if (answer.refusal().equals(Optional.of(MembersChanged.Refusal.NOT_READY)) && isBefore(deadline)) {
                         return TimerThread.pause(PAUSE).thenCompose(later -> change(before, members, deadline));
@@ -125,6 +126,15 @@ public final class Admin {
                 });
     }
 
+    /** The leader answers a promotion only when the member has caught up. */
+    private static UnaryOperator<String> silence(Members members) {
+        return reason -> members.promote().isEmpty()
+                ? reason
+                : "the leader has not confirmed the promotion within raft.client.timeout. Start "
+                        + String.join(" and ", members.promote())
+                        + " with raft.join = on; the leader keeps trying for raft.membership.catch-up-timeout";
+    }
+
     /**
      * @param isRemoval whether the request removes nodes that were members just before. The client may have sent it
      *     twice, and the first one may be the reason why they are none now
@@ -134,7 +144,10 @@ public final class Admin {
             case NOT_LEADER, LEADERSHIP_LOST -> unknown("the leader has stepped down");
             case NOT_CAUGHT_UP -> unknown("a member to promote does not answer or does not keep up; start its node");
             case NOT_READY -> new UnavailableException("the leader was just elected and has committed nothing yet");
-            case UNDER_WAY -> new UnavailableException("another change of members is under way; wait for its end");
+            case UNDER_WAY ->
+                new UnavailableException(
+                        "a change of members is under way, perhaps an earlier promotion that waits for its node:"
+                                + " start that node, or wait for up to raft.membership.catch-up-timeout");
             case NO_ROOM -> new UnavailableException("the leader's disk has no room; free some");
             case NO_QUORUM -> new UnavailableException("no majority of the new voters answers; start their nodes");
             case NOT_A_MEMBER ->
@@ -191,10 +204,14 @@ public final class Admin {
 
     /** A node that does not answer may have received the request. */
     private static <T> CompletionStage<T> unknownIfUnanswered(CompletionStage<T> sent) {
+        return unknownIfUnanswered(sent, UnaryOperator.identity());
+    }
+
+    private static <T> CompletionStage<T> unknownIfUnanswered(CompletionStage<T> sent, UnaryOperator<String> explain) {
         return sent.exceptionallyCompose(failure -> {
             Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
             return CompletableFuture.failedFuture(
-                    cause instanceof UnavailableException ? unknown(cause.getMessage()) : cause);
+                    cause instanceof UnavailableException ? unknown(explain.apply(cause.getMessage())) : cause);
         });
     }
 

@@ -4,11 +4,13 @@ import io.balsa.client.delivery.Outcome;
 import io.balsa.model.Entries;
 import io.balsa.model.LogEntry;
 import io.balsa.protocol.reply.AdminReply.Status;
+import io.balsa.threads.TimerThread;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -22,7 +24,8 @@ import java.util.function.Consumer;
  * <pre>{@code
  * try (LogSubscription log = cluster.subscribe(1)) {
  *     while (true) {
- *         log.next().toCompletableFuture().join().forEach(entry -> entry.command().ifPresent(view::update));
+ *         List<LogEntry> entries = log.next(Duration.ofSeconds(1)).toCompletableFuture().join();
+ *         entries.forEach(entry -> entry.command().ifPresent(view::update));
  *     }
  * }
  * }</pre>
@@ -71,26 +74,37 @@ public final class LogSubscription implements AutoCloseable {
     }
 
     /**
-     * Returns the next entries, at least one. The stage has no time limit. You may cancel it or give it one, as with
-     * {@code orTimeout}: the next call then returns its entries. That does not hold for a stage that depends on it.
+     * Returns the next entries as soon as there are any, or an empty list when the wait is over. If you stop waiting
+     * for the stage earlier, cancel it: the next call then returns its entries.
      *
      * @return fails with a {@link LogGapException} when a snapshot has replaced the next entry, with a {@link
      *     RefusedException} when the nodes belong to another cluster, and with an {@link UnavailableException} when no
      *     node answers at the start, or the subscription or its client is closed. All later stages fail likewise
      * @throws IllegalStateException when the stage of the last call is still waiting for entries
      */
-    public CompletionStage<List<LogEntry>> next() {
+    public CompletionStage<List<LogEntry>> next(Duration wait) {
+        Objects.requireNonNull(wait, "wait");
         CompletableFuture<List<LogEntry>> fresh = connection.newStage();
         if (replaceStage(fresh)) {
             read();
         }
+        TimerThread.unlessDone(fresh, wait, () -> giveNothing(fresh));
         return fresh;
+    }
+
+    /** The timer's thread must not run the callbacks of the stage. */
+    private void giveNothing(CompletableFuture<List<LogEntry>> waiting) {
+        CompletableFuture<List<LogEntry>> nothing = new CompletableFuture<>();
+        connection.handOver(nothing).thenAccept(waiting::complete);
+        nothing.complete(List.of());
     }
 
     /** Returns whether the caller must read: the last stage has left no entries, and no read is under way. */
     private synchronized boolean replaceStage(CompletableFuture<List<LogEntry>> fresh) {
         if (!stage.isDone()) {
-            throw new IllegalStateException("next() is still waiting: call it again when its stage has completed");
+            throw new IllegalStateException(
+                    "the stage of an earlier next() is still waiting, and will get the next entries:"
+                            + " wait for that stage, or cancel it");
         }
         boolean accepted = !stage.isCompletedExceptionally() && offered.equals(stage.getNow(List.of()));
         stage = fresh;

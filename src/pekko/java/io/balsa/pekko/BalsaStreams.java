@@ -5,6 +5,7 @@ import io.balsa.client.BalsaClient;
 import io.balsa.client.ConnectionSource;
 import io.balsa.client.LogSubscription;
 import io.balsa.model.LogEntry;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -24,6 +25,9 @@ import org.apache.pekko.stream.javadsl.Source;
  * a named machine. In Scala, add {@code .asScala}.
  */
 public final class BalsaStreams {
+    /** How long one call waits for entries. Another one follows. */
+    static final Duration WAIT = Duration.ofMinutes(1);
+
     private BalsaStreams() {}
 
     /**
@@ -74,7 +78,7 @@ public final class BalsaStreams {
     /** Passes a failure on as it is: {@code thenApply} would wrap it, and {@code recover} would not match it. */
     private static CompletionStage<Optional<List<LogEntry>>> read(LogSubscription log) {
         CompletableFuture<Optional<List<LogEntry>>> next = new CompletableFuture<>();
-        log.next()
+        log.next(WAIT)
                 .handle((entries, failure) ->
                         failure == null ? next.complete(Optional.of(entries)) : next.completeExceptionally(failure));
         return next;

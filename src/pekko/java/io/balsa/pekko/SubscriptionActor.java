@@ -49,13 +49,17 @@ final class SubscriptionActor extends AbstractBehavior<Object> {
             ActorRef<Done> next = getContext().getSelf().narrow();
             getContext()
                     .pipeToSelf(
-                            log.next(), (entries, failure) -> failure == null ? new Committed(entries, next) : failure);
+                            log.next(BalsaStreams.WAIT),
+                            (entries, failure) -> failure == null ? new Committed(entries, next) : failure);
         }
         return this;
     }
 
     private Behavior<Object> onEntries(Committed entries) {
         reading = false;
+        if (entries.entries().isEmpty()) {
+            return read();
+        }
         subscriber.tell(StatusReply.success(entries));
         return this;
     }

@@ -79,6 +79,18 @@ final class AdminTest {
         assertFails(admin(LIMIT).remove("n3"), "OutcomeUnknownException");
     }
 
+    @Test
+    void aPromotionWithoutAnAnswerBlamesTheNewMember() {
+        answers.add(new Outcome.Unavailable<>("n2 does not answer"));
+
+        assertThat(admin(LIMIT).promote("n3"))
+                .failsWithin(LIMIT)
+                .withThrowableThat()
+                .havingCause()
+                .isInstanceOf(OutcomeUnknownException.class)
+                .withMessageContaining("Start n3");
+    }
+
     @ParameterizedTest
     @CsvSource({
         "NOT_LEADER, OutcomeUnknownException",

@@ -129,7 +129,7 @@ final class SubscriptionTest {
 
     @Test
     void anEmptyDeliveryIsConfirmedAsASignOfLife() {
-        CompletionStage<List<LogEntry>> next = connection.subscribe(3).next();
+        CompletionStage<List<LogEntry>> next = connection.subscribe(3).next(LIMIT);
         subscribedFrom(3).tell(new Deliver(new byte[0], 9, server.getRef()));
 
         assertThat(server.receiveMessage().index()).isEqualTo(2);
@@ -153,7 +153,7 @@ final class SubscriptionTest {
     @Test
     void aNamedMachineGetsItsOwnCommandsAsTheyWereSubmitted() {
         CompletionStage<List<LogEntry>> next =
-                connection.machine("stock").subscribe(1).next();
+                connection.machine("stock").subscribe(1).next(LIMIT);
         ActorRef<Deliver> feed = subscribedFrom(1);
         deliver(feed, command(1, "of the main machine".getBytes(UTF_8)), named(2, "doors", "open"));
         deliver(feed, named(3, "stock", "parcel"), named(4, "stocks", "share"));
@@ -169,7 +169,7 @@ final class SubscriptionTest {
         LogSubscription log = connection.subscribe(1);
         deliver(subscribedFrom(1), command(1, new byte[] {7}), named(2, "doors", "open"), noOp(3));
 
-        assertThat(join(log.next()))
+        assertThat(join(log.next(LIMIT)))
                 .extracting(entry -> entry.command().map(bytes -> bytes[0]))
                 .containsExactly(Optional.of((byte) 7), Optional.empty(), Optional.empty());
     }
@@ -178,19 +178,19 @@ final class SubscriptionTest {
     void closingEndsTheWaitAndTellsTheServer() {
         LogSubscription log = connection.subscribe(3);
         subscribedFrom(3);
-        CompletionStage<List<LogEntry>> next = log.next();
+        CompletionStage<List<LogEntry>> next = log.next(LIMIT);
 
         log.close();
 
         assertClosed(next, "the subscription is closed");
-        assertClosed(log.next(), "the subscription is closed");
+        assertClosed(log.next(LIMIT), "the subscription is closed");
         assertThat(requests.receiveMessage().from()).isZero();
     }
 
     @Test
     void aSubscriptionEndsWithItsShareOfAConnection() {
         Connection share = connection.share();
-        CompletionStage<List<LogEntry>> next = share.subscribe(3).next();
+        CompletionStage<List<LogEntry>> next = share.subscribe(3).next(LIMIT);
         subscribedFrom(3);
 
         share.close();
@@ -200,18 +200,31 @@ final class SubscriptionTest {
     }
 
     @Test
+    void aWaitThatIsOverGivesNothingAndLosesNothing() {
+        LogSubscription log = connection.subscribe(3);
+        ActorRef<Deliver> feed = subscribedFrom(3);
+
+        assertThat(join(log.next(Duration.ZERO))).isEmpty();
+        assertThat(join(log.next(Duration.ofMillis(1)))).isEmpty();
+        deliver(feed, server, 3, 3);
+        server.receiveMessage();
+
+        expectNext(log, 3);
+    }
+
+    @Test
     void theEntriesOfAStageThatWasGivenUpComeWithTheNextOne() {
         LogSubscription log = connection.subscribe(3);
         ActorRef<Deliver> feed = subscribedFrom(3);
-        log.next().toCompletableFuture().cancel(false);
+        log.next(LIMIT).toCompletableFuture().cancel(false);
         deliver(feed, server, 3, 3);
         server.receiveMessage();
         deliver(feed, server, 4, 4);
 
         expectNext(log, 3);
         expectNext(log, 4);
-        log.next().toCompletableFuture().complete(List.of());
-        CompletionStage<List<LogEntry>> after = log.next();
+        log.next(LIMIT).toCompletableFuture().complete(List.of());
+        CompletionStage<List<LogEntry>> after = log.next(LIMIT);
         deliver(feed, server, 5, 5);
         assertThat(join(after)).extracting(LogEntry::index).containsExactly(5L);
     }
@@ -244,9 +257,11 @@ final class SubscriptionTest {
                 .isThrownBy(() -> connection.subscribe(0))
                 .withMessageContaining("index 1");
         LogSubscription log = connection.subscribe(3);
-        CompletionStage<List<LogEntry>> first = log.next();
+        CompletionStage<List<LogEntry>> first = log.next(LIMIT);
 
-        assertThatIllegalStateException().isThrownBy(log::next).withMessageContaining("when its stage has completed");
+        assertThatIllegalStateException()
+                .isThrownBy(() -> log.next(LIMIT))
+                .withMessageContaining("wait for that stage, or cancel it");
         deliver(subscribedFrom(3), server, 3, 3);
         assertThat(join(first)).hasSize(1);
     }
@@ -293,7 +308,7 @@ final class SubscriptionTest {
     }
 
     private static void expectNext(LogSubscription log, long... indexes) {
-        assertThat(join(log.next()).stream().mapToLong(LogEntry::index).toArray())
+        assertThat(join(log.next(LIMIT)).stream().mapToLong(LogEntry::index).toArray())
                 .containsExactly(indexes);
     }
 

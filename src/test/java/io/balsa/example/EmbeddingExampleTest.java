@@ -128,9 +128,10 @@ final class EmbeddingExampleTest {
         int wanted = 2;
 
         // begin subscribe
+        Duration wait = Duration.ofSeconds(1);
         try (LogSubscription log = cluster.subscribe(from)) {
             while (commands.size() < wanted) {
-                List<LogEntry> entries = log.next().toCompletableFuture().join();
+                List<LogEntry> entries = log.next(wait).toCompletableFuture().join();
                 entries.forEach(entry -> entry.command().ifPresent(commands::add));
             }
         }
