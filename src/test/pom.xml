@@ -31,8 +31,6 @@
     <excludedGroups>jazzer,long</excludedGroups>
     <!-- Of each JVM that runs seeds; 0 runs only a few. See Seeds. -->
     <sim.seconds>0</sim.seconds>
-    <!-- The short tests of processes spend their time on starting nodes, so more than one for each core gains nothing. -->
-    <failsafe.forks>2</failsafe.forks>
     <coverage.minimum>0.60</coverage.minimum>
     <test.jvm>-Xmx1g -XX:+UseSerialGC -Djava.net.preferIPv4Stack=true</test.jvm>
     <!-- Without the better compiler, on which short tests would spend half of their time. -->
@@ -223,7 +221,8 @@
           <includes>
             <include>io/balsa/it/**/*IT.java</include>
           </includes>
-          <forkCount>${failsafe.forks}</forkCount>
+          <!-- These tests keep both cores busy with starting nodes. With a third JVM, clients and leaders time out. -->
+          <forkCount>2</forkCount>
           <!-- In this order the last classes are short, so no JVM works alone for long. -->
           <runOrder>reversealphabetical</runOrder>
           <systemPropertyVariables>
@@ -261,8 +260,6 @@
       <properties>
         <excludedGroups>jazzer</excludedGroups>
         <sim.seconds>60</sim.seconds>
-        <!-- Many long tests wait for a time to live or a timeout. -->
-        <failsafe.forks>3</failsafe.forks>
         <!-- Hundreds of seeds need the better compiler. It takes what has run ten times as often as by default. -->
         <surefire.compiler>-XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000
           -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000</surefire.compiler>

@@ -2,6 +2,8 @@ package io.balsa.it.distribution;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.stream.Collectors;
+import java.util.Map;
 import io.balsa.it.fixture.Ports;
 import io.balsa.it.fixture.Shell;
 import io.balsa.it.fixture.Waiting;
@@ -61,12 +63,14 @@ final class PrintedCommandsIT {
                 .toList();
 
         assertThat(blocks).hasSizeGreaterThan(5);
-        for (String block : blocks) {
-            if (block.startsWith("bin/node.sh")) {
-                start(block.lines().toList());
-            } else {
-                run(block);
-            }
+        // The three nodes also serve the commands that the pages print for a single one.
+        Map<Boolean, List<String>> byStart =
+                blocks.stream().collect(Collectors.partitioningBy(block -> block.startsWith("bin/node.sh")));
+        for (String block : byStart.get(true)) {
+            start(block.lines().toList());
+        }
+        for (String block : byStart.get(false)) {
+            run(block);
         }
         assertThat(nodes).hasSize(3).allMatch(Process::isAlive);
     }

@@ -77,7 +77,7 @@ final class SnapshotIT {
     }
 
     private static void overwrite(NodeProcesses nodes) {
-        try (Connection connection = nodes.connect()) {
+        try (Connection connection = nodes.connect(NodeProcesses.PATIENT)) {
             KeyValueClient client = new KeyValueClient(connection);
             for (int i = 0; i < WRITES; i += AT_A_TIME) {
                 List<CompletableFuture<Applied>> open = new ArrayList<>();
@@ -104,7 +104,7 @@ final class SnapshotIT {
     }
 
     private static void verify(NodeProcesses nodes) throws Exception {
-        try (Connection connection = nodes.connect()) {
+        try (Connection connection = nodes.connect(NodeProcesses.PATIENT)) {
             KeyValueClient client = new KeyValueClient(connection);
             for (int key = 0; key < KEYS; key++) {
                 assertThat(client.get("key-" + key)).contains(value(WRITES - KEYS + key));

@@ -103,7 +103,7 @@ final class SyncOrderIT {
     }
 
     private static void write(NodeProcesses nodes) throws Exception {
-        try (Connection connection = nodes.connect()) {
+        try (Connection connection = nodes.connect(NodeProcesses.PATIENT)) {
             KeyValueClient client = new KeyValueClient(connection);
             for (int i = 0; i < WRITES; i++) {
                 client.put("k" + i, "v");
