@@ -114,9 +114,11 @@ final class SharingPoolTest {
     @Test
     void theThreadOfAStateMachineIsNeverReplaced() {
         SharingPool applier = pool("applier", Sharing.RUNS_USER_CODE, Borrower.Limits.USUAL);
+        // A slow applier gives the task back. The lender's thread must then be checked too, or it hangs for ever.
+        SharingPool lender = pool("raft", Sharing.LENDS, Borrower.Limits.USUAL);
         applier.execute(() -> {
             SharingExecutor.userCodeHasEnded();
-            raft.execute(() -> hangThroughChecks(3));
+            lender.execute(() -> hangThroughChecks(3));
         });
 
         assertThat(unstuck).succeedsWithin(LONG);
