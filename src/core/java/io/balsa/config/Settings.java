@@ -35,7 +35,8 @@ public record Settings(
         Subscriptions subscriptions,
         Membership membership,
         Tracing tracing,
-        boolean tls) {
+        boolean tls,
+        Replica replica) {
 
     /**
      * Returns the configuration of a server without a log: {@code raft.peers}, or {@link Configuration#NONE} if it
@@ -212,4 +213,12 @@ public record Settings(
      */
     @InternalApi
     public record Tracing(Optional<Path> file, long maxBytes, long queueBytes) {}
+
+    /**
+     * @param quotaBytes {@code raft.quota}: how large this server lets the replicated state grow; 0 for no limit
+     * @param verifyInterval {@code raft.verify.interval}: time between comparisons of the replicas; 0 for none
+     * @param trustSnapshots {@code raft.verify.trust-snapshots}: whether snapshots that differ suspend a server
+     */
+    @InternalApi
+    public record Replica(long quotaBytes, Duration verifyInterval, boolean trustSnapshots) {}
 }

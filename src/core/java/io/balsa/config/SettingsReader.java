@@ -65,7 +65,8 @@ final class SettingsReader {
                 subscriptions(),
                 membership(peers),
                 tracing(nodeId),
-                configReader.read("raft.tls.enabled", ValueType.SWITCH));
+                configReader.read("raft.tls.enabled", ValueType.SWITCH),
+                replica());
     }
 
     /** Returns the settings of a client; valid only if the reader has no problems. */
@@ -323,6 +324,17 @@ final class SettingsReader {
                 millis("raft.membership.catch-up-timeout", 100),
                 configReader.count("raft.membership.max-strangers", 1000),
                 configReader.count("raft.format-level", FormatLevel.NEWEST));
+    }
+
+    private Settings.Replica replica() {
+        return new Settings.Replica(
+                quotaBytes(),
+                configReader.read("raft.verify.interval", ValueType.DURATION, Duration.ZERO, Duration.ofDays(365)),
+                configReader.read("raft.verify.trust-snapshots", ValueType.SWITCH));
+    }
+
+    private long quotaBytes() {
+        return 0;
     }
 
     private Settings.Tracing tracing(NodeId nodeId) {

@@ -10,6 +10,7 @@ import org.apache.pekko.annotation.InternalApi;
 public final class AppliedIndex {
     private volatile long index;
     private volatile long nextExpiry = SessionMachine.NEVER;
+    private volatile Usage usage = Usage.NONE;
 
     /** Returns the last applied index, 0 before the first. */
     public long get() {
@@ -22,6 +23,15 @@ public final class AppliedIndex {
      */
     public long nextExpiry() {
         return nextExpiry;
+    }
+
+    /** Returns how much of its limits the state uses. */
+    public Usage usage() {
+        return usage;
+    }
+
+    void uses(Usage now) {
+        usage = now;
     }
 
     void advance(long to) {

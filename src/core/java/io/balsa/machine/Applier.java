@@ -256,6 +256,8 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
     private void restore(Snapshot snapshot) {
         useFormats(snapshot.members().formatLevel(), snapshot.last().index());
         snapshots.restore(snapshot);
+        sessions.use(snapshot.members());
+        parts.applied().uses(sessions.usage());
         lastApplied = snapshot.last().index();
         commitIndex = Math.max(commitIndex, lastApplied);
         parts.applied().advance(lastApplied);
@@ -428,6 +430,7 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
             replies.closed(entry.id());
         } else if (payload instanceof Payload.Reconfigure change) {
             useFormats(change.configuration().formatLevel(), entry.index());
+            sessions.use(change.configuration());
             replies.passed(entry.id());
         } else {
             replies.passed(entry.id());
@@ -456,6 +459,7 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
     private void publish(boolean last) {
         parts.applied().advance(lastApplied);
         parts.applied().expiresAt(sessions.nextExpiry());
+        parts.applied().uses(sessions.usage());
         if (last && queries.isEmpty() && !snapshots.isDue()) {
             SharingExecutor.userCodeHasEnded();
         }

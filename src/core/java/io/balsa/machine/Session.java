@@ -29,7 +29,9 @@ final class Session {
     /** The kept replies are at positions {@code head} (included) to {@code end} (excluded), in ascending order. */
     private long[] sequences = new long[FEW];
 
+    /** Negative for a command that was refused. */
     private long[] indexes = new long[FEW];
+
     private byte[][] replies = new byte[FEW][];
     private int head;
     private int end;
@@ -119,7 +121,8 @@ final class Session {
 
     /** Returns the result at a position that {@link #find} returned. */
     CommandResult kept(int place) {
-        return new CommandResult(Status.DONE, indexes[place], replies[place]);
+        long index = indexes[place];
+        return new CommandResult(index < 0 ? Status.SETTLED : Status.DONE, Math.abs(index), replies[place]);
     }
 
     /** Keeps the reply to a sequence that has none yet. Returns its size in bytes. */
@@ -133,7 +136,7 @@ final class Session {
         System.arraycopy(indexes, place, indexes, place + 1, later);
         System.arraycopy(replies, place, replies, place + 1, later);
         sequences[place] = sequence;
-        indexes[place] = result.index();
+        indexes[place] = result.status() == Status.DONE ? result.index() : -result.index();
         replies[place] = result.reply();
         end++;
         long cost = OVERHEAD + result.reply().length;

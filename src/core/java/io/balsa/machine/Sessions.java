@@ -1,8 +1,10 @@
 package io.balsa.machine;
 
+import io.balsa.model.Configuration;
 import io.balsa.model.Invariant;
 import io.balsa.model.Payload;
 import io.balsa.protocol.reply.ClientReply.Status;
+import io.balsa.protocol.reply.RefusedCommand;
 import io.balsa.storage.SnapshotPart;
 import java.io.DataInput;
 import java.io.DataOutput;
@@ -11,6 +13,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -51,6 +54,9 @@ final class Sessions {
 
     /** The same for sessions that hold something; {@link SessionMachine#NEVER} when none does. */
     private long earliestRelease = SessionMachine.NEVER;
+
+    /** The index of the command that an operator had skipped last. */
+    private long skipped;
 
     private long replyBytes;
     private long maxReplyBytes = Payload.OpenSession.UNLIMITED;
@@ -114,10 +120,23 @@ final class Sessions {
         return replyBytes;
     }
 
+    /** Uses the format level and the decisions of a configuration, from the entry that holds it on. */
+    void use(Configuration configuration) {}
+
+    /** Returns how much of its limits the state uses. */
+    Usage usage() {
+        return new Usage(0, 0, table.size(), List.of());
+    }
+
+    /** Makes {@link #apply} refuse the command of the current entry, without calling the machine. */
+    void skipCurrent() {
+        skipped = index;
+    }
+
     /** Applies the command of the current entry, unless it was applied before or its session refuses it. */
     CommandResult apply(Payload.Command command) {
         if (command.session() == 0) {
-            return CommandResult.done(index, applied(command));
+            return result(command);
         }
         if (!touch(command.session())) {
             return CommandResult.refused(Status.SESSION_EXPIRED, index);
@@ -190,7 +209,7 @@ final class Sessions {
         if (kept >= 0) {
             return recent.kept(kept);
         }
-        CommandResult result = CommandResult.done(index, applied(command));
+        CommandResult result = result(command);
         replyBytes += recent.keep(sequence, result);
         if (replyBytes > maxReplyBytes) {
             evict(Integer.MAX_VALUE);
@@ -264,6 +283,12 @@ final class Sessions {
 
     private SessionMachine.Origin origin(long session) {
         return new SessionMachine.Origin(index, now, session);
+    }
+
+    private CommandResult result(Payload.Command command) {
+        return index == skipped
+                ? CommandResult.refused(RefusedCommand.SKIPPED, index)
+                : CommandResult.done(index, applied(command));
     }
 
     private byte[] applied(Payload.Command command) {

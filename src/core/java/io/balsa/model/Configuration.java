@@ -25,6 +25,7 @@ import java.util.function.ToLongFunction;
  * @param storageIds the data folder that a voter must have for its votes and acknowledgements to count. A voter without
  *     one here was among the first members; each server accepts it only with the folder that it first saw it with.
  * @param formatLevel what every member can read; see {@link FormatLevel}
+ * @param decisions the quota, the generation and the skipped commands
  */
 @LowLevel
 public record Configuration(
@@ -33,7 +34,8 @@ public record Configuration(
         SortedSet<NodeId> outgoing,
         SortedSet<NodeId> leaving,
         SortedMap<NodeId, Long> storageIds,
-        int formatLevel) {
+        int formatLevel,
+        Decisions decisions) {
 
     /**
      * Replaces the storage id of a voter whose data folder was set back to an older state. No folder has this id, so
@@ -67,6 +69,17 @@ public record Configuration(
         }
     }
 
+    /** A configuration without decisions. */
+    public Configuration(
+            SortedMap<NodeId, String> members,
+            SortedSet<NodeId> voters,
+            SortedSet<NodeId> outgoing,
+            SortedSet<NodeId> leaving,
+            SortedMap<NodeId, Long> storageIds,
+            int formatLevel) {
+        this(members, voters, outgoing, leaving, storageIds, formatLevel, Decisions.NONE);
+    }
+
     /** A configuration at the first format level. */
     public Configuration(
             SortedMap<NodeId, String> members,
@@ -94,7 +107,13 @@ public record Configuration(
         SortedMap<NodeId, Long> known = new TreeMap<>(storageIds);
         known.keySet().retainAll(voters);
         return new Configuration(
-                staying, voters, Collections.emptySortedSet(), Collections.emptySortedSet(), known, formatLevel);
+                staying,
+                voters,
+                Collections.emptySortedSet(),
+                Collections.emptySortedSet(),
+                known,
+                formatLevel,
+                decisions);
     }
 
     public boolean isMember(NodeId node) {
@@ -121,12 +140,17 @@ public record Configuration(
     public Configuration settingBack(NodeId voter) {
         SortedMap<NodeId, Long> known = new TreeMap<>(storageIds);
         known.put(voter, SET_BACK);
-        return new Configuration(members, voters, outgoing, leaving, known, formatLevel);
+        return new Configuration(members, voters, outgoing, leaving, known, formatLevel, decisions);
     }
 
     /** The same configuration at another format level. */
     public Configuration atFormatLevel(int level) {
-        return new Configuration(members, voters, outgoing, leaving, storageIds, level);
+        return new Configuration(members, voters, outgoing, leaving, storageIds, level, decisions);
+    }
+
+    /** The same configuration with other decisions. They need format level 4. */
+    public Configuration with(Decisions others) {
+        return new Configuration(members, voters, outgoing, leaving, storageIds, formatLevel, others);
     }
 
     public boolean isJoint() {

@@ -3,6 +3,8 @@ package io.balsa.model;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -36,7 +38,8 @@ final class EntryCodec {
     private static final byte CLOSE_SESSION = 3;
     private static final byte RECONFIGURE = 4;
     private static final byte OPEN_NAMED_SESSION = 5;
-    private static final byte NEWEST_KIND = OPEN_NAMED_SESSION;
+    private static final byte VERIFY = 6;
+    private static final byte NEWEST_KIND = VERIFY;
 
     private static final int MAX_VARINT_BYTES = 10;
 
@@ -139,7 +142,7 @@ final class EntryCodec {
             out.put(RECONFIGURE);
             writeConfiguration(change.configuration(), out);
         } else {
-            out.put(NO_OP);
+            out.put(payload instanceof Payload.Verify ? VERIFY : NO_OP);
         }
     }
 
@@ -152,6 +155,7 @@ final class EntryCodec {
             case OPEN_NAMED_SESSION -> readOpenSession(readNumber(in), in);
             case CLOSE_SESSION -> new Payload.CloseSession(readNumber(in));
             case RECONFIGURE -> new Payload.Reconfigure(readConfiguration(in));
+            case VERIFY -> new Payload.Verify();
             default -> throw new IllegalArgumentException("unknown kind of entry " + kind);
         };
     }
@@ -191,7 +195,7 @@ final class EntryCodec {
                     + 3 * member.getValue().length()
                     + Long.BYTES;
         }
-        return bound + 3 * MAX_VARINT_BYTES;
+        return bound + (7 + configuration.decisions().skipped().size()) * MAX_VARINT_BYTES;
     }
 
     private static void writeConfiguration(Configuration configuration, ByteBuffer out) {
@@ -211,6 +215,31 @@ final class EntryCodec {
         if (configuration.formatLevel() > FormatLevel.FIRST) {
             writeNumber(configuration.formatLevel(), out);
         }
+        if (configuration.formatLevel() >= FormatLevel.FOURTH) {
+            writeDecisions(configuration.decisions(), out);
+        }
+    }
+
+    private static void writeDecisions(Decisions decisions, ByteBuffer out) {
+        writeNumber(decisions.quotaBytes(), out);
+        writeNumber(decisions.generation(), out);
+        writeNumber(decisions.restored() ? 1 : 0, out);
+        writeNumber(decisions.skipped().size(), out);
+        decisions.skipped().forEach(index -> writeNumber(index, out));
+    }
+
+    private static Decisions readDecisions(ByteBuffer in) {
+        if (!in.hasRemaining()) {
+            return Decisions.NONE;
+        }
+        long quotaBytes = readNumber(in);
+        long generation = readNumber(in);
+        boolean restored = readNumber(in) != 0;
+        List<Long> skipped = new ArrayList<>();
+        for (long left = readNumber(in); left > 0; left--) {
+            skipped.add(readNumber(in));
+        }
+        return new Decisions(quotaBytes, generation, restored, skipped);
     }
 
     private static Configuration readConfiguration(ByteBuffer in) {
@@ -222,6 +251,7 @@ final class EntryCodec {
         SortedSet<NodeId> outgoing = readNodes(in);
         return in.hasRemaining()
                 ? new Configuration(members, voters, outgoing, readNodes(in), readStorageIds(in), readFormatLevel(in))
+                        .with(readDecisions(in))
                 : new Configuration(members, voters, outgoing); // written before members could be changed
     }
 

@@ -23,8 +23,14 @@ public final class FormatLevel {
      */
     public static final int THIRD = 3;
 
+    /**
+     * Adds {@link Decisions} to configurations, entries that ask for a comparison of the replicas, and commands that
+     * are refused by a quota or skipped.
+     */
+    public static final int FOURTH = 4;
+
     /** The newest level that this version can read. */
-    public static final int NEWEST = THIRD;
+    public static final int NEWEST = FOURTH;
 
     private FormatLevel() {}
 }

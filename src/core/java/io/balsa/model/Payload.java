@@ -61,4 +61,7 @@ public sealed interface Payload {
 
     /** A new configuration. A server uses it as soon as it is in its log, committed or not (§6). */
     record Reconfigure(Configuration configuration) implements Payload {}
+
+    /** Makes every member digest its state at this index, so that the replicas can be compared. Format level 4. */
+    record Verify() implements Payload {}
 }

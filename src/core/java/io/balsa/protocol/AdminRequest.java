@@ -44,6 +44,18 @@ public sealed interface AdminRequest extends RaftMessage {
     /** Asks which snapshots this server has; answered by {@link AdminReply.Snapshots}. */
     record ListSnapshots(Target target, long request, ActorRef<AdminReply> replyTo) implements AdminRequest {}
 
+    /** Makes the leader have all members digest their state at one index; answered by {@link AdminReply.Begun}. */
+    record Verify(Target target, long request, ActorRef<AdminReply> replyTo) implements AdminRequest {}
+
+    /**
+     * Makes the leader have all members skip the command that their machine fails on; answered by {@link
+     * AdminReply.Begun}.
+     */
+    record Skip(Target target, long request, ActorRef<AdminReply> replyTo, long index) implements AdminRequest {}
+
+    /** Makes this follower replace its state by the leader's; answered by {@link AdminReply.Begun}. */
+    record Refill(Target target, long request, ActorRef<AdminReply> replyTo) implements AdminRequest {}
+
     /**
      * Makes the leader transfer its leadership to another voter (thesis §3.10); answered by
      * {@link AdminReply.Transferred}.

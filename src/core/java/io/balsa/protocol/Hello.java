@@ -2,6 +2,7 @@ package io.balsa.protocol;
 
 import io.balsa.model.FormatLevel;
 import io.balsa.model.Sender;
+import io.balsa.protocol.reply.Digests;
 import java.util.Optional;
 import org.apache.pekko.annotation.InternalApi;
 
@@ -15,6 +16,7 @@ import org.apache.pekko.annotation.InternalApi;
  * @param priority how much the sender is preferred as a leader, 0 and up
  * @param offer the pass that the receiver must show to the sender from now on (see {@link Sender}); 0 for none
  * @param formats the format levels of the sender; the first release does not send them
+ * @param replica the sender's copy of the state; versions below format level 4 do not send it
  */
 @InternalApi
 public record Hello(
@@ -24,8 +26,27 @@ public record Hello(
         String address,
         int priority,
         long offer,
-        Optional<Formats> formats)
+        Optional<Formats> formats,
+        Optional<Replica> replica)
         implements RaftMessage {
+
+    /**
+     * What the other members must know of the sender's copy of the state.
+     *
+     * @param quotaBytes how large the sender lets the state grow; 0 for no limit
+     * @param digests its newest digests
+     * @param suspended whether it answers no reads and does not lead, so that its digests do not count
+     * @param appliedIndex the last entry that it has applied
+     * @param poisonIndex the index of the command that its machine fails on; 0 for none
+     * @param refillAfter if it wants the leader's state, the index that the snapshot must exceed; otherwise -1
+     */
+    public record Replica(
+            long quotaBytes,
+            Digests digests,
+            boolean suspended,
+            long appliedIndex,
+            long poisonIndex,
+            long refillAfter) {}
 
     /**
      * Two {@link FormatLevel}s of a server.
@@ -40,7 +61,7 @@ public record Hello(
 
     /** The same message with an offered pass. */
     public Hello withOffer(long pass) {
-        return new Hello(sender, bootstrap, fresh, address, priority, pass, formats);
+        return new Hello(sender, bootstrap, fresh, address, priority, pass, formats, replica);
     }
 
     /** Leaves out the offer, which must stay secret. */

@@ -420,6 +420,9 @@ final class Leader extends Role implements Observer.Leadership {
         leadershipTransfer.expire();
         leadershipTransfer.proceed();
         appendForExpiry();
+        if (!leadershipTransfer.isUnderWay()) {
+            reconfiguration.adjustQuota();
+        }
         return reconfigure();
     }
 

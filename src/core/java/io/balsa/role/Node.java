@@ -5,6 +5,7 @@ import io.balsa.journal.Journal;
 import io.balsa.journal.SnapshotReceiver;
 import io.balsa.machine.Applier;
 import io.balsa.machine.UnansweredQueries;
+import io.balsa.machine.Usage;
 import io.balsa.machine.snapshot.SnapshotWriter;
 import io.balsa.measure.Stopwatch;
 import io.balsa.model.Configuration;
@@ -366,6 +367,11 @@ final class Node implements Observer.Inspection {
     /** Returns the log time at which something in the state machine will expire; the largest number if nothing will. */
     long nextExpiry() {
         return environment.view().applied().nextExpiry();
+    }
+
+    /** How much of its limits the state uses. */
+    Usage usage() {
+        return environment.view().applied().usage();
     }
 
     /**

@@ -9,6 +9,7 @@ import io.balsa.model.PeerAddress;
 import io.balsa.model.Sender;
 import io.balsa.protocol.Hello;
 import io.balsa.protocol.reply.AdminReply;
+import io.balsa.protocol.reply.Digests;
 import io.balsa.role.membership.FirstMembers;
 import io.balsa.role.membership.RejectedPeers;
 import io.balsa.storage.HardState;
@@ -155,6 +156,7 @@ final class PeerAdmission {
         if (agrees && isGenuine(sender, true)) {
             PeerLink link = node.peers().link(sender.from());
             link.setFormats(hello.formats().orElse(Hello.Formats.FIRST));
+            link.setReplica(hello.replica());
             link.setPriority(hello.priority());
             noteHeard(sender.from());
         }
@@ -182,7 +184,14 @@ final class PeerAdmission {
                 settings.address(),
                 settings.membership().priority(),
                 0,
-                Optional.of(node.formats()));
+                Optional.of(node.formats()),
+                Optional.of(new Hello.Replica(
+                        settings.replica().quotaBytes(),
+                        Digests.NONE,
+                        false,
+                        node.commitQueue().applied(),
+                        0,
+                        -1)));
     }
 
     /** Sends a {@link Hello} to all peers, so that the connections that an election needs are open. */

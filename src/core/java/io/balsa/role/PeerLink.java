@@ -32,6 +32,7 @@ final class PeerLink {
     private boolean replaced;
     private int priority;
     private Optional<Hello.Formats> formats = Optional.empty();
+    private Optional<Hello.Replica> replica = Optional.empty();
 
     PeerLink(NodeId peer, Sender self, Link link, Clock clock) {
         this.peer = peer;
@@ -76,6 +77,15 @@ final class PeerLink {
 
     void setFormats(Hello.Formats newFormats) {
         formats = Optional.of(newFormats);
+    }
+
+    /** The peer's copy of the state, as its last {@link Hello} says; empty before the first one. */
+    Optional<Hello.Replica> replica() {
+        return replica;
+    }
+
+    void setReplica(Optional<Hello.Replica> newReplica) {
+        replica = newReplica;
     }
 
     boolean isQuiet() {

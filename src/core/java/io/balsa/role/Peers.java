@@ -209,6 +209,15 @@ final class Peers {
                 .anyMatch(formats -> formats.agreed() < formatLevel);
     }
 
+    /** What the other members have said last about their copies of the state, if they have said anything. */
+    SortedMap<NodeId, Hello.Replica> replicas() {
+        SortedMap<NodeId, Hello.Replica> replicas = new TreeMap<>();
+        members.keySet().stream()
+                .filter(member -> !member.equals(self) && knows(member))
+                .forEach(member -> link(member).replica().ifPresent(replica -> replicas.put(member, replica)));
+        return replicas;
+    }
+
     /** Whether the peer is up and its priority allows it to lead. */
     boolean mayLead(NodeId peer) {
         return !isQuiet(peer) && links.get(peer).priority() > 0;

@@ -8,6 +8,7 @@ import io.balsa.model.Payload;
 import io.balsa.model.PeerAddress;
 import io.balsa.protocol.AdminRequest.ChangeMembers;
 import io.balsa.protocol.AdminRequest.Members;
+import io.balsa.protocol.Hello;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.protocol.reply.AdminReply.MembersChanged;
 import io.balsa.protocol.reply.AdminReply.MembersChanged.Refusal;
@@ -24,6 +25,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
@@ -49,7 +51,7 @@ final class Reconfiguration {
 
     /** The first configuration of a new cluster. */
     Configuration firstConfiguration() {
-        return node.settings().first().atFormatLevel(Math.max(FormatLevel.FIRST, agreedFormatLevel()));
+        return withQuota(node.settings().first().atFormatLevel(Math.max(FormatLevel.FIRST, agreedFormatLevel())));
     }
 
     /**
@@ -92,8 +94,43 @@ final class Reconfiguration {
         } else if (pending.isPresent()) {
             advance(pending.get(), now);
         } else if (now.formatLevel() < node.formats().agreed() && agreedFormatLevel() > now.formatLevel()) {
-            append(now.atFormatLevel(agreedFormatLevel()));
+            append(withQuota(now.atFormatLevel(agreedFormatLevel())));
         }
+    }
+
+    /** Appends a configuration with another quota, when the smallest one of the members has changed. */
+    void adjustQuota() {
+        Configuration now = node.log().configuration();
+        if (isIdle() && !withQuota(now).equals(now)) {
+            append(withQuota(now));
+        }
+    }
+
+    /** Whether a configuration may be appended for another reason than a change of members. */
+    boolean isIdle() {
+        return isSettled()
+                && pending.isEmpty()
+                && !node.log().configuration().isJoint()
+                && !node.isStorageFull()
+                && !isLeaving();
+    }
+
+    /** Uses the smallest quota of the members. While that of a member is unknown, the quota can only shrink. */
+    private Configuration withQuota(Configuration now) {
+        if (now.formatLevel() < FormatLevel.FOURTH) {
+            return now;
+        }
+        Map<NodeId, Hello.Replica> others = node.peers().replicas();
+        boolean allKnown = others.size() >= now.members().size() - 1;
+        long smallest = LongStream.concat(
+                        others.values().stream().mapToLong(Hello.Replica::quotaBytes),
+                        LongStream.of(
+                                node.settings().replica().quotaBytes(),
+                                allKnown ? 0 : now.decisions().quotaBytes()))
+                .filter(bytes -> bytes > 0)
+                .min()
+                .orElse(0);
+        return now.with(now.decisions().withQuota(smallest));
     }
 
     /** Whether the log is below this format level, and no member has said that it must stay there. */

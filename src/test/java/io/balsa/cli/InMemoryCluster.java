@@ -257,6 +257,7 @@ final class InMemoryCluster implements Cluster, NodeAdmin {
                 0,
                 "ok",
                 List.of(self, peer),
+                Optional.empty(),
                 Optional.empty());
     }
 

@@ -220,6 +220,7 @@ final class AdminTest {
                 0,
                 "",
                 peers,
+                Optional.empty(),
                 Optional.empty()));
     }
 

@@ -328,6 +328,7 @@ final class RaftClientTest {
                 0,
                 "",
                 List.of(),
+                Optional.empty(),
                 Optional.empty());
     }
 

@@ -150,6 +150,7 @@ final class SurveyTest {
                 0,
                 "ok",
                 List.of(self, peer),
+                Optional.empty(),
                 Optional.empty());
     }
 }

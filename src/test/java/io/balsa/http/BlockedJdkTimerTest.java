@@ -69,6 +69,7 @@ final class BlockedJdkTimerTest {
                 0,
                 "ok",
                 List.of(),
+                Optional.empty(),
                 Optional.empty());
 
         CompletionStage<Map<String, Status>> view = Survey.take(

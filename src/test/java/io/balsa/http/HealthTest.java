@@ -81,6 +81,7 @@ final class HealthTest {
                 0,
                 "id",
                 List.of(peer),
+                Optional.empty(),
                 Optional.empty());
     }
 }

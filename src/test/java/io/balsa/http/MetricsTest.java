@@ -243,6 +243,7 @@ final class MetricsTest {
                 0,
                 "id",
                 List.of(self, peer),
+                Optional.empty(),
                 Optional.empty());
     }
 }

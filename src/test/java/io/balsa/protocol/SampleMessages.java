@@ -45,7 +45,15 @@ final class SampleMessages {
                 new TimeoutNow(SENDER, 3),
                 new Rpc.ReadIndex.Request(SENDER, 3, Long.MIN_VALUE),
                 new Rpc.ReadIndex.Response(SENDER, 3, -1, true, 9),
-                new Hello(SENDER, 42, true, "pekko://raft@127.0.0.1:7999/user/raft", 1, 0, Optional.empty()));
+                new Hello(
+                        SENDER,
+                        42,
+                        true,
+                        "pekko://raft@127.0.0.1:7999/user/raft",
+                        1,
+                        0,
+                        Optional.empty(),
+                        Optional.empty()));
     }
 
     private List<Object> requests() {
@@ -123,6 +131,7 @@ final class SampleMessages {
                         3,
                         "ok",
                         List.of(peer),
+                        Optional.empty(),
                         Optional.empty()),
                 new AdminReply.LogPage(1, 1, 7, 5, BYTES),
                 new AdminReply.Transferred(1, 2, Optional.of(AdminReply.Transferred.Refusal.IN_VAIN)),

@@ -70,8 +70,15 @@ final class ElectionTest {
 
     private void passWithPreferred(long millis) {
         for (long passed = 0; passed < millis; passed += 100) {
-            server.tell(
-                    new Hello(voiceOf(N3), 0, false, "pekko://raft@127.0.0.1:7003/user/raft", 5, 0, Optional.empty()));
+            server.tell(new Hello(
+                    voiceOf(N3),
+                    0,
+                    false,
+                    "pekko://raft@127.0.0.1:7003/user/raft",
+                    5,
+                    0,
+                    Optional.empty(),
+                    Optional.empty()));
             server.pass(100);
         }
     }
@@ -117,7 +124,14 @@ final class ElectionTest {
         for (int i = 3; i <= 5; i++) {
             NodeId peer = NodeId.of("n" + i);
             server.tell(new Hello(
-                    voiceOf(peer), 0, false, "pekko://raft@127.0.0.1:700" + i + "/user/raft", 0, 0, Optional.empty()));
+                    voiceOf(peer),
+                    0,
+                    false,
+                    "pekko://raft@127.0.0.1:700" + i + "/user/raft",
+                    0,
+                    0,
+                    Optional.empty(),
+                    Optional.empty()));
         }
         server.tell(heartbeat(N2, 1, EntryId.NONE));
         server.pass(SHORTEST_TIMEOUT + (LONGEST_TIMEOUT - SHORTEST_TIMEOUT) / 8 + 12);
@@ -136,8 +150,15 @@ final class ElectionTest {
     @Test
     void theOtherVotersHaveLongerElectionTimeouts() {
         for (int i = 0; i < 20; i++) {
-            server.tell(
-                    new Hello(voiceOf(N3), 0, false, "pekko://raft@127.0.0.1:7003/user/raft", 1, 0, Optional.empty()));
+            server.tell(new Hello(
+                    voiceOf(N3),
+                    0,
+                    false,
+                    "pekko://raft@127.0.0.1:7003/user/raft",
+                    1,
+                    0,
+                    Optional.empty(),
+                    Optional.empty()));
             hearRegularly(N2);
             server.pass(SHORTEST_TIMEOUT + (LONGEST_TIMEOUT - SHORTEST_TIMEOUT) / 4 - 10);
             assertThat(server.role()).isEqualTo(Follower.NAME);

@@ -135,14 +135,29 @@ final class LeadershipTransferTest {
     @Test
     void aVoterWithAHigherPriorityLeadsWhenItHasTheWholeLog() {
         follow(N2, 2);
-        server.tell(new Hello(voiceOf(N3), 0, false, "pekko://raft@127.0.0.1:7003/user/raft", 5, 0, Optional.empty()));
+        server.tell(new Hello(
+                voiceOf(N3),
+                0,
+                false,
+                "pekko://raft@127.0.0.1:7003/user/raft",
+                5,
+                0,
+                Optional.empty(),
+                Optional.empty()));
         follow(N3, 2);
         assertThat(server.received(N3)).noneMatch(TimeoutNow.class::isInstance);
 
         for (int i = 0; i < 61; i++) {
             server.pass(100);
-            server.tell(
-                    new Hello(voiceOf(N3), 0, false, "pekko://raft@127.0.0.1:7003/user/raft", 5, 0, Optional.empty()));
+            server.tell(new Hello(
+                    voiceOf(N3),
+                    0,
+                    false,
+                    "pekko://raft@127.0.0.1:7003/user/raft",
+                    5,
+                    0,
+                    Optional.empty(),
+                    Optional.empty()));
             follow(N3, 2);
             follow(N2, 2);
         }

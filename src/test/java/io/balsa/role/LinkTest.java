@@ -65,7 +65,15 @@ final class LinkTest {
         submit();
         server.receivedWithHellos(N3);
 
-        server.tell(new Hello(voiceOf(N3), 0, false, "pekko://raft@127.0.0.1:7999/user/raft", 1, 0, Optional.empty()));
+        server.tell(new Hello(
+                voiceOf(N3),
+                0,
+                false,
+                "pekko://raft@127.0.0.1:7999/user/raft",
+                1,
+                0,
+                Optional.empty(),
+                Optional.empty()));
         leadFor(100);
 
         assertThat(server.receivedWithHellos(N3))
@@ -89,7 +97,14 @@ final class LinkTest {
             for (int tries = 0; tries < 4; tries++) {
                 leadFor(PROBE);
                 server.tell(new Hello(
-                        voiceOf(N3), 0, false, "pekko://raft@127.0.0.1:7999/user/raft", 1, 0, Optional.empty()));
+                        voiceOf(N3),
+                        0,
+                        false,
+                        "pekko://raft@127.0.0.1:7999/user/raft",
+                        1,
+                        0,
+                        Optional.empty(),
+                        Optional.empty()));
             }
         });
     }

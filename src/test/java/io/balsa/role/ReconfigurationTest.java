@@ -292,7 +292,8 @@ final class ReconfigurationTest {
         assertThat(configuration(4).voters()).containsExactly(N1, N2);
         for (int i = 10; i < 30; i++) {
             String address = "pekko://raft@127.0.0.1:71" + i + "/user/raft";
-            server.tell(new Hello(voiceOf(NodeId.of("n" + i)), 0, false, address, 1, 0, Optional.empty()));
+            server.tell(new Hello(
+                    voiceOf(NodeId.of("n" + i)), 0, false, address, 1, 0, Optional.empty(), Optional.empty()));
         }
         server.pass(100);
         follow(N2, 4);
@@ -312,7 +313,7 @@ final class ReconfigurationTest {
         follow(N2, 2);
         tell(add(1, "n4", ADDRESS));
         server.status();
-        server.tell(new Hello(voiceOf(N4), 0, false, ADDRESS, 1, 0, Optional.empty()));
+        server.tell(new Hello(voiceOf(N4), 0, false, ADDRESS, 1, 0, Optional.empty(), Optional.empty()));
     }
 
     private ChangeMembers add(long request, String name, String address) {

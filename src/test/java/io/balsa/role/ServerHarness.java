@@ -177,7 +177,15 @@ final class ServerHarness implements AutoCloseable {
         for (NodeId peer : peers.keySet()) {
             if (!silent.contains(peer)) {
                 Optional<Hello.Formats> reads = Optional.ofNullable(formats.get(peer));
-                server.tell(new Hello(voiceOf(peer), 0, false, "pekko://raft@127.0.0.1:7999/user/raft", 1, 0, reads));
+                server.tell(new Hello(
+                        voiceOf(peer),
+                        0,
+                        false,
+                        "pekko://raft@127.0.0.1:7999/user/raft",
+                        1,
+                        0,
+                        reads,
+                        Optional.empty()));
             }
         }
     }
@@ -223,8 +231,15 @@ final class ServerHarness implements AutoCloseable {
     /** All messages that the peer has received. */
     List<RaftMessage> receivedWithHellos(NodeId peer) {
         status();
-        Hello marker =
-                new Hello(voiceOf(peer), -1, false, "pekko://raft@127.0.0.1:7999/user/raft", 1, 0, Optional.empty());
+        Hello marker = new Hello(
+                voiceOf(peer),
+                -1,
+                false,
+                "pekko://raft@127.0.0.1:7999/user/raft",
+                1,
+                0,
+                Optional.empty(),
+                Optional.empty());
         peers.get(peer).getRef().tell(marker);
         List<RaftMessage> messages = new ArrayList<>();
         for (RaftMessage next = peers.get(peer).receiveMessage();

@@ -179,6 +179,7 @@ final class ClusterViewTest {
                     0,
                     "5f",
                     Stream.concat(Stream.of(self), Stream.of(peers)).toList(),
+                    Optional.empty(),
                     Optional.empty());
         }
     }

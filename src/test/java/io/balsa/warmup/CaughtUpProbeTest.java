@@ -83,6 +83,7 @@ final class CaughtUpProbeTest {
                 0,
                 "",
                 List.of(),
+                Optional.empty(),
                 Optional.empty());
     }
 }

@@ -255,7 +255,8 @@ final class SimEnvironment {
                 new Settings.Subscriptions(8, 16 * 1024, Duration.ofSeconds(5)),
                 new Settings.Membership(join, priority(node), 5, Duration.ofSeconds(2), 4, formatLevel),
                 new Settings.Tracing(Optional.empty(), 0, 0),
-                false);
+                false,
+                new Settings.Replica(0, Duration.ZERO, false));
     }
 
     private Settings.Storage storage() {

@@ -24,6 +24,7 @@ public sealed interface AdminReply {
      * @param snapshotIndex the last entry that its newest snapshot includes, 0 when it has none
      * @param peers what it knows of the members; replication progress only on a leader
      * @param formats what it can read and what its cluster writes; missing in answers of older versions
+     * @param replica the size and soundness of its state; missing in answers of older versions
      */
     record Status(
             long request,
@@ -43,8 +44,63 @@ public sealed interface AdminReply {
             long snapshotIndex,
             String storage,
             List<Peer> peers,
-            Optional<FormatLevels> formats)
-            implements AdminReply {}
+            Optional<FormatLevels> formats,
+            Optional<Replica> replica)
+            implements AdminReply {
+        /** The alarms of this server; none if its version has none. */
+        public List<Alarm> alarms() {
+            return replica.map(Replica::alarms).orElse(List.of());
+        }
+    }
+
+    /**
+     * A server's copy of the replicated state.
+     *
+     * @param generation grows with each restore and each forced recovery; 0 before the first
+     * @param usedBytes the size of the state, as the quota counts it
+     * @param quotaBytes its limit; 0 for none
+     * @param sessions the number of open sessions
+     * @param digests its newest digests
+     * @param agreedIndex the last index at which all digests that it compared with its own were the same; 0 for none
+     *     since its start
+     * @param poisonIndex the index of the command that its machine fails on; 0 for none
+     * @param refilling whether it waits for the leader's state
+     */
+    record Replica(
+            long generation,
+            long usedBytes,
+            long quotaBytes,
+            int sessions,
+            Digests digests,
+            long agreedIndex,
+            long poisonIndex,
+            boolean refilling,
+            List<Alarm> alarms) {}
+
+    /**
+     * The result of a {@link io.balsa.protocol.AdminRequest.Verify}, {@link io.balsa.protocol.AdminRequest.Skip} or
+     * {@link io.balsa.protocol.AdminRequest.Refill}. The work has begun; the {@link Status} of the members shows when it
+     * is done.
+     *
+     * @param index of the entry that was appended for it; for a refill, the last one that the server will apply before
+     * @param refusal why nothing was done
+     * @param reason more about the refusal, with the next step, for people to read; otherwise empty
+     */
+    record Begun(
+            long request,
+            long index,
+            @JsonProperty(required = true) Optional<Begun.Refusal> refusal,
+            String reason) implements AdminReply {
+        /** Why nothing was done. */
+        public enum Refusal {
+            /** This server does not lead. */
+            NOT_LEADER,
+            /** Not possible at this moment; ask again. */
+            NOT_READY,
+            /** Not possible, or not safe, until the operator has done what the reason says. */
+            REFUSED
+        }
+    }
 
     /**
      * @param cluster the {@link io.balsa.model.FormatLevel} that the cluster has reached

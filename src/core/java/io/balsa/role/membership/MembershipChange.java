@@ -149,7 +149,13 @@ public record MembershipChange(
 
     private static Configuration of(Configuration now, SortedMap<NodeId, String> members) {
         return new Configuration(
-                members, now.voters(), now.outgoing(), now.leaving(), now.storageIds(), now.formatLevel());
+                members,
+                now.voters(),
+                now.outgoing(),
+                now.leaving(),
+                now.storageIds(),
+                now.formatLevel(),
+                now.decisions());
     }
 
     /** The joint configuration. It names the data folder of every voter, by which all servers recognize it. */
@@ -158,6 +164,7 @@ public record MembershipChange(
         SortedMap<NodeId, Long> storageIds = new TreeMap<>(known);
         storageIds.putAll(now.storageIds());
         storageIds.keySet().removeIf(node -> !voters.contains(node) && !now.isVoter(node));
-        return new Configuration(now.members(), voters, now.voters(), leaving, storageIds, now.formatLevel());
+        return new Configuration(
+                now.members(), voters, now.voters(), leaving, storageIds, now.formatLevel(), now.decisions());
     }
 }

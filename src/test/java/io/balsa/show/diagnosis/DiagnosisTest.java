@@ -290,6 +290,7 @@ final class DiagnosisTest {
                 0,
                 "id",
                 peers,
+                Optional.empty(),
                 Optional.empty());
     }
 
@@ -324,6 +325,7 @@ final class DiagnosisTest {
                 0,
                 "id",
                 status.peers(),
-                formats);
+                formats,
+                Optional.empty());
     }
 }

@@ -1,0 +1,18 @@
+package io.balsa.machine;
+
+import io.balsa.protocol.reply.Alarm;
+import java.util.List;
+import org.apache.pekko.annotation.InternalApi;
+
+/**
+ * How much of its limits the replicated state uses.
+ *
+ * @param usedBytes the size of the state, as the quota counts it
+ * @param quotaBytes its limit; 0 for none
+ * @param sessions the number of open sessions
+ * @param alarms the limits that are near or reached
+ */
+@InternalApi
+public record Usage(long usedBytes, long quotaBytes, int sessions, List<Alarm> alarms) {
+    static final Usage NONE = new Usage(0, 0, 0, List.of());
+}

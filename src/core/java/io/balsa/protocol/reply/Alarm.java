@@ -1,0 +1,37 @@
+package io.balsa.protocol.reply;
+
+import io.balsa.LowLevel;
+import java.util.List;
+
+/**
+ * A condition of a server's replica that needs an operator.
+ *
+ * @param name one of {@link #NAMES}; later versions may add others
+ * @param critical whether requests are refused, or answers may be wrong; otherwise it is a warning
+ * @param problem what is wrong, for people to read
+ * @param nextStep what to do about it, for people to read
+ */
+@LowLevel
+public record Alarm(String name, boolean critical, String problem, String nextStep) {
+    /** The state has reached 80 % of its quota. */
+    public static final String QUOTA_WARNING = "quota-warning";
+
+    /** The state has reached its quota, and writes that could make it grow are refused. */
+    public static final String QUOTA_EXCEEDED = "quota-exceeded";
+
+    /** So many sessions hold something that no other session may begin to. */
+    public static final String SESSIONS_FULL = "sessions-full";
+
+    /** Members have different states at the same index. */
+    public static final String REPLICAS_DIFFER = "replicas-differ";
+
+    /** This server answers no reads and does not lead, until it has been refilled from the leader. */
+    public static final String REPLICA_SUSPENDED = "replica-suspended";
+
+    /** The state machine fails on a committed command, and this server applies nothing until it is skipped. */
+    public static final String POISON_COMMAND = "poison-command";
+
+    /** The names of all alarms of this version. */
+    public static final List<String> NAMES =
+            List.of(QUOTA_WARNING, QUOTA_EXCEEDED, SESSIONS_FULL, REPLICAS_DIFFER, REPLICA_SUSPENDED, POISON_COMMAND);
+}

@@ -1,0 +1,32 @@
+package io.balsa.protocol.reply;
+
+import io.balsa.LowLevel;
+import java.util.List;
+
+/**
+ * The digests of one replica's state at one index.
+ *
+ * @param index of the entry that asked for them; 0 when the server has made none since its start
+ * @param parts one for each state machine, and one for the sessions
+ */
+@LowLevel
+public record Digests(long index, List<Part> parts) {
+    public static final Digests NONE = new Digests(0, List.of());
+
+    /** The name of the machine that gets commands without a name. No named machine can have it. */
+    public static final String MAIN = "(main)";
+
+    /** The name of the part for the sessions. */
+    public static final String SESSIONS = "(sessions)";
+
+    public Digests {
+        parts = List.copyOf(parts);
+    }
+
+    /**
+     * @param name of the machine, {@link #MAIN} or {@link #SESSIONS}
+     * @param exact whether equal states always have the same value; otherwise it is the hash of a snapshot, whose bytes
+     *     may have another order
+     */
+    public record Part(String name, long value, boolean exact) {}
+}
