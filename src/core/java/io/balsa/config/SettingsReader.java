@@ -38,6 +38,7 @@ final class SettingsReader {
     private static final Logger LOG = LoggerFactory.getLogger(SettingsReader.class);
 
     private final ConfigReader configReader;
+    private final HeapDefaults heap = HeapDefaults.ofThisProcess();
 
     SettingsReader(ConfigReader configReader) {
         this.configReader = configReader;
@@ -76,7 +77,7 @@ final class SettingsReader {
         return new ClientSettings(
                 configReader.read("raft.client.timeout", ValueType.DURATION, Duration.ofMillis(1), Duration.ofDays(1)),
                 configReader.count("raft.client.max-in-flight", 1000),
-                configReader.size("raft.client.max-pending", 64 * KIB, MIB * MIB),
+                buffer("raft.client.max-pending", 64 * KIB),
                 maxCommandBytes(),
                 window(),
                 oneOf("raft.client.read-from", "leader", "any").equals("any"),
@@ -251,8 +252,8 @@ final class SettingsReader {
                 configReader.read("raft.storage.sync", ValueType.SWITCH),
                 (int) configReader.size("raft.storage.segment-size", 64 * KIB, 1024 * MIB),
                 configReader.size("raft.storage.reuse-size", 0, 1024 * 1024 * MIB),
-                configReader.size("raft.storage.tail-size", MIB, MIB * MIB),
-                configReader.size("raft.storage.max-unsynced", 64 * KIB, MIB * MIB),
+                buffer("raft.storage.tail-size", MIB),
+                buffer("raft.storage.max-unsynced", 64 * KIB),
                 millis("raft.storage.full-retry-interval", 10));
     }
 
@@ -268,7 +269,7 @@ final class SettingsReader {
     private Settings.Limits limits() {
         return new Settings.Limits(
                 maxCommandBytes(),
-                configReader.size("raft.max-pending", 64 * KIB, MIB * MIB),
+                buffer("raft.max-pending", 64 * KIB),
                 configReader.count("raft.max-pending-reads", 10_000_000));
     }
 
@@ -334,7 +335,27 @@ final class SettingsReader {
     }
 
     private long quotaBytes() {
-        return 0;
+        String key = "raft.quota";
+        ValueType<Long> quota = new ValueType<>(
+                "auto, off, or a size such as 512 MiB",
+                (config, path) -> switch (config.getString(path)) {
+                    case "auto" -> heap.quota();
+                    case "off", "false" -> Long.MAX_VALUE;
+                    default -> config.getBytes(path);
+                },
+                ValueType::showSize);
+        long bytes = configReader.read(key, quota);
+        if (bytes < 64 * KIB) {
+            configReader.reject(key, "must be at least 64 KiB; write off for no limit");
+        }
+        return bytes == Long.MAX_VALUE ? 0 : bytes;
+    }
+
+    /** Reads the size of a buffer. Its default shrinks with a small heap, but has room for the largest command. */
+    private long buffer(String key, long least) {
+        long bytes = configReader.size(key, least, MIB * MIB);
+        long fitting = Math.max(heap.buffer(bytes), Math.max(least, maxCommandBytes()));
+        return configReader.origin(key).isPresent() ? bytes : Math.min(bytes, fitting);
     }
 
     private Settings.Tracing tracing(NodeId nodeId) {

@@ -29,6 +29,9 @@ final class ChangeLog {
     /** Largest size of all changes in bytes, as they are encoded in replies. */
     static final long MAX_BYTES = 8L * 1024 * 1024;
 
+    /** The heap of a change and its places in the collections, in bytes. */
+    private static final int CHANGE_BYTES = 200;
+
     /** Oldest first. */
     private final Deque<Change> changes = new ArrayDeque<>();
 
@@ -62,6 +65,13 @@ final class ChangeLog {
         changes.addLast(change);
         bytes += change.bytes();
         while (changes.size() > MAX_CHANGES || bytes > MAX_BYTES) {
+            removeOldest();
+        }
+    }
+
+    /** Removes the oldest changes until the others fit into so many bytes of heap. Large arrays may take double. */
+    void trim(long heap) {
+        while ((long) CHANGE_BYTES * changes.size() + 2 * bytes > heap) {
             removeOldest();
         }
     }

@@ -3,18 +3,25 @@ package io.balsa.kv;
 import io.balsa.kv.KvReply.Status;
 import io.balsa.machine.FormatLevelAware;
 import io.balsa.machine.Freezable;
+import io.balsa.machine.Holdings;
 import io.balsa.machine.NewestIndexAware;
+import io.balsa.machine.QuotaAware;
 import io.balsa.machine.SessionMachine;
+import io.balsa.machine.Sized;
 import io.balsa.machine.StateHash;
 import io.balsa.machine.StateMachine;
 import io.balsa.machine.Watchable;
 import io.balsa.model.FormatLevel;
+import io.balsa.model.Holding;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * The state machine of a node that is given no other: a key-value store. Keys and values are byte arrays, and keys are
@@ -27,10 +34,11 @@ import java.util.function.Consumer;
  * the same ones. These versions do not know values that expire, transactions, and queries for changes.
  */
 public final class KeyValueMachine
-        implements StateMachine, SessionMachine, Watchable, Freezable, FormatLevelAware, NewestIndexAware {
+        implements StateMachine, SessionMachine, Watchable, Freezable, FormatLevelAware, NewestIndexAware, Sized, QuotaAware, Holdings {
     private KvState state = new KvState(new Store(), new Expiries(), 0);
     private int formatLevel = FormatLevel.FIRST;
     private long newestIndex = NewestIndexAware.UNKNOWN;
+    private long changeBytes = Long.MAX_VALUE;
 
     /** Returns the number of keys. */
     public int size() {
@@ -59,15 +67,60 @@ public final class KeyValueMachine
     @Override
     public byte[] apply(Origin origin, byte[] bytes) {
         try {
-            return new KvCommands(state, formatLevel).apply(origin, KvCommand.decode(bytes), bytes);
+            byte[] reply = new KvCommands(state, formatLevel).apply(origin, KvCommand.decode(bytes), bytes);
+            state.changes().trim(changeBytes);
+            return reply;
         } catch (MalformedException e) {
             return KvReply.bytes(Status.MALFORMED);
         }
     }
 
     @Override
+    public long usedBytes() {
+        return state.usedBytes();
+    }
+
+    @Override
+    public boolean mayGrow(long session, byte[] command) {
+        try {
+            return KvGrowth.mayGrow(state, KvCommand.decode(command));
+        } catch (MalformedException e) {
+            return false;
+        }
+    }
+
+    @InternalApi
+    @Override
+    public void limitCache(long bytes) {
+        changeBytes = bytes;
+    }
+
+    @InternalApi
+    @Override
+    public Set<Long> holders() {
+        return state.expiries().sessions();
+    }
+
+    @InternalApi
+    @Override
+    public boolean mayHold(long session, byte[] command) {
+        try {
+            return KvGrowth.mayHold(KvCommand.decode(command));
+        } catch (MalformedException e) {
+            return false;
+        }
+    }
+
+    @InternalApi
+    @Override
+    public Stream<Holding> heldBy(long session) {
+        return state.expiries().keysOf(session).map(key -> new Holding(Holding.Kind.KEY, key, 0, new byte[0]));
+    }
+
+    @Override
     public void sessionEnded(Origin origin) {
         state.endSession(origin.index(), origin.session());
+        state.changes().trim(changeBytes);
     }
 
     @Override
@@ -83,6 +136,7 @@ public final class KeyValueMachine
     @Override
     public void expire(Origin origin) {
         state.expire(origin.index(), origin.time());
+        state.changes().trim(changeBytes);
     }
 
     @Override

@@ -36,6 +36,17 @@ final class KvState {
         return pairs.size();
     }
 
+    /** Returns an upper estimate of the heap of the pairs and expiries. The changes are not replicated state. */
+    long usedBytes() {
+        return pairs.usedBytes() + expiries.usedBytes();
+    }
+
+    /** Returns the part of one key in {@link #usedBytes()}. */
+    long usedBytes(byte[] key) {
+        long expiry = expiries.has(key) ? Expiries.bytesOf(key) : 0;
+        return expiry + pairs.get(key).map(value -> Store.bytesOf(key, value)).orElse(0L);
+    }
+
     Optional<byte[]> get(byte[] key) {
         return pairs.get(key);
     }

@@ -1,5 +1,6 @@
 package io.balsa.kv;
 
+import io.balsa.machine.Sized;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
@@ -13,8 +14,12 @@ import java.util.Optional;
  * <p>One thread changes the map; any thread may iterate over a frozen view. Keys are sorted as unsigned bytes.
  */
 final class Store {
+    /** The heap of a node in bytes, with pointers of eight bytes. */
+    private static final int NODE_BYTES = 64;
+
     private Node root;
     private int size;
+    private long bytes;
     /**
      * Identifies nodes that were created after the last freeze. A node with another mark may be part of a frozen view.
      */
@@ -49,6 +54,16 @@ final class Store {
 
     int size() {
         return size;
+    }
+
+    /** Returns the sum of {@link #bytesOf} for all pairs. */
+    long usedBytes() {
+        return bytes;
+    }
+
+    /** Returns an upper estimate of the heap of a pair. Replicas decide by it, so it must not change. */
+    static long bytesOf(byte[] key, byte[] value) {
+        return NODE_BYTES + Sized.ofArray(key.length) + Sized.ofArray(value.length);
     }
 
     /** Returns the number of nodes on the longest path from the root. */
@@ -107,11 +122,13 @@ final class Store {
     private Node put(Node at, byte[] key, byte[] value) {
         if (at == null) {
             size++;
+            bytes += bytesOf(key, value);
             return new Node(mark, key, value);
         }
         Node node = writable(at);
         int order = Arrays.compareUnsigned(key, node.key);
         if (order == 0) {
+            bytes += Sized.ofArray(value.length) - Sized.ofArray(node.value.length);
             node.value = value;
             return node;
         }
@@ -126,6 +143,7 @@ final class Store {
     private Node remove(Node at, byte[] key) {
         int order = Arrays.compareUnsigned(key, at.key);
         if (order == 0) {
+            bytes -= bytesOf(at.key, at.value);
             return withoutRoot(at);
         }
         Node node = writable(at);

@@ -16,8 +16,13 @@ final class UnchangedKeys {
     /** Largest number of keys and prefixes. A new one replaces the least recently used one. */
     static final int MAX_KEYS = 10_000;
 
+    /** Largest size of all of them in bytes. */
+    private static final int MAX_BYTES = 2 * 1024 * 1024;
+
     /** Least recently used first. */
     private final Map<Keys, Interval> intervals = new LinkedHashMap<>(16, 0.75f, true);
+
+    private int bytes;
 
     /** A key, or all keys with a prefix. */
     private record Keys(ByteBuffer key, boolean prefix) {
@@ -42,10 +47,12 @@ final class UnchangedKeys {
 
     /** Records that the query has no changes up to {@code until}, which never decreases. */
     void add(KvQuery.Changes query, long until) {
+        int before = intervals.size();
         intervals.merge(Keys.of(query), new Interval(query.after(), until), Interval::join);
-        if (intervals.size() > MAX_KEYS) {
+        bytes += intervals.size() > before ? query.key().length : 0;
+        while (intervals.size() > MAX_KEYS || bytes > MAX_BYTES) {
             Iterator<Keys> eldest = intervals.keySet().iterator();
-            eldest.next();
+            bytes -= eldest.next().key().capacity();
             eldest.remove();
         }
     }

@@ -2,6 +2,8 @@ package io.balsa.lock;
 
 import io.balsa.lock.LockReply.Status;
 import io.balsa.lock.LockSnapshot.SavedClaim;
+import io.balsa.model.Holding;
+import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
 
 /** An owner's permits of a name, or its place in the queue for them. */
@@ -95,6 +97,12 @@ final class Claim {
         return isHeld()
                 ? new LockReply(Status.GRANTED, fence, count)
                 : new LockReply(Status.WAITING, 0, lock.place(this));
+    }
+
+    /** Returns the claim as operators see it. */
+    Holding holding() {
+        byte[] name = lock.name().getBytes(StandardCharsets.UTF_8);
+        return new Holding(isHeld() ? Holding.Kind.LOCK : Holding.Kind.WAIT, name, fence, value);
     }
 
     /** Returns the content for a snapshot. */

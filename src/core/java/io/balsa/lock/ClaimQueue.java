@@ -6,8 +6,9 @@ import java.util.List;
 /**
  * The claims that wait for a name, in the order of arrival. A claim may leave from any place.
  *
- * <p>Each claim has a slot of an array. The slots of claims that have left stay empty until the array is full. A binary
- * indexed tree (Fenwick tree) counts the claims in the slots, so finding the place of a claim takes logarithmic time.
+ * <p>Each claim has a slot of an array. The slots of claims that have left stay empty until the array is full or nearly
+ * empty. A binary indexed tree (Fenwick tree) counts the claims in the slots, so finding the place of a claim takes
+ * logarithmic time.
  */
 final class ClaimQueue {
     private static final int SMALLEST = 4;
@@ -66,6 +67,9 @@ final class ClaimQueue {
         size--;
         while (first < end && slots[first] == null) {
             first++;
+        }
+        if (slots.length > SMALLEST && size < slots.length / 8) {
+            removeEmptySlots();
         }
     }
 

@@ -11,15 +11,21 @@ import io.balsa.lock.LockQuery.Find;
 import io.balsa.lock.LockQuery.Get;
 import io.balsa.lock.LockReply.Status;
 import io.balsa.machine.Freezable;
+import io.balsa.machine.Holdings;
 import io.balsa.machine.SessionMachine;
+import io.balsa.machine.Sized;
 import io.balsa.machine.Watchable;
+import io.balsa.model.Holding;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * The state machine for locks, semaphores and elections.
@@ -28,7 +34,7 @@ import java.util.function.Consumer;
  * MALFORMED}, and the same one on every server. What a session holds ends with the session; nothing else expires.
  */
 @LowLevel
-public final class LockMachine implements SessionMachine, Watchable, Freezable {
+public final class LockMachine implements SessionMachine, Watchable, Freezable, Sized, Holdings {
     private final NameChanges changes = new NameChanges();
     private LockTable table = new LockTable(changes);
 
@@ -50,6 +56,44 @@ public final class LockMachine implements SessionMachine, Watchable, Freezable {
     @Override
     public boolean isHolder(long session) {
         return table.isHolder(session);
+    }
+
+    @Override
+    public long usedBytes() {
+        return table.usedBytes();
+    }
+
+    @Override
+    public boolean mayGrow(long session, byte[] command) {
+        try {
+            LockCommand decoded = LockCommand.decode(command);
+            if (decoded instanceof Announce announce) {
+                return table.find(announce.name(), session, announce.owner())
+                        .filter(claim -> Sized.ofArray(announce.value().length) > Sized.ofArray(claim.value().length))
+                        .isPresent();
+            }
+            return session != 0 && decoded instanceof Acquire acquire && table.wouldClaim(session, acquire);
+        } catch (LockFormatException e) {
+            return false;
+        }
+    }
+
+    @InternalApi
+    @Override
+    public Set<Long> holders() {
+        return table.holders();
+    }
+
+    @InternalApi
+    @Override
+    public boolean mayHold(long session, byte[] command) {
+        return mayGrow(session, command);
+    }
+
+    @InternalApi
+    @Override
+    public Stream<Holding> heldBy(long session) {
+        return table.claimsOf(session).map(Claim::holding);
     }
 
     @Override
@@ -151,7 +195,7 @@ public final class LockMachine implements SessionMachine, Watchable, Freezable {
     private LockReply announce(Origin origin, Announce announce) {
         Optional<Claim> hold =
                 table.find(announce.name(), origin.session(), announce.owner()).filter(Claim::isHeld);
-        hold.ifPresent(claim -> claim.announce(announce.value()));
+        hold.ifPresent(claim -> table.announce(claim, announce.value()));
         return LockReply.of(hold.isPresent() ? Status.DONE : Status.NOT_HELD);
     }
 

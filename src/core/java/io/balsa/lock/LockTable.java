@@ -5,13 +5,17 @@ import io.balsa.lock.LockReply.Status;
 import io.balsa.lock.LockSnapshot.SavedClaim;
 import io.balsa.lock.LockSnapshot.SavedLock;
 import io.balsa.machine.SessionMachine.Origin;
+import io.balsa.machine.Sized;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * All names that are in use, and the rules by which owners get and lose permits.
@@ -20,6 +24,17 @@ import java.util.TreeMap;
  * and waiting owners.
  */
 final class LockTable {
+    /**
+     * Upper estimates of the heap of a name and of a claim without their texts, in bytes. Replicas decide by them, so
+     * they must not change.
+     */
+    private static final int LOCK_BYTES = 320;
+
+    private static final int CLAIM_BYTES = 384;
+
+    private static final Comparator<ClaimId> BY_NAME =
+            Comparator.comparing(ClaimId::name).thenComparingLong(ClaimId::owner);
+
     private final NameChanges changes;
     private final TreeMap<String, Lock> locks = new TreeMap<>();
 
@@ -27,6 +42,7 @@ final class LockTable {
     private final Map<Long, Map<ClaimId, Claim>> claims = new HashMap<>();
 
     private long lastFence;
+    private long usedBytes;
 
     /** Identifies a claim within its session. */
     private record ClaimId(String name, long owner) {}
@@ -46,6 +62,36 @@ final class LockTable {
     /** Returns whether the session holds a name or waits for one. */
     boolean isHolder(long session) {
         return !claims.isEmpty() && claims.containsKey(session);
+    }
+
+    /** Returns a view of the sessions that hold a name or wait for one. */
+    Set<Long> holders() {
+        return claims.keySet();
+    }
+
+    /** Returns the claims of a session, sorted by name. */
+    Stream<Claim> claimsOf(long session) {
+        return claims.getOrDefault(session, Map.of()).values().stream();
+    }
+
+    /** Returns an upper estimate of the heap of all names and claims. */
+    long usedBytes() {
+        return usedBytes;
+    }
+
+    /** Returns whether {@link #acquire} would add a claim. */
+    boolean wouldClaim(long session, Acquire wanted) {
+        Lock lock = locks.get(wanted.name());
+        return lock == null
+                || (lock.limit() == wanted.limit()
+                        && find(wanted.name(), session, wanted.owner()).isEmpty()
+                        && (wanted.waits() || lock.hasFree(wanted.permits())));
+    }
+
+    void announce(Claim claim, byte[] value) {
+        usedBytes -= bytesOf(claim);
+        claim.announce(value);
+        usedBytes += bytesOf(claim);
     }
 
     Optional<Claim> find(String name, long session, long owner) {
@@ -70,7 +116,7 @@ final class LockTable {
         Claim claim = new Claim(lock, origin.session(), wanted.owner(), wanted.permits(), wanted.value());
         remember(claim);
         if (lock.hasFree(wanted.permits())) {
-            locks.put(lock.name(), lock);
+            add(lock);
             grant(claim, origin.index());
         } else {
             lock.add(claim);
@@ -111,7 +157,10 @@ final class LockTable {
         }
         List<Claim> ended = new ArrayList<>(own.values());
         ended.sort(Claim.BY_GRANT);
-        ended.forEach(claim -> claim.lock().remove(claim));
+        for (Claim claim : ended) {
+            claim.lock().remove(claim);
+            usedBytes -= bytesOf(claim);
+        }
         ended.forEach(claim -> grantNext(claim.lock(), origin.index()));
     }
 
@@ -168,8 +217,8 @@ final class LockTable {
             lock.remove(next);
             grant(next, index);
         }
-        if (lock.isFree()) {
-            locks.remove(lock.name());
+        if (lock.isFree() && locks.remove(lock.name()) != null) {
+            usedBytes -= bytesOf(lock);
         }
         changes.add(lock.name());
     }
@@ -184,7 +233,7 @@ final class LockTable {
 
     private void restore(SavedLock saved) {
         Lock lock = new Lock(saved.name(), saved.limit());
-        locks.put(lock.name(), lock);
+        add(lock);
         for (SavedClaim savedClaim : saved.claims()) {
             Claim claim = new Claim(lock, savedClaim);
             lock.add(claim);
@@ -192,12 +241,28 @@ final class LockTable {
         }
     }
 
+    private void add(Lock lock) {
+        if (locks.put(lock.name(), lock) == null) {
+            usedBytes += bytesOf(lock);
+        }
+    }
+
+    private static long bytesOf(Lock lock) {
+        return LOCK_BYTES + Sized.ofArray(Character.BYTES * lock.name().length());
+    }
+
+    private static long bytesOf(Claim claim) {
+        return CLAIM_BYTES + Sized.ofArray(claim.value().length);
+    }
+
     private void remember(Claim claim) {
-        claims.computeIfAbsent(claim.session(), first -> new HashMap<>())
+        usedBytes += bytesOf(claim);
+        claims.computeIfAbsent(claim.session(), first -> new TreeMap<>(BY_NAME))
                 .put(new ClaimId(claim.lock().name(), claim.owner()), claim);
     }
 
     private void forget(Claim claim) {
+        usedBytes -= bytesOf(claim);
         Map<ClaimId, Claim> own = claims.get(claim.session());
         own.remove(new ClaimId(claim.lock().name(), claim.owner()));
         if (own.isEmpty()) {

@@ -130,11 +130,23 @@ public class NamedMachines implements SessionMachine, Watchable, FormatLevelAwar
 
     @Override
     public byte[] apply(Origin origin, byte[] command) {
-        if (!isNamed() || !MachineAddress.isIn(command)) {
-            return apply(main, origin, command);
-        }
-        StateMachine machine = byName.get(MachineAddress.name(command));
-        return machine == null ? MachineAddress.unknown() : apply(machine, origin, MachineAddress.content(command));
+        StateMachine machine = machineFor(command);
+        return machine == null ? MachineAddress.unknown() : apply(machine, origin, contentOf(command));
+    }
+
+    /** Returns the machine that gets a command; null if there is none of its name. */
+    final StateMachine machineFor(byte[] command) {
+        return isNamed() && MachineAddress.isIn(command) ? byName.get(MachineAddress.name(command)) : main;
+    }
+
+    /** Returns a command as its machine gets it. */
+    final byte[] contentOf(byte[] command) {
+        return isNamed() && MachineAddress.isIn(command) ? MachineAddress.content(command) : command;
+    }
+
+    /** Returns the machines of a type, each once. */
+    final <T> List<T> all(Class<T> type) {
+        return distinct.stream().filter(type::isInstance).map(type::cast).toList();
     }
 
     private static byte[] apply(StateMachine machine, Origin origin, byte[] command) {

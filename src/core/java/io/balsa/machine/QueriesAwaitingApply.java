@@ -15,6 +15,7 @@ import org.slf4j.Logger;
 /** Queries that wait until the state machine has applied their read index (thesis §6.4). */
 final class QueriesAwaitingApply {
     private final StateMachine machine;
+    private final Sessions sessions;
     private final UnansweredQueries open;
     private final FrameLimit limit;
     private final Logger log;
@@ -28,9 +29,10 @@ final class QueriesAwaitingApply {
     /** The last index that the machine has applied. */
     private long applied;
 
-    QueriesAwaitingApply(StateMachine machine, UnansweredQueries open, FrameLimit limit, Logger log) {
+    QueriesAwaitingApply(StateMachine machine, Sessions sessions, UnansweredQueries open, FrameLimit limit, Logger log) {
         this.limit = limit;
         this.machine = machine;
+        this.sessions = sessions;
         this.open = open;
         this.log = log;
         this.waitingForChange = new QueriesAwaitingChange(open, this::answer);
@@ -102,7 +104,7 @@ final class QueriesAwaitingApply {
         try {
             tellNewestIndex(query);
             for (int i = 0; i < answers.length; i++) {
-                answers[i] = machine.query(query.queries()[i]);
+                answers[i] = sessions.query(query.queries()[i]);
                 Invariant.check(answers[i] != null, "%s answered null to a query %s", machine.getClass(), i);
                 bytes += answers[i].length;
             }

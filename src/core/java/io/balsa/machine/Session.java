@@ -52,6 +52,19 @@ final class Session {
         usedAt = time;
     }
 
+    long usedAt() {
+        return usedAt;
+    }
+
+    long expireAfter() {
+        return expireAfter;
+    }
+
+    /** Returns whether the session has used no other sequence than the first. */
+    boolean isBarelyUsed() {
+        return floor <= 2 && (head == end || sequences[end - 1] <= 1);
+    }
+
     /** Returns the first log time at which the session has expired, if it is not used again. */
     long end() {
         return expireAfter >= Long.MAX_VALUE - usedAt - 1 ? Long.MAX_VALUE : usedAt + expireAfter + 1;
@@ -100,6 +113,14 @@ final class Session {
             sequences = new long[FEW];
             indexes = new long[FEW];
             replies = new byte[FEW][];
+        }
+    }
+
+    /** Frees the room that the kept replies do not need. */
+    void trim() {
+        int room = Math.max(FEW, 2 * (end - head));
+        if (sequences.length > room) {
+            resize(room);
         }
     }
 
@@ -204,8 +225,11 @@ final class Session {
      * halves large ones that are nearly empty.
      */
     private void makeRoom() {
+        resize(room(end - head));
+    }
+
+    private void resize(int room) {
         int kept = end - head;
-        int room = room(kept);
         sequences = Arrays.copyOfRange(sequences, head, head + room);
         indexes = Arrays.copyOfRange(indexes, head, head + room);
         replies = Arrays.copyOfRange(replies, head, head + room);

@@ -1,16 +1,20 @@
 package io.balsa.machine;
 
 import io.balsa.model.Configuration;
+import io.balsa.model.FormatLevel;
 import io.balsa.model.Invariant;
 import io.balsa.model.Payload;
+import io.balsa.protocol.SessionList;
 import io.balsa.protocol.reply.ClientReply.Status;
 import io.balsa.protocol.reply.RefusedCommand;
+import io.balsa.protocol.reply.RefusedCommand.Cause;
 import io.balsa.storage.SnapshotPart;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -28,9 +32,19 @@ import java.util.Map;
  * <p>A {@link SessionMachine} releases what a session holds when the session ends, so sessions end at the same entry on
  * every server: at the first one whose time is past their expiry. A session that holds something is not removed for the
  * sake of others. When the replies are too large, it loses only those that were kept for it.
+ *
+ * <p>From {@link FormatLevel#FOURTH} on, one client cannot take the room of all others. The {@link Quota} refuses
+ * commands that make a full state grow. A tenth of the table is reserved for sessions that hold nothing. Barely used
+ * sessions are removed before others, and the largest replies before smaller ones.
  */
 final class Sessions {
+    /** After so many commands the sessions free the room that bursts of replies have left behind. */
+    private static final int TRIM_INTERVAL = 32_768;
+
     private final StateMachine machine;
+    private final Quota quota;
+    private final Holders holders;
+    private final UsageReport report = new UsageReport();
 
     /** Least recently used first. */
     private final LinkedHashMap<Long, Session> table = new LinkedHashMap<>(16, 0.75f, true);
@@ -58,12 +72,25 @@ final class Sessions {
     /** The index of the command that an operator had skipped last. */
     private long skipped;
 
+    /** Whether the rules of format level 4 apply. */
+    private boolean fair;
+
+    /** The limit in the last entry that opened a session; 0 if no entry has done so at format level 4. */
+    private int maxSessions;
+
+    /** Whether the last attempt to open a session has failed, and none has ended since. Only an alarm depends on it. */
+    private boolean refusesOpening;
+
+    private int untilTrim = TRIM_INTERVAL;
     private long replyBytes;
     private long maxReplyBytes = Payload.OpenSession.UNLIMITED;
 
     /** The sessions of a machine that has applied nothing yet. */
     Sessions(StateMachine machine) {
         this.machine = machine;
+        NamedMachines machines = NamedMachines.of(machine);
+        this.quota = new Quota(machines);
+        this.holders = new Holders(machines);
     }
 
     /**
@@ -100,8 +127,15 @@ final class Sessions {
         recent = session;
         maxReplyBytes = limits.maxReplyBytes();
         earliestEnd = Math.min(earliestEnd, session.end());
-        evict(Math.max(1, limits.maxSessions()));
-        return table.containsKey(id);
+        if (fair) {
+            maxSessions = Math.max(1, limits.maxSessions());
+            evictReplies();
+            evictSessions();
+        } else {
+            evict(Math.max(1, limits.maxSessions()));
+        }
+        refusesOpening = !table.containsKey(id);
+        return !refusesOpening;
     }
 
     void close(long session) {
@@ -121,11 +155,24 @@ final class Sessions {
     }
 
     /** Uses the format level and the decisions of a configuration, from the entry that holds it on. */
-    void use(Configuration configuration) {}
+    void use(Configuration configuration) {
+        fair = configuration.formatLevel() >= FormatLevel.FOURTH;
+        quota.limit(fair ? configuration.decisions().quotaBytes() : 0);
+    }
 
     /** Returns how much of its limits the state uses. */
     Usage usage() {
-        return new Usage(0, 0, table.size(), List.of());
+        UsageReport.Room room = hasAllHolders() ? UsageReport.Room.NO_HOLDER : UsageReport.Room.ENOUGH;
+        return report.of(
+                quota.used(), quota.limit(), table.size(), refusesOpening ? UsageReport.Room.NO_SESSION : room);
+    }
+
+    /** Answers a query: an operator's for the sessions here, any other by the machine. */
+    byte[] query(byte[] query) {
+        return SessionList.Query.isIn(query)
+                ? SessionListing.page(SessionList.Query.decode(query), table, holders, now)
+                        .encode()
+                : machine.query(query);
     }
 
     /** Makes {@link #apply} refuse the command of the current entry, without calling the machine. */
@@ -143,6 +190,7 @@ final class Sessions {
         }
         replyBytes -= recent.settle(command.firstUnacknowledged());
         CommandResult result = applyOnce(command);
+        trimIfDue();
         long end = recent.end();
         if (end < earliestRelease && isHolder(command.session())) {
             earliestRelease = end;
@@ -153,6 +201,9 @@ final class Sessions {
     void write(DataOutput out) throws IOException {
         out.writeLong(now);
         out.writeLong(maxReplyBytes);
+        if (maxSessions > 0) {
+            out.writeInt(-maxSessions); // the sign tells it from the number of sessions
+        }
         out.writeInt(table.size());
         for (Map.Entry<Long, Session> session : table.entrySet()) {
             out.writeLong(session.getKey());
@@ -165,6 +216,7 @@ final class Sessions {
         Sessions frozen = new Sessions(machine);
         frozen.now = now;
         frozen.maxReplyBytes = maxReplyBytes;
+        frozen.maxSessions = maxSessions;
         table.forEach((id, session) -> frozen.table.put(id, session.copy()));
         return out -> frozen.write(new DataOutputStream(out));
     }
@@ -178,7 +230,10 @@ final class Sessions {
         earliestRelease = 0;
         now = in.readLong();
         maxReplyBytes = in.readLong();
-        for (int left = in.readInt(); left > 0; left--) {
+        refusesOpening = false;
+        int first = in.readInt();
+        maxSessions = Math.max(0, -first);
+        for (int left = first < 0 ? in.readInt() : first; left > 0; left--) {
             long id = in.readLong();
             Session session = Session.read(in);
             replyBytes += session.bytes();
@@ -211,10 +266,19 @@ final class Sessions {
         }
         CommandResult result = result(command);
         replyBytes += recent.keep(sequence, result);
-        if (replyBytes > maxReplyBytes) {
+        if (fair) {
+            evictReplies();
+        } else if (replyBytes > maxReplyBytes) {
             evict(Integer.MAX_VALUE);
         }
         return result;
+    }
+
+    private void trimIfDue() {
+        if (--untilTrim == 0) {
+            untilTrim = TRIM_INTERVAL;
+            table.values().forEach(Session::trim);
+        }
     }
 
     /**
@@ -248,6 +312,76 @@ final class Sessions {
         }
     }
 
+    /** Returns how many sessions may be open at format level 4. */
+    private int capacity() {
+        return Math.min(maxSessions, quota.maxSessions());
+    }
+
+    /** Returns the number of places for sessions that hold nothing. */
+    private int reserved() {
+        return Math.max(1, capacity() / 10);
+    }
+
+    private int maxHolders() {
+        return maxSessions == 0 ? Integer.MAX_VALUE : Math.max(1, capacity() - reserved());
+    }
+
+    private boolean hasAllHolders() {
+        return holders.areAtLeast(maxHolders());
+    }
+
+    /**
+     * Removes sessions that hold nothing while there are too many. They keep their reserved places also when the
+     * holders have more than their own, as after an upgrade or with a lower limit.
+     */
+    private void evictSessions() {
+        if (table.size() <= capacity()) {
+            return;
+        }
+        int held = holders.count();
+        int most = Math.max(capacity(), held + reserved());
+        if (table.size() > most) {
+            evictBarelyUsed((most - held + 1) / 2);
+        }
+        evict(most);
+    }
+
+    /**
+     * Removes the oldest barely used session among the first sessions that hold nothing. So a client that opens
+     * sessions in a loop replaces its own, and a session that was just opened has time for its commands.
+     */
+    private void evictBarelyUsed(int among) {
+        table.entrySet().stream()
+                .filter(session -> !isHolder(session.getKey()))
+                .limit(among)
+                .filter(session -> session.getValue().isBarelyUsed())
+                .findFirst()
+                .ifPresent(session -> close(session.getKey()));
+    }
+
+    /**
+     * Drops the replies of the sessions that have most, when all together are too large. It frees an eighth of their
+     * room, so that it seldom has to sort.
+     */
+    private void evictReplies() {
+        long limit = Math.min(maxReplyBytes, quota.share());
+        if (replyBytes <= limit) {
+            return;
+        }
+        List<Map.Entry<Long, Session>> largestFirst = table.entrySet().stream()
+                .map(session -> Map.entry(session.getKey(), session.getValue()))
+                .sorted(Comparator.comparingLong(session -> -session.getValue().bytes()))
+                .toList();
+        for (int i = 0; i < largestFirst.size() && replyBytes > limit - limit / 8; i++) {
+            Map.Entry<Long, Session> next = largestFirst.get(i);
+            if (isHolder(next.getKey())) {
+                replyBytes -= next.getValue().settleAll();
+            } else {
+                close(next.getKey());
+            }
+        }
+    }
+
     /** Ends expired sessions, the least recently used first, and finds out when the next ones end. */
     private void endExpired() {
         table.entrySet().removeIf(entry -> {
@@ -273,6 +407,7 @@ final class Sessions {
 
     private void forget(long id, Session session) {
         replyBytes -= session.bytes();
+        refusesOpening = false;
         if (id == recentId) {
             recentId = 0;
         }
@@ -286,9 +421,16 @@ final class Sessions {
     }
 
     private CommandResult result(Payload.Command command) {
-        return index == skipped
-                ? CommandResult.refused(RefusedCommand.SKIPPED, index)
-                : CommandResult.done(index, applied(command));
+        if (index == skipped) {
+            return CommandResult.refused(RefusedCommand.SKIPPED, index);
+        }
+        if (quota.refuses(command)) {
+            return CommandResult.refused(new RefusedCommand(Cause.QUOTA, quota.used(), quota.limit()), index);
+        }
+        if (command.session() != 0 && table.size() > maxHolders() && holders.mayAdd(command) && hasAllHolders()) {
+            return CommandResult.refused(new RefusedCommand(Cause.SESSIONS_FULL, holders.count(), maxHolders()), index);
+        }
+        return CommandResult.done(index, applied(command));
     }
 
     private byte[] applied(Payload.Command command) {

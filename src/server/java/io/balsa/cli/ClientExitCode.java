@@ -19,6 +19,8 @@ public enum ClientExitCode {
     FOUND(9),
     /** The verb {@code lock} has lost its lock before its program had ended. */
     LOCK_LOST(10),
+    /** The state has reached its quota, or too many sessions hold something; the command was not applied. */
+    FULL(11),
     INTERNAL(70),
     /** The verbs {@code lock} and {@code elect} cannot start the program. Shells use the same number. */
     NOT_STARTED(127);

@@ -119,6 +119,9 @@ final class Failure extends RuntimeException {
                         ClientExitCode.UNSAFE,
                         message,
                         "name the right cluster with --cluster and --group, or other --endpoints");
+            case QUOTA, SESSIONS_FULL ->
+                new Failure(ClientExitCode.FULL, message, "send it again afterwards; with --session, use a new --seq");
+            case SKIPPED -> new Failure(ClientExitCode.REFUSED, message, "the log of each node has the exception");
         };
     }
 

@@ -11,7 +11,9 @@ import io.balsa.lock.LockCommand;
 import io.balsa.lock.LockQuery;
 import io.balsa.lock.LockState;
 import io.balsa.model.MachineAddress;
+import io.balsa.protocol.SessionList;
 import io.balsa.show.LockList;
+import io.balsa.show.SessionTable;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -170,6 +172,41 @@ final class LockVerbs {
                 next = page.next().map(next.get()::after);
             }
             print(client, LockList.of(states));
+        }
+    }
+
+    @Command(
+            name = "break-lock",
+            description = {
+                "Takes a lock, a semaphore or an election from its holders by ending their sessions, so that they also"
+                        + " lose everything else that they hold.",
+                "The next holder gets a larger fence at once. A former holder learns of the loss at its next renewal,"
+                        + " and may work until then."
+            })
+    static final class Break extends Verb {
+        @Parameters(paramLabel = "NAME", description = "The name of the lock.")
+        private String name;
+
+        @Option(
+                names = "--fence",
+                paramLabel = "N",
+                description = "Only from the holder with this fence, so that a repetition spares the next holder.")
+        private Long fence;
+
+        @Override
+        void run(ClientMain client) {
+            checkName(name);
+            List<SessionList.Row> holders = SessionVerbs.find(client, bytes(name)).stream()
+                    .filter(holder -> fence == null || holder.hasFence(fence))
+                    .toList();
+            if (holders.isEmpty()) {
+                throw new Failure(
+                        ClientExitCode.REFUSED,
+                        name + " has no holder" + (fence == null ? "" : " with the fence " + fence),
+                        "client.sh locks shows the holders");
+            }
+            holders.forEach(holder -> await(client.cluster().closeSession(holder.id())));
+            print(client, SessionTable.of(holders));
         }
     }
 

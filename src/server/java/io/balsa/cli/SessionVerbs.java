@@ -1,8 +1,15 @@
 package io.balsa.cli;
 
 import io.balsa.Applied;
+import io.balsa.Consistency;
+import io.balsa.client.delivery.Freshness;
+import io.balsa.protocol.SessionList;
 import io.balsa.show.Answer;
+import io.balsa.show.SessionTable;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -12,7 +19,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "session",
         description = "Sessions for exactly-once commands.",
-        subcommands = {SessionVerbs.Open.class, SessionVerbs.Close.class})
+        subcommands = {SessionVerbs.Open.class, SessionVerbs.ShowList.class, SessionVerbs.Close.class})
 final class SessionVerbs {
 
     @Command(name = "open", description = "Opens a session and prints its id.")
@@ -24,17 +31,42 @@ final class SessionVerbs {
         }
     }
 
-    @Command(name = "close", description = "Ends a session and discards its stored replies.")
+    @Command(
+            name = "list",
+            description = "Lists the open sessions, with the locks that each holds or waits for, and the keys that end"
+                    + " with it.")
+    static final class ShowList extends Verb {
+        @Override
+        void run(ClientMain client) {
+            print(client, SessionTable.of(find(client, new byte[0])));
+        }
+    }
+
+    /** Returns the sessions that hold a lock; all sessions if its name is empty. */
+    static List<SessionList.Row> find(ClientMain client, byte[] lock) {
+        List<SessionList.Row> rows = new ArrayList<>();
+        Optional<SessionList.Query> next = Optional.of(new SessionList.Query(0, lock));
+        while (next.isPresent()) {
+            byte[] answer = Verb.await(client.cluster().query(next.get().encode(), Freshness.of(Consistency.LINEARIZABLE)));
+            SessionList page = SessionList.decode(answer)
+                    .orElseThrow(() -> Failure.usage("the leader cannot list sessions", "upgrade all nodes"));
+            rows.addAll(page.sessions());
+            next = page.next(next.get());
+        }
+        return rows;
+    }
+
+    @Command(name = "close", description = "Ends sessions, releases what they hold, and discards their stored replies.")
     static final class Close extends Verb {
-        @Parameters(paramLabel = "SESSION", description = "A session that session open has opened.")
-        private long session;
+        @Parameters(paramLabel = "SESSION", arity = "1..*", description = "An id from session open or session list.")
+        private List<Long> sessions;
 
         @Override
         void run(ClientMain client) {
-            if (session < 1) {
+            if (sessions.stream().anyMatch(session -> session < 1)) {
                 throw Failure.usage("the session must be 1 or more", "client.sh session open gives one");
             }
-            await(client.cluster().closeSession(session));
+            sessions.forEach(session -> await(client.cluster().closeSession(session)));
             print(client, Answer.of(Map.of("ok", true), "OK"));
         }
     }

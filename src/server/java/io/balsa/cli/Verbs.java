@@ -27,6 +27,7 @@ final class Verbs {
             WatchVerb.class,
             LockVerbs.Lock.class,
             LockVerbs.Locks.class,
+            LockVerbs.Break.class,
             ElectVerb.class,
             LogVerbs.class,
             LogVerbs.Subscribe.class,

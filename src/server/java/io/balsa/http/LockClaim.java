@@ -81,7 +81,13 @@ record LockClaim(Gateway gateway, IdempotencyKey key, LockQuery.Await query) {
      */
     private CompletionStage<LockReply> preventAcquisition() {
         return gateway.submit(CoordinationMachines.LOCKS, Optional.of(key), new LockCommand.Renew().encode())
-                .thenCompose(used -> end(true));
+                .handle((applied, failure) -> {
+                    if (failure != null && !HttpProblem.of(failure).type().isRefusedCommand()) {
+                        throw HttpProblem.of(failure);
+                    }
+                    return end(true);
+                })
+                .thenCompose(ended -> ended);
     }
 
     private CompletionStage<Long> awaitGrant(WaitLimit waitLimit) {

@@ -24,6 +24,7 @@ enum ProblemType {
     NOT_A_NUMBER(409, "the value is not a number that can be added to"),
     TAKEN(409, "another client holds the lock"),
     CONFLICT(409, "the cluster is not in a state to do this"),
+    SKIPPED(409, "not done: an operator had the command skipped"),
     OUT_OF_RANGE(410, "the log does not hold these entries"),
     MISMATCH(412, "the value differs from the expected one"),
     TOO_LARGE(413, "too large"),
@@ -39,7 +40,9 @@ enum ProblemType {
     UNAVAILABLE(503, "not done: there is no leader, no quorum, or too many requests are under way"),
     NOT_READY(503, "the node is not ready"),
     OUTCOME_UNKNOWN(504, "sent and not confirmed"),
-    UNSUPPORTED_VERSION(505, "this version of HTTP is not supported");
+    UNSUPPORTED_VERSION(505, "this version of HTTP is not supported"),
+    QUOTA_EXCEEDED(507, "not done: the state has reached its quota"),
+    SESSIONS_FULL(507, "not done: too many sessions hold something");
 
     private final int status;
     private final String title;
@@ -65,6 +68,11 @@ enum ProblemType {
     /** Returns the URI that identifies this kind of problem (RFC 9457 §3.1.1). */
     String type() {
         return "urn:balsa:problem:" + code();
+    }
+
+    /** Returns true if the cluster has committed the command without applying it, so that its sequence is used. */
+    boolean isRefusedCommand() {
+        return this == QUOTA_EXCEEDED || this == SESSIONS_FULL || this == SKIPPED;
     }
 
     /** Returns true if the same request may succeed a moment later. */

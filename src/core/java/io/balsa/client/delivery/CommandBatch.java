@@ -4,6 +4,7 @@ import io.balsa.Applied;
 import io.balsa.protocol.ClientRequest;
 import io.balsa.protocol.reply.ClientReply;
 import io.balsa.protocol.reply.ClientReply.Status;
+import io.balsa.protocol.reply.RefusedCommand;
 import io.balsa.protocol.reply.WithheldReply;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -154,7 +155,9 @@ final class CommandBatch extends PendingRequest {
             call.answer(new Outcome.Done<>(
                     new Applied(submitted.indexes()[i], submitted.replies()[i])));
         } else if (!isRefused(status)) {
-            call.answer(new Outcome.Unknown<>("the reply is no longer kept"));
+            call.answer(RefusedCommand.in(submitted, i)
+                    .<Outcome<Applied>>map(Outcome.Refused::of)
+                    .orElseGet(() -> new Outcome.Unknown<>("the reply is no longer kept")));
         } else if (mayBeApplied()) {
             call.answer(new Outcome.Unknown<>("its session has expired, and it had been sent before"));
         }

@@ -1,6 +1,7 @@
 package io.balsa.client.delivery;
 
 import io.balsa.LowLevel;
+import io.balsa.protocol.reply.RefusedCommand;
 import io.balsa.protocol.reply.WithheldReply;
 import java.util.OptionalLong;
 
@@ -16,7 +17,24 @@ public sealed interface Outcome<T> {
     record Done<T>(T value) implements Outcome<T> {}
 
     /** The request was not carried out, and repeating it will not help. */
-    record Refused<T>(Refusal refusal, String reason) implements Outcome<T> {}
+    record Refused<T>(Refusal refusal, String reason) implements Outcome<T> {
+        /** Returns the outcome of a committed command that no replica has applied, in this attempt or another. */
+        static <T> Refused<T> of(RefusedCommand command) {
+            Refusal refusal =
+                    switch (command.cause()) {
+                        case QUOTA -> Refusal.QUOTA;
+                        case SKIPPED -> Refusal.SKIPPED;
+                        case SESSIONS_FULL -> Refusal.SESSIONS_FULL;
+                    };
+            return new Refused<>(
+                    refusal, "not applied: " + command.problem() + "; " + command.cause().nextStep());
+        }
+
+        /** Returns whether the refusal also holds for all earlier attempts, because the session has kept it. */
+        boolean isKept() {
+            return refusal == Refusal.QUOTA || refusal == Refusal.SKIPPED || refusal == Refusal.SESSIONS_FULL;
+        }
+    }
 
     /** The request was not carried out and never will be. Repeating it may help. */
     record Unavailable<T>(String reason) implements Outcome<T> {}
@@ -63,6 +81,12 @@ public sealed interface Outcome<T> {
         /** No server has the requested entries. */
         OUT_OF_RANGE,
         /** Every server that answers belongs to another cluster or group. */
-        FOREIGN
+        FOREIGN,
+        /** The state has reached {@code raft.quota}, and the command could make it grow. */
+        QUOTA,
+        /** The state machine failed on the command, and an operator had it skipped. */
+        SKIPPED,
+        /** The command could make its session hold something, and too many sessions do. */
+        SESSIONS_FULL
     }
 }

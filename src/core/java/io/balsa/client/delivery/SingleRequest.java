@@ -4,6 +4,7 @@ import io.balsa.Applied;
 import io.balsa.protocol.ClientRequest;
 import io.balsa.protocol.reply.ClientReply;
 import io.balsa.protocol.reply.ClientReply.Status;
+import io.balsa.protocol.reply.RefusedCommand;
 import io.balsa.protocol.reply.WithheldReply;
 import java.time.Duration;
 import java.util.Optional;
@@ -142,7 +143,7 @@ public final class SingleRequest<T> extends PendingRequest {
      * open.
      */
     private Outcome<T> withDoubt(Outcome<T> outcome) {
-        return outcome instanceof Outcome.Refused<T> refused && mayBeApplied()
+        return outcome instanceof Outcome.Refused<T> refused && !refused.isKept() && mayBeApplied()
                 ? new Outcome.Unknown<>(refused.reason() + ", but it had been sent before")
                 : outcome;
     }
@@ -157,6 +158,10 @@ public final class SingleRequest<T> extends PendingRequest {
         Optional<WithheldReply> withheld = WithheldReply.in(submitted, 0);
         if (withheld.isPresent()) {
             return Outcome.Unknown.withheld(submitted.indexes()[0], withheld.get());
+        }
+        Optional<RefusedCommand> refused = RefusedCommand.in(submitted, 0);
+        if (refused.isPresent()) {
+            return Outcome.Refused.of(refused.get());
         }
         return switch (status) {
             case DONE ->

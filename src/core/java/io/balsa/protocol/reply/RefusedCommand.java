@@ -2,6 +2,7 @@ package io.balsa.protocol.reply;
 
 import io.balsa.protocol.reply.ClientReply.Status;
 import java.nio.ByteBuffer;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.pekko.annotation.InternalApi;
@@ -11,8 +12,9 @@ import org.apache.pekko.annotation.InternalApi;
  * Status#SETTLED}. Sessions keep it like a reply, so a repetition is refused too. A client of an older version takes it
  * as a reply that is no longer kept, and does not send the command again.
  *
- * @param used the size of the state when the command was refused, bytes; 0 for a skipped command
- * @param limit the quota at that moment, bytes; 0 for a skipped command
+ * @param used the size of the state when the command was refused, bytes, or the number of sessions that held
+ *     something; 0 for a skipped command
+ * @param limit the limit for {@code used} at that moment; 0 for a skipped command
  */
 @InternalApi
 public record RefusedCommand(Cause cause, long used, long limit) {
@@ -23,16 +25,45 @@ public record RefusedCommand(Cause cause, long used, long limit) {
 
     /** Why the command was not applied. The number is part of the format of snapshots. */
     public enum Cause {
-        /** The state is above its quota, and the command could make it grow. */
+        /** The state has reached its quota, and the command could make it grow. */
         QUOTA(1),
         /** The state machine failed on the command, and an operator had it skipped. */
-        SKIPPED(2);
+        SKIPPED(2),
+        /** The command could make its session hold something, and too many sessions do. */
+        SESSIONS_FULL(3);
 
         private final byte number;
 
         Cause(int number) {
             this.number = (byte) number;
         }
+
+        /** Returns the way out, for people to read. */
+        public String nextStep() {
+            return switch (this) {
+                case QUOTA -> "delete keys or release locks, or give every node more heap or a larger raft.quota";
+                case SKIPPED -> "do not send it again before the state machine is mended";
+                case SESSIONS_FULL ->
+                    "client.sh session list shows who holds what, and client.sh session close ends a session";
+            };
+        }
+    }
+
+    /** Returns why the command was not applied, for people to read. */
+    public String problem() {
+        return switch (cause) {
+            case QUOTA ->
+                "the state takes " + size(used) + " of its quota of " + size(limit)
+                        + ", and the command could make it grow";
+            case SKIPPED -> "the state machine failed on the command, and an operator had it skipped";
+            case SESSIONS_FULL ->
+                used + " sessions hold something, and raft.session.max and raft.quota leave room for " + limit;
+        };
+    }
+
+    /** Returns a number of bytes for people to read. */
+    public static String size(long bytes) {
+        return String.format(Locale.ROOT, "%.1f MiB", bytes / (1024.0 * 1024));
     }
 
     /** The form in which it is kept, and sent among the replies. */

@@ -1,0 +1,47 @@
+package io.balsa.kv;
+
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Says what a command would add to the state, before it is applied. It assumes that all conditions hold. */
+final class KvGrowth {
+    private KvGrowth() {}
+
+    /** A counter that exists may always be changed: its text takes at most 16 bytes more than the shortest one. */
+    static boolean mayGrow(KvState state, KvCommand command) {
+        if (command instanceof KvCommand.Increment) {
+            return state.get(command.key()).isEmpty();
+        }
+        Map<ByteBuffer, Long> after = new HashMap<>();
+        writes(command).forEach(write -> after.put(ByteBuffer.wrap(write.key()), bytesAfter(write)));
+        long growth = 0;
+        for (Map.Entry<ByteBuffer, Long> key : after.entrySet()) {
+            growth += key.getValue() - state.usedBytes(key.getKey().array());
+        }
+        return growth > 0;
+    }
+
+    /** Returns whether the command stores a value that ends with its session. */
+    static boolean mayHold(KvCommand command) {
+        return writes(command).stream()
+                .anyMatch(write -> write instanceof KvCommand.PutExpiring put && put.ttlMillis() == 0);
+    }
+
+    private static List<KvCommand> writes(KvCommand command) {
+        return command instanceof KvCommand.Transaction transaction ? transaction.writes() : List.of(command);
+    }
+
+    /** Returns the size of the key of a write after that write. */
+    private static long bytesAfter(KvCommand write) {
+        byte[] key = write.key();
+        return switch (KvCommand.Kind.of(write)) {
+            case PUT -> Store.bytesOf(key, ((KvCommand.Put) write).value());
+            case COMPARE_AND_SET -> Store.bytesOf(key, ((KvCommand.CompareAndSet) write).value());
+            case PUT_EXPIRING -> Store.bytesOf(key, ((KvCommand.PutExpiring) write).value()) + Expiries.bytesOf(key);
+            case DELETE, APPEND -> 0;
+            case INCREMENT, TRANSACTION -> throw new IllegalStateException("no single write: " + write);
+        };
+    }
+}

@@ -1,0 +1,23 @@
+package io.balsa.machine;
+
+import io.balsa.model.Holding;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.apache.pekko.annotation.InternalApi;
+
+/**
+ * A {@link SessionMachine} that says what sessions hold in it. The host limits the number of holders with this, and
+ * shows them to operators.
+ */
+@InternalApi
+public interface Holdings {
+
+    /** Returns a view of the sessions that hold something. */
+    Set<Long> holders();
+
+    /** Returns whether the session could hold something new after this command. Does not change the state. */
+    boolean mayHold(long session, byte[] command);
+
+    /** Returns what the session holds. The state must not change while the stream is used. */
+    Stream<Holding> heldBy(long session);
+}

@@ -1,0 +1,63 @@
+package io.balsa.machine;
+
+import io.balsa.protocol.reply.Alarm;
+import io.balsa.protocol.reply.RefusedCommand;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Makes the {@link Usage} after each batch of entries. Allocates only what has changed since the last one. */
+final class UsageReport {
+    private static final int WARNING_PERCENT = 80;
+
+    private static final Alarm HOLDERS = new Alarm(
+            Alarm.SESSIONS_FULL,
+            true,
+            "so many sessions hold a lock, wait for one or have a value that ends with them, that no other session"
+                    + " may begin to",
+            RefusedCommand.Cause.SESSIONS_FULL.nextStep());
+
+    private static final Alarm NO_SESSION = new Alarm(
+            Alarm.SESSIONS_FULL,
+            true,
+            "all sessions hold something, so no client can open one, and clients without one cannot write",
+            RefusedCommand.Cause.SESSIONS_FULL.nextStep());
+
+    private Usage last = Usage.NONE;
+    private long lastPercent;
+    private Room lastRoom = Room.ENOUGH;
+
+    /** What the table of sessions has room for. */
+    enum Room {
+        ENOUGH,
+        NO_HOLDER,
+        NO_SESSION
+    }
+
+    Usage of(long used, long limit, int sessions, Room room) {
+        long percent = limit == 0 ? 0 : 100 * used / limit;
+        boolean sameAlarms = percent == lastPercent && limit == last.quotaBytes() && room == lastRoom;
+        if (!sameAlarms || used != last.usedBytes() || sessions != last.sessions()) {
+            last = new Usage(used, limit, sessions, sameAlarms ? last.alarms() : alarms(percent, limit, room));
+            lastPercent = percent;
+            lastRoom = room;
+        }
+        return last;
+    }
+
+    private static List<Alarm> alarms(long percent, long limit, Room room) {
+        List<Alarm> alarms = new ArrayList<>();
+        if (percent >= WARNING_PERCENT) {
+            boolean full = percent >= 100;
+            alarms.add(new Alarm(
+                    full ? Alarm.QUOTA_EXCEEDED : Alarm.QUOTA_WARNING,
+                    full,
+                    "the state takes " + percent + " % of its quota of " + RefusedCommand.size(limit)
+                            + (full ? ", so" : "; at 100 %") + " writes that make it grow are refused",
+                    RefusedCommand.Cause.QUOTA.nextStep()));
+        }
+        if (room != Room.ENOUGH) {
+            alarms.add(room == Room.NO_HOLDER ? HOLDERS : NO_SESSION);
+        }
+        return List.copyOf(alarms);
+    }
+}

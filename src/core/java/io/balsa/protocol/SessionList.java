@@ -1,0 +1,157 @@
+package io.balsa.protocol;
+
+import io.balsa.model.Holding;
+import io.balsa.model.MachineAddress;
+import java.io.ByteArrayOutputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import org.apache.pekko.annotation.InternalApi;
+
+/**
+ * A page of the open sessions with what they hold, sorted by id. It is the answer to a query that the host of the state
+ * machine answers itself. The ids are secrets, so HTTP offers it to administrators only.
+ *
+ * @param more whether sessions with larger ids follow
+ */
+@InternalApi
+public record SessionList(List<Row> sessions, boolean more) {
+    /** Largest number of holdings in a row. */
+    public static final int MAX_SHOWN = 10;
+
+    /** Size in bytes from which on a page gets no further row. */
+    public static final int MAX_BYTES = 48 * 1024;
+
+    /** No machine can have this name. A node of an older version answers that it has no such machine. */
+    private static final byte[] ADDRESS = MachineAddress.put("-sessions", new byte[0]);
+
+    /** The letters "bSL" and the version of the format. */
+    private static final int MAGIC = 0x62534C01;
+
+    /**
+     * Asks for the sessions whose id is larger than {@code after}.
+     *
+     * @param lock if it is not empty, only for the holders of the lock with this name in UTF-8, and only for that lock
+     */
+    public record Query(long after, byte[] lock) {
+        public byte[] encode() {
+            return ByteBuffer.allocate(ADDRESS.length + Long.BYTES + lock.length)
+                    .put(ADDRESS)
+                    .putLong(after)
+                    .put(lock)
+                    .array();
+        }
+
+        public static boolean isIn(byte[] query) {
+            return query.length >= ADDRESS.length + Long.BYTES
+                    && Arrays.equals(query, 0, ADDRESS.length, ADDRESS, 0, ADDRESS.length);
+        }
+
+        /** Decodes bytes for which {@link #isIn} is true. */
+        public static Query decode(byte[] query) {
+            return new Query(
+                    ByteBuffer.wrap(query).getLong(ADDRESS.length),
+                    Arrays.copyOfRange(query, ADDRESS.length + Long.BYTES, query.length));
+        }
+
+        public boolean wants(Holding holding) {
+            return lock.length == 0 || (holding.kind() == Holding.Kind.LOCK && Arrays.equals(holding.name(), lock));
+        }
+    }
+
+    /**
+     * One session.
+     *
+     * @param idleMillis log time since its last command
+     * @param ttlMillis log time without a command after which it ends
+     * @param replyBytes size of the replies that are kept for it
+     * @param holdingCount the number of all its holdings
+     * @param holdings the first {@link #MAX_SHOWN} of them
+     */
+    public record Row(
+            long id, long idleMillis, long ttlMillis, long replyBytes, long holdingCount, List<Holding> holdings) {
+        public boolean hasFence(long fence) {
+            return holdings.stream().anyMatch(holding -> holding.fence() == fence);
+        }
+
+        /** Returns the size of the row in a page. */
+        public long bytes() {
+            return 44
+                    + holdings.stream()
+                            .mapToLong(one -> 17L + one.name().length + one.client().length)
+                            .sum();
+        }
+    }
+
+    /** Returns the query for the page after this one; empty if this is the last. */
+    public Optional<Query> next(Query asked) {
+        return more ? Optional.of(new Query(sessions.get(sessions.size() - 1).id(), asked.lock())) : Optional.empty();
+    }
+
+    public byte[] encode() {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (DataOutputStream out = new DataOutputStream(bytes)) {
+            out.writeInt(MAGIC);
+            out.writeBoolean(more);
+            for (Row row : sessions) {
+                write(row, out);
+            }
+        } catch (IOException impossible) {
+            throw new UncheckedIOException(impossible);
+        }
+        return bytes.toByteArray();
+    }
+
+    /** Decodes an answer; empty if it is something else, because the node is of an older version. */
+    public static Optional<SessionList> decode(byte[] answer) {
+        ByteBuffer in = ByteBuffer.wrap(answer);
+        if (answer.length <= Integer.BYTES || in.getInt() != MAGIC) {
+            return Optional.empty();
+        }
+        boolean more = in.get() != 0;
+        List<Row> rows = new ArrayList<>();
+        while (in.hasRemaining()) {
+            rows.add(new Row(in.getLong(), in.getLong(), in.getLong(), in.getLong(), in.getLong(), readHoldings(in)));
+        }
+        return Optional.of(new SessionList(rows, more));
+    }
+
+    private static void write(Row row, DataOutputStream out) throws IOException {
+        for (long number : List.of(row.id, row.idleMillis, row.ttlMillis, row.replyBytes, row.holdingCount)) {
+            out.writeLong(number);
+        }
+        out.writeInt(row.holdings.size());
+        for (Holding holding : row.holdings) {
+            out.writeByte(List.of(Holding.Kind.values()).indexOf(holding.kind()));
+            out.writeInt(holding.name().length);
+            out.write(holding.name());
+            out.writeLong(holding.fence());
+            out.writeInt(holding.client().length);
+            out.write(holding.client());
+        }
+    }
+
+    private static List<Holding> readHoldings(ByteBuffer in) {
+        List<Holding> holdings = new ArrayList<>();
+        for (int left = in.getInt(); left > 0; left--) {
+            holdings.add(new Holding(Holding.Kind.values()[in.get()], readBytes(in), in.getLong(), readBytes(in)));
+        }
+        return holdings;
+    }
+
+    private static byte[] readBytes(ByteBuffer in) {
+        int length = in.getInt();
+        if (length > in.remaining()) {
+            throw new BufferUnderflowException();
+        }
+        byte[] bytes = new byte[length];
+        in.get(bytes);
+        return bytes;
+    }
+}

@@ -1,0 +1,150 @@
+package io.balsa.machine;
+
+import static io.balsa.machine.LimitedReplica.acquire;
+import static io.balsa.machine.LimitedReplica.bytes;
+import static io.balsa.machine.LimitedReplica.ephemeral;
+import static io.balsa.machine.LimitedReplica.lock;
+import static io.balsa.machine.LimitedReplica.put;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.lock.LockCommand;
+import io.balsa.model.FormatLevel;
+import io.balsa.model.Holding;
+import io.balsa.protocol.SessionList;
+import io.balsa.protocol.reply.Alarm;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** One client cannot take the room of all sessions, and an operator sees who holds what. */
+final class SessionRoomTest {
+    private static final SessionList.Query ALL = new SessionList.Query(0, new byte[0]);
+
+    private final LimitedReplica replica = new LimitedReplica(FormatLevel.FOURTH, 0, 20);
+
+    @Test
+    void holdersLeaveATenthOfTheSessionsToOthers() throws IOException {
+        List<Long> holders = hold(replica, 18);
+        LimitedReplica restored = replica.restored();
+        assertThat(restored.alarms()).containsExactly(Alarm.SESSIONS_FULL);
+
+        long late = restored.open();
+        assertThat(restored.outcome(late, acquire("late"))).isEqualTo("SESSIONS_FULL");
+        assertThat(restored.outcome(late, ephemeral("late"))).isEqualTo("SESSIONS_FULL");
+        assertThat(restored.outcome(late, put("plain", 1))).isEqualTo("DONE");
+        assertThat(restored.outcome(holders.get(1), acquire("second"))).isEqualTo("DONE");
+
+        restored.apply(holders.get(0), lock(new LockCommand.Release("job0", 1)));
+        assertThat(restored.alarms()).isEmpty();
+        assertThat(restored.outcome(late, acquire("late"))).isEqualTo("DONE");
+    }
+
+    @Test
+    void aSessionWithALockAndAKeyCountsOnce() {
+        hold(replica, 17).forEach(session -> replica.apply(session, ephemeral("key" + session)));
+        assertThat(replica.alarms()).isEmpty();
+
+        assertThat(replica.outcome(replica.open(), ephemeral("last"))).isEqualTo("DONE");
+        assertThat(replica.alarms()).containsExactly(Alarm.SESSIONS_FULL);
+    }
+
+    @Test
+    void aFullTableOfAnOlderLevelIsReportedAndHasRoomAfterTheUpgrade() {
+        LimitedReplica released = new LimitedReplica(FormatLevel.THIRD, 0, 20);
+        hold(released, 20);
+        assertThat(released.open()).isZero();
+        assertThat(released.alarms()).containsExactly(Alarm.SESSIONS_FULL);
+
+        released.configure(FormatLevel.FOURTH, 0);
+
+        assertThat(released.outcome(released.open(), put("k", 1))).isEqualTo("DONE");
+        assertThat(released.alarms()).containsExactly(Alarm.SESSIONS_FULL);
+    }
+
+    @Test
+    void aFloodOfSessionsReplacesItsOwn() {
+        long steady = replica.open();
+        replica.apply(steady, put("k", 1));
+        replica.apply(steady, put("k", 1));
+
+        IntStream.range(0, 100).forEach(i -> replica.apply(replica.open(), put("flood", 1)));
+        long fresh = replica.open();
+        replica.open();
+
+        assertThat(replica.outcome(steady, put("k", 1))).isEqualTo("DONE");
+        assertThat(replica.outcome(fresh, put("k", 1))).isEqualTo("DONE");
+        assertThat(replica.sessions().count()).isEqualTo(20);
+    }
+
+    @Test
+    void theQuotaLimitsTheSessions() {
+        LimitedReplica small = new LimitedReplica(FormatLevel.FOURTH, 1 << 20, 10_000);
+        IntStream.range(0, 2_100).forEach(i -> small.open());
+
+        assertThat(small.sessions().count()).isEqualTo(2_048);
+    }
+
+    @Test
+    void theSessionWithTheLargestRepliesLosesThemFirst() {
+        LimitedReplica small = new LimitedReplica(FormatLevel.FOURTH, 1 << 20, 20);
+        long modest = small.open();
+        long index = small.apply(modest, 1, put("k", 1)).index();
+
+        for (int hoarders = 0; hoarders < 4; hoarders++) {
+            long hoarder = small.open();
+            IntStream.range(0, 8_000).forEach(i -> small.apply(hoarder, put("k", 1)));
+        }
+
+        assertThat(small.sessions().replyBytes()).isLessThanOrEqualTo(1 << 20);
+        assertThat(small.apply(modest, 1, put("k", 1)).index()).isEqualTo(index);
+    }
+
+    @Test
+    void theListShowsHoldersAndWaitersAndChangesNothing() {
+        long holder = hold(replica, 1).get(0);
+        long waiter = replica.open();
+        replica.apply(waiter, acquire("job0"));
+        IntStream.range(0, 12).forEach(i -> replica.apply(holder, ephemeral("key" + i)));
+        long hash = replica.sessions().hash();
+
+        List<SessionList.Row> rows = replica.list(ALL).sessions();
+
+        assertThat(rows).map(SessionList.Row::id).containsExactly(holder, waiter);
+        assertThat(rows).map(SessionList.Row::holdingCount).containsExactly(13L, 1L);
+        assertThat(rows).map(SessionList.Row::idleMillis).containsExactly(0L, 12L);
+        assertThat(rows.get(0).holdings()).hasSize(SessionList.MAX_SHOWN);
+        assertThat(rows.get(1).holdings()).map(Holding::kind).containsExactly(Holding.Kind.WAIT);
+        assertThat(replica.list(new SessionList.Query(0, bytes("job0"))).sessions())
+                .map(SessionList.Row::id)
+                .containsExactly(holder);
+        assertThat(replica.sessions().hash()).isEqualTo(hash);
+    }
+
+    @Test
+    void aLongListHasPages() {
+        LimitedReplica many = new LimitedReplica(FormatLevel.FOURTH, 0, 2_000);
+        List<Long> holders = hold(many, 1_500);
+
+        List<Long> listed = new ArrayList<>();
+        for (Optional<SessionList.Query> next = Optional.of(ALL); next.isPresent(); ) {
+            SessionList page = many.list(next.get());
+            assertThat(page.encode()).hasSizeLessThan(SessionList.MAX_BYTES + 100);
+            page.sessions().forEach(row -> listed.add(row.id()));
+            next = page.next(ALL);
+        }
+
+        assertThat(listed).isEqualTo(holders);
+    }
+
+    private static List<Long> hold(LimitedReplica replica, int count) {
+        List<Long> holders = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            holders.add(replica.open());
+            assertThat(replica.outcome(holders.get(i), acquire("job" + i))).isEqualTo("DONE");
+        }
+        return holders;
+    }
+}
