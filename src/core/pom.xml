@@ -118,12 +118,14 @@
             <sourceFileInclude>io/balsa/lock/LockQuery.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/lock/LockReply.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/lock/LockState.java</sourceFileInclude>
+            <sourceFileInclude>io/balsa/machine/Digestible.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/machine/Freezable.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/machine/NamedMachines.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/machine/SessionMachine.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/machine/StateMachine.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/machine/Watchable.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/model/Configuration.java</sourceFileInclude>
+            <sourceFileInclude>io/balsa/model/Decisions.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/model/CorruptEntryException.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/model/Entries.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/model/EntryId.java</sourceFileInclude>
@@ -137,6 +139,8 @@
             <sourceFileInclude>io/balsa/protocol/Subscription.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/protocol/Target.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/protocol/reply/AdminReply.java</sourceFileInclude>
+            <sourceFileInclude>io/balsa/protocol/reply/Alarm.java</sourceFileInclude>
+            <sourceFileInclude>io/balsa/protocol/reply/Digests.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/protocol/reply/ClientReply.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/role/Environment.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/role/NodeView.java</sourceFileInclude>

@@ -1,6 +1,7 @@
 package io.balsa.kv;
 
 import io.balsa.kv.KvReply.Status;
+import io.balsa.machine.CanonicalSnapshot;
 import io.balsa.machine.FormatLevelAware;
 import io.balsa.machine.Freezable;
 import io.balsa.machine.NewestIndexAware;
@@ -27,7 +28,13 @@ import java.util.function.Consumer;
  * the same ones. These versions do not know values that expire, transactions, and queries for changes.
  */
 public final class KeyValueMachine
-        implements StateMachine, SessionMachine, Watchable, Freezable, FormatLevelAware, NewestIndexAware {
+        implements StateMachine,
+                SessionMachine,
+                Watchable,
+                Freezable,
+                CanonicalSnapshot,
+                FormatLevelAware,
+                NewestIndexAware {
     private KvState state = new KvState(new Store(), new Expiries(), 0);
     private int formatLevel = FormatLevel.FIRST;
     private long newestIndex = NewestIndexAware.UNKNOWN;

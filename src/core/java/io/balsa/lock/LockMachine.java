@@ -10,6 +10,7 @@ import io.balsa.lock.LockQuery.Await;
 import io.balsa.lock.LockQuery.Find;
 import io.balsa.lock.LockQuery.Get;
 import io.balsa.lock.LockReply.Status;
+import io.balsa.machine.CanonicalSnapshot;
 import io.balsa.machine.Freezable;
 import io.balsa.machine.SessionMachine;
 import io.balsa.machine.Watchable;
@@ -28,7 +29,7 @@ import java.util.function.Consumer;
  * MALFORMED}, and the same one on every server. What a session holds ends with the session; nothing else expires.
  */
 @LowLevel
-public final class LockMachine implements SessionMachine, Watchable, Freezable {
+public final class LockMachine implements SessionMachine, Watchable, Freezable, CanonicalSnapshot {
     private final NameChanges changes = new NameChanges();
     private LockTable table = new LockTable(changes);
 

@@ -15,11 +15,9 @@ import io.balsa.protocol.FrameLimit;
 import io.balsa.protocol.Local;
 import io.balsa.protocol.LogRead;
 import io.balsa.protocol.Subscription;
+import io.balsa.storage.ReplicaFiles;
 import io.balsa.storage.SnapshotStore;
 import io.balsa.threads.SharingExecutor;
-import java.io.DataOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -40,7 +38,7 @@ import org.apache.pekko.annotation.InternalApi;
  * log[lastApplied]", §5.3).
  *
  * <p>User code runs only on this actor's thread. If it throws while applying a command, this actor stops and the
- * process ends, because a replica that missed an entry must not continue.
+ * process ends, because a replica that missed an entry must not continue; see {@link PoisonCommands}.
  */
 @InternalApi
 public final class Applier extends AbstractBehavior<Applier.Command> {
@@ -54,6 +52,8 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
     private final LogPageReader logPageReader;
     private final Subscriptions subscriptions;
     private final MachineSnapshots snapshots;
+    private final Digester digester;
+    private final PoisonCommands poison;
     private final Deque<Committed> backlog = new ArrayDeque<>();
     private long commitIndex;
     private long lastApplied;
@@ -117,6 +117,12 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
      */
     public record SnapshotEnded(OptionalLong size) implements Command {}
 
+    /** A committed configuration names these commands as skipped. */
+    public record Skip(List<Long> indexes) implements Command {}
+
+    /** Says whether the state is known to be wrong, so that no query may be answered. */
+    public record Suspended(boolean suspended) implements Command {}
+
     /** Requests a hash of the replicated state; see {@link Hashed}. */
     public record GetHash(ActorRef<Hashed> replyTo) implements Command {}
 
@@ -144,7 +150,9 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
         /** Time to answer queries that have waited long enough. */
         WAITING_QUERIES,
         /** A failed snapshot may be tried again. */
-        SNAPSHOT
+        SNAPSHOT,
+        /** The digests in progress are done. */
+        DIGESTED
     }
 
     /**
@@ -175,7 +183,8 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
             SnapshotStore store,
             Optional<Snapshot> newest,
             ActorRef<SnapshotWriter.Command> writer,
-            Settings.Snapshots limits) {}
+            Settings.Snapshots limits,
+            ReplicaFiles replicaFiles) {}
 
     private Applier(ActorContext<Command> context, TimerScheduler<Command> timers, Parts parts) {
         super(context);
@@ -191,7 +200,9 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
                 logPageReader,
                 timers,
                 context.messageAdapter(Subscription.Processed.class, Confirmed::new));
-        this.snapshots = new MachineSnapshots(parts, sessions);
+        this.digester = new Digester(parts, sessions, context.getSelf(), context.getLog());
+        this.poison = new PoisonCommands(parts, sessions, context.getLog());
+        this.snapshots = new MachineSnapshots(parts, sessions, poison::allowsSnapshot);
         this.timers = timers;
         useFormats(FormatLevel.FIRST, 0);
         parts.snapshots().newest().ifPresent(this::restore);
@@ -210,18 +221,28 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
         return newReceiveBuilder()
                 .onMessage(Committed.class, this::onCommitted)
                 .onMessage(Query.class, this::onQuery)
-                .onMessage(PageFound.class, this::onPage)
-                .onMessage(Confirmed.class, this::onConfirmed)
-                .onMessage(Subscribe.class, this::onSubscribe)
+                .onMessage(PageFound.class, page -> run(() -> logPageReader.found(page.found())))
+                .onMessage(ReadAgain.class, again -> run(() -> logPageReader.again(again.request())))
+                .onMessage(Subscribe.class, subscribe -> run(() -> subscriptions.add(subscribe.request())))
+                .onMessage(Confirmed.class, confirmed -> run(() -> subscriptions.confirm(confirmed.processed())))
+                .onMessageEquals(Tick.SUBSCRIBERS, () -> run(subscriptions::tick))
                 .onMessage(Install.class, this::onInstall)
-                .onMessage(TakeSnapshot.class, this::onTakeSnapshot)
+                .onMessage(TakeSnapshot.class, take -> run(snapshots::take))
                 .onMessage(SnapshotEnded.class, this::onSnapshotEnded)
                 .onMessageEquals(Tick.SNAPSHOT, this::onSnapshotTick)
                 .onMessageEquals(Tick.WAITING_QUERIES, this::onWaitingTick)
-                .onMessage(GetHash.class, this::onGetHash)
-                .onMessage(ReadAgain.class, this::onReadAgain)
-                .onMessageEquals(Tick.SUBSCRIBERS, this::onSubscribersTick)
+                .onMessageEquals(Tick.DIGESTED, () -> run(digester::startNext))
+                .onMessage(Skip.class, this::onSkip)
+                .onMessage(Suspended.class, replica -> run(() -> queries.setSuspended(replica.suspended())))
+                .onMessage(
+                        GetHash.class,
+                        get -> run(() -> get.replyTo().tell(new Hashed(lastApplied, digester.hashAll()))))
                 .build();
+    }
+
+    private Behavior<Command> run(Runnable action) {
+        action.run();
+        return this;
     }
 
     private Behavior<Command> onCommitted(Committed committed) {
@@ -231,9 +252,7 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
         }
         commitIndex = Math.max(commitIndex, committed.commitIndex());
         backlog.addLast(committed);
-        if (fetching == 0) {
-            advance();
-        }
+        advance();
         return this;
     }
 
@@ -247,9 +266,7 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
             publish(false);
         }
         parts.raft().tell(new Local.Applied(lastApplied));
-        if (fetching == 0) {
-            advance();
-        }
+        advance();
         return this;
     }
 
@@ -259,13 +276,15 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
         sessions.use(snapshot.members());
         parts.applied().uses(sessions.usage());
         lastApplied = snapshot.last().index();
+        poison.restored(lastApplied, snapshot.members());
         commitIndex = Math.max(commitIndex, lastApplied);
         parts.applied().advance(lastApplied);
         subscriptions.skipTo(lastApplied);
     }
 
-    private Behavior<Command> onTakeSnapshot(TakeSnapshot take) {
-        snapshots.take();
+    private Behavior<Command> onSkip(Skip skip) {
+        poison.announce(skip.indexes(), lastApplied);
+        advance();
         return this;
     }
 
@@ -280,16 +299,6 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
     private Behavior<Command> onSnapshotTick() {
         snapshots.allowRetry();
         snapshots.takeIfDue();
-        return this;
-    }
-
-    private Behavior<Command> onPage(PageFound page) {
-        logPageReader.found(page.found());
-        return this;
-    }
-
-    private Behavior<Command> onReadAgain(ReadAgain again) {
-        logPageReader.again(again.request());
         return this;
     }
 
@@ -318,47 +327,20 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
         }
     }
 
-    private Behavior<Command> onSubscribe(Subscribe subscribe) {
-        subscriptions.add(subscribe.request());
-        return this;
-    }
-
-    private Behavior<Command> onConfirmed(Confirmed confirmed) {
-        subscriptions.confirm(confirmed.processed());
-        return this;
-    }
-
-    private Behavior<Command> onSubscribersTick() {
-        subscriptions.tick();
-        return this;
-    }
-
-    private Behavior<Command> onGetHash(GetHash get) {
-        StateHash hash = new StateHash();
-        try {
-            sessions.write(new DataOutputStream(hash));
-            parts.machine().snapshot(hash);
-        } catch (IOException e) {
-            throw new UncheckedIOException("writing to a hash cannot fail", e);
-        }
-        get.replyTo().tell(new Hashed(lastApplied, hash.value()));
-        return this;
-    }
-
-    /** Applies the backlog until it is empty or entries must be read from disk. */
+    /** Applies the backlog until it is empty, entries must be read from disk, or a command cannot be applied. */
     private void advance() {
-        while (!backlog.isEmpty()) {
+        while (!backlog.isEmpty() && fetching == 0 && !poison.isHeld()) {
             Committed first = backlog.getFirst();
             for (Entries block : first.blocks()) {
                 apply(block.upTo(first.commitIndex()));
             }
             publish(backlog.size() == 1);
-            if (lastApplied < first.commitIndex()) {
+            if (lastApplied >= first.commitIndex()) {
+                backlog.removeFirst();
+                parts.raft().tell(new Local.Applied(lastApplied));
+            } else if (!poison.isHeld()) {
                 fetch(first);
-                return;
             }
-            backlog.removeFirst();
-            parts.raft().tell(new Local.Applied(lastApplied));
         }
     }
 
@@ -385,16 +367,37 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
         Invariant.check(!entries.isEmpty(), "entry %s is committed but not in the log", from, "");
         fetching = 0;
         apply(entries);
+        if (poison.isHeld()) {
+            publish(false);
+        }
         advance();
     }
 
     /** Applies the entries of the block that are next. Does nothing when entries before them are missing. */
     private void apply(Entries block) {
+        long suspect = poison.suspect();
+        if (suspect != 0) {
+            applyNext(block.upTo(suspect - 1));
+            retryIfNext(block, suspect);
+        }
+        if (poison.suspect() == 0) {
+            applyNext(block);
+        }
+    }
+
+    private void retryIfNext(Entries block, long suspect) {
+        Entries one = block.from(suspect).upTo(suspect);
+        if (lastApplied == suspect - 1 && !one.isEmpty()) {
+            poison.retry(() -> applyNext(one));
+        }
+    }
+
+    private void applyNext(Entries block) {
         Entries due = block.from(lastApplied + 1);
         if (due.isEmpty() || due.first().index() > lastApplied + 1) {
             return;
         }
-        due.forEach(this::applyOrStop);
+        due.forEach(entry -> applyOrStop(entry, due));
         lastApplied = due.last().index();
         snapshots.applied(due);
         subscriptions.applied(due, commitIndex);
@@ -404,9 +407,12 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
      * Turns an {@link Error} into an exception that stops the actor. Pekko lets an actor continue after some errors,
      * and this one would continue with a machine that has applied half an entry.
      */
-    private void applyOrStop(LogEntry entry) {
+    private void applyOrStop(LogEntry entry, Entries block) {
         try {
             apply(entry);
+            if (entry.payload() instanceof Payload.Verify && !block.hasVerifyAfter(entry.index())) {
+                digester.digest(entry.index()); // only the newest: a long log has thousands
+            }
         } catch (Error fatal) {
             throw new IllegalStateException("the state machine has failed at index " + entry.index(), fatal);
         }
@@ -417,7 +423,7 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
         snapshots.applied(entry);
         Payload payload = entry.payload();
         if (payload instanceof Payload.Command command) {
-            replies.command(entry.id(), sessions.apply(command));
+            replies.command(entry.id(), poison.apply(entry.index(), command));
         } else if (payload instanceof Payload.OpenSession open) {
             long session = open.idAt(entry.index());
             if (sessions.open(session, open)) {
@@ -431,6 +437,7 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
         } else if (payload instanceof Payload.Reconfigure change) {
             useFormats(change.configuration().formatLevel(), entry.index());
             sessions.use(change.configuration());
+            poison.applied(entry, change.configuration());
             replies.passed(entry.id());
         } else {
             replies.passed(entry.id());

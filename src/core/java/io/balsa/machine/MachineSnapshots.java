@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 
@@ -29,10 +30,12 @@ final class MachineSnapshots {
     private final Applier.SnapshotParts parts;
     private final ActorRef<? super Local> raft;
     private final SnapshotPolicy policy;
+    private final BooleanSupplier allowed;
     private boolean inProgress;
     private boolean waitsAfterFailure;
 
-    MachineSnapshots(Applier.Parts applier, Sessions sessions) {
+    MachineSnapshots(Applier.Parts applier, Sessions sessions, BooleanSupplier allowed) {
+        this.allowed = allowed;
         this.machine = applier.machine();
         this.sessions = sessions;
         this.parts = applier.snapshots();
@@ -52,7 +55,7 @@ final class MachineSnapshots {
 
     /** Returns whether enough was applied since the last snapshot, and the next one may begin. */
     boolean isDue() {
-        return policy.isDue() && !inProgress && !waitsAfterFailure;
+        return policy.isDue() && !inProgress && !waitsAfterFailure && allowed.getAsBoolean();
     }
 
     void takeIfDue() {
@@ -67,7 +70,7 @@ final class MachineSnapshots {
         if (inProgress) {
             return; // the request is answered when that snapshot ends
         }
-        if (next.isEmpty()) {
+        if (next.isEmpty() || !allowed.getAsBoolean()) {
             raft.tell(new Local.SnapshotRefused("there is nothing that a snapshot could include"));
             return;
         }

@@ -28,6 +28,8 @@ final class QueriesAwaitingApply {
     /** The last index that the machine has applied. */
     private long applied;
 
+    private boolean suspended;
+
     QueriesAwaitingApply(StateMachine machine, UnansweredQueries open, FrameLimit limit, Logger log) {
         this.limit = limit;
         this.machine = machine;
@@ -55,6 +57,11 @@ final class QueriesAwaitingApply {
         if (hasWaiting()) {
             waitingForChange.applied();
         }
+    }
+
+    /** While the replica is suspended, the queries that already wait are refused instead of answered. */
+    void setSuspended(boolean now) {
+        suspended = now;
     }
 
     /** Returns whether no query waits, neither for its read index nor for a change. */
@@ -97,6 +104,10 @@ final class QueriesAwaitingApply {
     }
 
     private void answer(ClientRequest.Query query) {
+        if (suspended) {
+            reject(query, Reason.NOT_LEADER);
+            return;
+        }
         byte[][] answers = new byte[query.queries().length][];
         long bytes = 0;
         try {

@@ -9,6 +9,8 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.function.BiConsumer;
+import java.util.stream.IntStream;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * Consecutive entries as one immutable block of bytes. The leader encodes them once.
@@ -165,6 +167,12 @@ public final class Entries implements Iterable<LogEntry> {
                 action.accept(entry.index(), ((Payload.Reconfigure) entry.payload()).configuration());
             }
         }
+    }
+
+    /** Whether an entry after {@code index} is a {@link Payload.Verify}. Decodes no entry. */
+    @InternalApi
+    public boolean hasVerifyAfter(long index) {
+        return IntStream.range(slot(index) + 1, until).anyMatch(slot -> EntryCodec.isVerifyAt(block, starts[slot]));
     }
 
     /** The log time of the entry at {@code index}, ms, without decoding it. */

@@ -103,6 +103,10 @@ final class EntryCodec {
         return in.get(at + KIND_AT) == RECONFIGURE;
     }
 
+    static boolean isVerifyAt(ByteBuffer in, int at) {
+        return in.get(at + KIND_AT) == VERIFY;
+    }
+
     /**
      * @throws CorruptEntryException when the payload is not valid
      * @throws UnknownEntryException when the entry is of a kind that a newer version has added

@@ -4,6 +4,7 @@ import io.balsa.model.Entries;
 import io.balsa.model.EntryId;
 import io.balsa.model.NodeId;
 import io.balsa.model.Snapshot;
+import io.balsa.protocol.reply.Digests;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.annotation.InternalApi;
@@ -91,6 +92,33 @@ public sealed interface Local extends RaftMessage {
      */
     record ChunkTaken(InstallSnapshot.Request chunk, long offset, boolean taken, Optional<Snapshot> whole)
             implements Local {}
+
+    /** What the applier has found out about this server's copy of the state. */
+    sealed interface Finding extends Local {}
+
+    /**
+     * The state was digested at an entry that asked for it.
+     *
+     * @param blockingBytes how much of the state was hashed while commands waited
+     */
+    record Digested(Digests digests, long blockingBytes) implements Finding {}
+
+    /**
+     * The applier waits before a command that the state machine fails on.
+     *
+     * @param index of the command; 0 when the applier no longer waits
+     * @param problem which machine has failed and how, for people to read
+     */
+    record Held(long index, String problem) implements Finding {
+        public static final Held NO_MORE = new Held(0, "");
+    }
+
+    /**
+     * This server has applied a command that the others skip.
+     *
+     * @param foundAt index of the entry that names the command as skipped
+     */
+    record SkippedCommandApplied(long index, long foundAt) implements Finding {}
 
     /**
      * Asks a leader to transfer its leadership, because its process is about to stop. Answered by {@link Resigned} as

@@ -27,6 +27,8 @@ final class CommitQueue {
     private long applied;
     private long waitingBytes;
     private int inFlight;
+    private boolean paused;
+    private List<Long> skipped = List.of();
 
     /**
      * @param startIndex the index of the last entry in the snapshot that the state machine starts from, 0 without one
@@ -45,6 +47,25 @@ final class CommitQueue {
 
     long applied() {
         return applied;
+    }
+
+    /** The last entry that the applier has been given. A snapshot that reaches further can replace its state. */
+    long sentIndex() {
+        return sentIndex;
+    }
+
+    boolean isPaused() {
+        return paused;
+    }
+
+    /** Gives the applier no more entries until {@link #resume}. */
+    void pause() {
+        paused = true;
+    }
+
+    void resume() {
+        paused = false;
+        advance();
     }
 
     /** The bytes of committed commands whose clients have no answer yet. */
@@ -68,14 +89,27 @@ final class CommitQueue {
         commitIndex = index;
         clients.forEach(client -> waitingBytes += client.bytes());
         waiting.addAll(clients);
+        announceSkipped();
         advance();
     }
 
-    /** Replaces the state machine's state by a durable snapshot that reaches further than the commit index (§7). */
+    /** The applier must know that a command is skipped before it reaches the entry that says so, which comes later. */
+    private void announceSkipped() {
+        if (log.configuration().decisions().skipped().equals(skipped)) {
+            return; // the common case, and this runs for every commit
+        }
+        List<Long> committed = log.configurationAt(commitIndex).decisions().skipped();
+        if (!committed.equals(skipped)) {
+            skipped = committed;
+            applier.tell(new Applier.Skip(committed));
+        }
+    }
+
+    /** Replaces the state machine's state by a durable snapshot that reaches further than {@link #sentIndex} (§7). */
     void install(Snapshot snapshot) {
         long index = snapshot.last().index();
-        Invariant.check(index > commitIndex, "a snapshot up to %s would take back commit index %s", index, commitIndex);
-        commitIndex = index;
+        Invariant.check(index > sentIndex, "a snapshot up to %s would take back entry %s", index, sentIndex);
+        commitIndex = Math.max(commitIndex, index);
         sentIndex = index;
         inFlight++;
         for (Pending.Batch client : waiting) {
@@ -99,7 +133,7 @@ final class CommitQueue {
     }
 
     private void advance() {
-        while (sentIndex < commitIndex && inFlight < MAX_MESSAGES) {
+        while (!paused && sentIndex < commitIndex && inFlight < MAX_MESSAGES) {
             List<Entries> blocks = log.blocks(sentIndex + 1, commitIndex, MAX_BYTES);
             if (blocks.isEmpty() && inFlight > 0) {
                 return;

@@ -8,6 +8,7 @@ import io.balsa.model.Entries;
 import io.balsa.model.EntryId;
 import io.balsa.model.Invariant;
 import io.balsa.model.NodeId;
+import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.AppendEntries;
 import io.balsa.protocol.ClientRequest;
 import io.balsa.protocol.InstallSnapshot;
@@ -105,6 +106,7 @@ final class Follower extends Role {
                 .onMessage(TimeoutNow.class, this::onTimeoutNow) // thesis §3.10
                 .onMessage(ClientRequest.Query.class, this::asksLeader, this::onQuery) // §8, thesis §6.4
                 .onMessage(Rpc.ReadIndex.Response.class, this::onReadIndex) // thesis §6.4
+                .onMessage(AdminRequest.Refill.class, refill -> leader.isPresent(), this::onRefill)
                 .onMessageEquals(Local.Tick.ELECTION, this::onElectionTimeout) // §5.2
                 .onMessageEquals(Local.Tick.HEARTBEAT, () -> this)
                 .onMessage(Local.Fetched.class, this::ignore)
@@ -280,12 +282,12 @@ final class Follower extends Role {
 
     /**
      * Hands a chunk to the disk. It is answered when it has been stored. A snapshot of entries that are already
-     * committed and durable here is acknowledged at once and not stored.
+     * committed and durable here is acknowledged at once and not stored, unless it is to refill this server.
      */
     private Behavior<RaftMessage> onInstallSnapshot(InstallSnapshot.Request request) {
         hearLeader(request.from());
         long index = request.snapshot().index();
-        if (index > node.commitIndex()) {
+        if (index > (node.replica().isRefilling() ? node.commitQueue().sentIndex() : node.commitIndex())) {
             node.parts().receiver().tell(new SnapshotReceiver.Take(request));
         } else if (index <= node.log().durable().index()) {
             verifiedIndex = Math.max(verifiedIndex, index);
@@ -326,12 +328,20 @@ final class Follower extends Role {
     }
 
     private Behavior<RaftMessage> onTimeoutNow(TimeoutNow request) {
-        boolean able = node.memberStatus().isVoter() && node.mayVote(true) && !node.isStorageFull();
+        boolean able = node.memberStatus().isVoter()
+                && node.mayVote(true)
+                && !node.isStorageFull()
+                && !node.replica().isSuspended();
         if (!able) {
             return this;
         }
         finishPendingWork();
         return Candidate.campaign(node, "asked by the leader " + request.from(), true);
+    }
+
+    private Behavior<RaftMessage> onRefill(AdminRequest.Refill request) {
+        node.recorder().adminRequested(request.replyTo(), "refill");
+        return answer(request, node.replica().refill(request, leader.orElseThrow()));
     }
 
     private boolean asksLeader(ClientRequest.Query query) {
@@ -379,7 +389,10 @@ final class Follower extends Role {
      * still be in the mailbox; so the server waits a little longer, once, and handles them first.
      */
     private Behavior<RaftMessage> onElectionTimeout() {
-        if (!node.memberStatus().mayCampaign() || node.settings().membership().priority() == 0) {
+        node.replica().cancelRefill();
+        if (!node.memberStatus().mayCampaign()
+                || node.settings().membership().priority() == 0
+                || node.replica().isSuspended()) {
             finishPendingWork();
             node.clock().armElection();
             return this;

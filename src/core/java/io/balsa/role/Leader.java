@@ -33,7 +33,7 @@ import org.apache.pekko.actor.typed.javadsl.ReceiveBuilder;
  * Accepts commands from clients, replicates them, and tells clients when they are committed.
  *
  * <p>Rules for Servers, Leaders (Figure 2, §5.3, §5.4.2, §8). Next role: {@link Follower}, when it hears of a newer
- * term, hears no majority any more, or is no longer a voter.
+ * term, hears no majority any more, is no longer a voter, or is suspended.
  */
 final class Leader extends Role implements Observer.Leadership {
     static final String NAME = "Leader";
@@ -43,6 +43,7 @@ final class Leader extends Role implements Observer.Leadership {
     private final LeaderReads reads = new LeaderReads();
     private final LeadershipTransfer leadershipTransfer;
     private final Reconfiguration reconfiguration;
+    private final ReplicaUpkeep upkeep;
     private final long electedAt;
     private final LeaderTime time;
     private final long firstOfTerm;
@@ -56,6 +57,7 @@ final class Leader extends Role implements Observer.Leadership {
         this.replication = new Replication(node);
         this.leadershipTransfer = new LeadershipTransfer(node, replication);
         this.reconfiguration = new Reconfiguration(node, replication, firstOfTerm, this::append);
+        this.upkeep = new ReplicaUpkeep(node, replication, reconfiguration, this::appendOwn);
     }
 
     /**
@@ -88,6 +90,9 @@ final class Leader extends Role implements Observer.Leadership {
                 .onMessage(Rpc.ReadIndex.Request.class, this::onReadIndex) // thesis §6.4
                 .onMessage(AdminRequest.Transfer.class, this::onTransfer) // thesis §3.10
                 .onMessage(AdminRequest.ChangeMembers.class, this::onChangeMembers) // §6
+                .onMessage(AdminRequest.Verify.class, verify -> answer(verify, upkeep.verify(verify)))
+                .onMessage(AdminRequest.Skip.class, skip -> answer(skip, upkeep.skip(skip)))
+                .onMessage(AdminRequest.Refill.class, refill -> answer(refill, upkeep.refill(refill)))
                 .onMessageEquals(Local.Tick.HEARTBEAT, this::onHeartbeat) // §5.2, thesis §6.2
                 .onMessage(Local.Fetched.class, this::onFetched)
                 .onMessage(AppendEntries.Request.class, this::onOtherLeader)
@@ -253,7 +258,8 @@ final class Leader extends Role implements Observer.Leadership {
             return Optional.of(Reason.NOT_LEADER);
         }
         boolean busy = bytes >= node.settings().limits().maxPendingBytes()
-                || node.log().isBacklogged();
+                || node.log().isBacklogged()
+                || node.replica().poisonIndex() != 0;
         return busy || leadershipTransfer.blocksNewCommands() || reconfiguration.isLeaving()
                 ? Optional.of(Reason.BUSY)
                 : Optional.empty();
@@ -362,10 +368,14 @@ final class Leader extends Role implements Observer.Leadership {
         if (!reconfiguration.isLeaderRemoved()) {
             return this;
         }
+        return stepDown("it is no voter of the configuration that it has committed");
+    }
+
+    private Behavior<RaftMessage> stepDown(String reason) {
         replication.confirmLeadership();
-        leadershipTransfer.transferAfterRemoval();
+        leadershipTransfer.transferAtOnce();
         finishPendingWork();
-        return Follower.inSameTerm(node, "it is no voter of the configuration that it has committed");
+        return Follower.inSameTerm(node, reason);
     }
 
     /**
@@ -420,10 +430,8 @@ final class Leader extends Role implements Observer.Leadership {
         leadershipTransfer.expire();
         leadershipTransfer.proceed();
         appendForExpiry();
-        if (!leadershipTransfer.isUnderWay()) {
-            reconfiguration.adjustQuota();
-        }
-        return reconfigure();
+        upkeep.tick();
+        return node.replica().isSuspended() ? stepDown("it is suspended") : reconfigure();
     }
 
     /**
@@ -433,10 +441,19 @@ final class Leader extends Role implements Observer.Leadership {
      * <p>Until then, such entries hand the time that has passed to the next leader; see {@link LeaderTime}.
      */
     private void appendForExpiry() {
-        if (time.needsEntry(node.nextExpiry(), node.logTime()) && refusal().isEmpty()) {
-            append(List.of(new Payload.NoOp()));
+        if (time.needsEntry(node.nextExpiry(), node.logTime())) {
+            appendOwn(new Payload.NoOp());
+        }
+    }
+
+    /** Appends an entry that no client waits for. Returns false when the leader accepts no entry now. */
+    private boolean appendOwn(Payload payload) {
+        boolean accepted = refusal().isEmpty();
+        if (accepted) {
+            append(List.of(payload));
             advanceCommit();
         }
+        return accepted;
     }
 
     @Override

@@ -122,10 +122,10 @@ final class LeadershipTransfer {
     }
 
     /**
-     * This server is no longer a voter. If another voter has the whole log, it is asked to take over at once, so that
+     * This server must stop leading now. If another voter has the whole log, it is asked to take over at once, so that
      * it need not wait for its election timeout.
      */
-    void transferAfterRemoval() {
+    void transferAtOnce() {
         Optional<NodeId> target = replication.successor().filter(this::holdsWholeLog);
         target.filter(best -> !targetAsked).ifPresent(this::transferTo);
     }
@@ -201,8 +201,7 @@ final class LeadershipTransfer {
 
     private boolean isPreferred(NodeId other) {
         return node.peers().knows(other)
-                && node.peers().link(other).priority()
-                        > node.settings().membership().priority();
+                && node.peers().link(other).priority() > node.replica().priority();
     }
 
     /**

@@ -99,15 +99,16 @@ final class LogCompaction {
     }
 
     /**
-     * Continues from a leader's snapshot, which is durable. One that reaches no further than the commit index changes
-     * nothing (Figure 13, receiver, steps 6 to 8).
+     * Continues from a leader's snapshot, which is durable. One that reaches no further than the entries that the
+     * applier has been given changes nothing (Figure 13, receiver, steps 6 to 8).
      */
     void install(Snapshot snapshot) {
-        if (snapshot.last().index() > node.commitIndex()) {
+        if (snapshot.last().index() > node.commitQueue().sentIndex()) {
             node.commitQueue().install(snapshot);
             node.log().install(snapshot);
             node.recorder().snapshotInstalled(snapshot.last());
             node.applyNewestConfiguration();
+            node.replica().installed(snapshot.last().index());
         }
         becameDurable(snapshot);
     }

@@ -24,6 +24,7 @@ import io.balsa.role.membership.MemberStatus;
 import io.balsa.role.read.StateAge;
 import io.balsa.role.read.VoterLease;
 import io.balsa.storage.HardState;
+import io.balsa.storage.ReplicaFiles;
 import io.balsa.storage.Storage;
 import java.util.Collections;
 import java.util.List;
@@ -49,6 +50,7 @@ final class Node implements Observer.Inspection {
     private final Peers peers;
     private final PeerAdmission admission;
     private final Recorder recorder;
+    private final Replica replica;
     private final VoterLease voterLease;
     private final StateAge stateAge = new StateAge();
     private final StallDetector stallDetector;
@@ -84,6 +86,7 @@ final class Node implements Observer.Inspection {
         peers.openSeedLinks(
                 settings().membership().join() ? settings().bootstrap().members() : Collections.emptySortedMap());
         peers.applyConfiguration(log.configuration());
+        this.replica = new Replica(this, new ReplicaFiles(environment.disk()));
         this.admission = new PeerAdmission(this);
         this.stallDetector =
                 new StallDetector(clock.timing().heartbeat(), clock.timing().electionMax());
@@ -367,6 +370,15 @@ final class Node implements Observer.Inspection {
     /** Returns the log time at which something in the state machine will expire; the largest number if nothing will. */
     long nextExpiry() {
         return environment.view().applied().nextExpiry();
+    }
+
+    Replica replica() {
+        return replica;
+    }
+
+    /** The last entry that the state machine has applied. */
+    long appliedIndex() {
+        return environment.view().applied().get();
     }
 
     /** How much of its limits the state uses. */

@@ -9,7 +9,6 @@ import io.balsa.model.PeerAddress;
 import io.balsa.model.Sender;
 import io.balsa.protocol.Hello;
 import io.balsa.protocol.reply.AdminReply;
-import io.balsa.protocol.reply.Digests;
 import io.balsa.role.membership.FirstMembers;
 import io.balsa.role.membership.RejectedPeers;
 import io.balsa.storage.HardState;
@@ -182,16 +181,10 @@ final class PeerAdmission {
                 firstMembers.toldTo(to.to()),
                 isFresh(),
                 settings.address(),
-                settings.membership().priority(),
+                node.replica().priority(),
                 0,
                 Optional.of(node.formats()),
-                Optional.of(new Hello.Replica(
-                        settings.replica().quotaBytes(),
-                        Digests.NONE,
-                        false,
-                        node.commitQueue().applied(),
-                        0,
-                        -1)));
+                Optional.of(node.replica().greeting()));
     }
 
     /** Sends a {@link Hello} to all peers, so that the connections that an election needs are open. */

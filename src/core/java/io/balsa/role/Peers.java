@@ -218,6 +218,12 @@ final class Peers {
         return replicas;
     }
 
+    /** Whether the peer has said that it answers no reads and does not lead. */
+    boolean isSuspended(NodeId peer) {
+        return knows(peer)
+                && link(peer).replica().filter(Hello.Replica::suspended).isPresent();
+    }
+
     /** Whether the peer is up and its priority allows it to lead. */
     boolean mayLead(NodeId peer) {
         return !isQuiet(peer) && links.get(peer).priority() > 0;

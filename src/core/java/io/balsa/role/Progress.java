@@ -47,6 +47,7 @@ final class Progress {
     private Optional<SnapshotTransfer> snapshotTransfer = Optional.empty();
     private boolean fetching;
     private boolean setBack;
+    private long refillAfter = -1;
 
     /** The last entry that was sent on the connection for large messages. */
     private long lastBulkIndex;
@@ -173,6 +174,16 @@ final class Progress {
         snapshotTransfer = Optional.empty();
     }
 
+    /** Whether the follower has asked for the leader's state, and this snapshot is new enough for that. */
+    boolean wantsRefillFrom(EntryId snapshot) {
+        return refillAfter >= 0 && snapshot.index() > refillAfter;
+    }
+
+    /** @param index the index that a snapshot must exceed to refill the follower; -1 when it wants none */
+    void setRefillAfter(long index) {
+        refillAfter = index;
+    }
+
     void onChunkAnswered(InstallSnapshot.Response response, long now) {
         lastHeard = now;
         snapshotTransfer
@@ -188,6 +199,7 @@ final class Progress {
             nextIndex = last.index() + 1;
         }
         raiseMatchIndex(last.index(), newestRound);
+        refillAfter = wantsRefillFrom(last) ? -1 : refillAfter;
         nextIndex = Math.max(nextIndex, matchIndex + 1);
     }
 

@@ -13,6 +13,7 @@ import io.balsa.measure.Stopwatch;
 import io.balsa.protocol.LogRead;
 import io.balsa.protocol.RaftMessage;
 import io.balsa.protocol.link.ArteryLink;
+import io.balsa.storage.ReplicaFiles;
 import io.balsa.storage.SnapshotFile;
 import io.balsa.storage.SnapshotStore;
 import io.balsa.storage.Storage;
@@ -124,7 +125,11 @@ public final class RaftNode {
         UnansweredQueries queries = new UnansweredQueries(
                 settings.limits().maxPendingReads(), settings.limits().maxPendingBytes());
         Applier.SnapshotParts ofApplier = new Applier.SnapshotParts(
-                snapshots, storage.snapshot().map(SnapshotFile::snapshot), writer, settings.snapshots());
+                snapshots,
+                storage.snapshot().map(SnapshotFile::snapshot),
+                writer,
+                settings.snapshots(),
+                new ReplicaFiles(environment.disk()));
         AppliedIndex applied = environment.view().applied();
         ActorRef<Applier.Command> applier = context.spawn(
                 Applier.create(new Applier.Parts(

@@ -98,14 +98,6 @@ final class Reconfiguration {
         }
     }
 
-    /** Appends a configuration with another quota, when the smallest one of the members has changed. */
-    void adjustQuota() {
-        Configuration now = node.log().configuration();
-        if (isIdle() && !withQuota(now).equals(now)) {
-            append(withQuota(now));
-        }
-    }
-
     /** Whether a configuration may be appended for another reason than a change of members. */
     boolean isIdle() {
         return isSettled()
@@ -116,7 +108,7 @@ final class Reconfiguration {
     }
 
     /** Uses the smallest quota of the members. While that of a member is unknown, the quota can only shrink. */
-    private Configuration withQuota(Configuration now) {
+    Configuration withQuota(Configuration now) {
         if (now.formatLevel() < FormatLevel.FOURTH) {
             return now;
         }
@@ -262,7 +254,7 @@ final class Reconfiguration {
         return known;
     }
 
-    private void append(Configuration next) {
+    void append(Configuration next) {
         node.logger().info("{} changes the configuration to {}", node.id(), next);
         append.accept(List.of(new Payload.Reconfigure(next)));
     }

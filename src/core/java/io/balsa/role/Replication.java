@@ -296,12 +296,13 @@ final class Replication {
         return reachable;
     }
 
-    /** The voter that should lead next: reachable, and with the highest match index. */
+    /** The voter that should lead next: reachable, not suspended, and with the highest match index. */
     Optional<NodeId> successor() {
         Configuration configuration = node.log().configuration();
         return followers.keySet().stream()
                 .filter(follower -> configuration.voters().contains(follower))
                 .filter(follower -> isTrusted(follower) && !node.peers().isQuiet(follower))
+                .filter(follower -> !node.peers().isSuspended(follower))
                 .max(Comparator.comparingLong(
                         (NodeId follower) -> followers.get(follower).matchIndex()));
     }
@@ -331,7 +332,11 @@ final class Replication {
             sendSnapshot(follower, progress);
             return;
         }
-        progress.endSnapshot();
+        if (progress.wantsRefillFrom(node.logCompaction().last())) {
+            sendSnapshot(follower, progress); // its log is sound, so it gets entries too
+        } else {
+            progress.endSnapshot();
+        }
         Settings.Replication limits = node.settings().replication();
         while (progress.nextIndex() <= node.log().last().index() && progress.maySendEntries(limits, isAtTotalLimit())) {
             Batch batch = batch(progress.nextIndex());
@@ -367,7 +372,7 @@ final class Replication {
     }
 
     /**
-     * Reads the next chunk of the newest snapshot for a follower that needs compacted entries (§7). The chunk is sent
+     * Reads the next chunk of the newest snapshot for a follower that needs compacted entries (§7) or a refill. The chunk is sent
      * when it has been read.
      */
     private void sendSnapshot(NodeId follower, Progress progress) {

@@ -82,8 +82,9 @@ abstract class Role extends AbstractBehavior<RaftMessage> {
                 .onMessage(Rpc.Request.class, this::isOutdated, this::refuse) // §5.1
                 .onMessage(Rpc.Response.class, this::isOutdated, this::ignore) // §5.1
                 .onMessage(ClientRequest.class, request -> !request.target().equals(node.target()), this::refuseForeign)
-                .onMessage(AdminRequest.class, request -> !request.target().fits(node.target()), this::refuseForeign);
-        return commonRules(rules(table)).build();
+                .onMessage(AdminRequest.class, request -> !request.target().fits(node.target()), this::refuseForeign)
+                .onMessage(ClientRequest.class, node.replica()::refuses, this::refuseUnsound);
+        return replicaRules(commonRules(rules(table))).build();
     }
 
     /** The defaults for all roles. A role's own rule for the same message comes first and replaces them. */
@@ -116,6 +117,30 @@ abstract class Role extends AbstractBehavior<RaftMessage> {
                 .onMessageEquals(Local.Tick.HELLO, this::onHelloTick)
                 .onSignal(ChildFailed.class, this::onChildFailed)
                 .onSignal(PostStop.class, stop -> onStop());
+    }
+
+    /** The defaults for what concerns the soundness of the replicas; see {@link Replica}. */
+    private ReceiveBuilder<RaftMessage> replicaRules(ReceiveBuilder<RaftMessage> table) {
+        return table.onMessage(AdminRequest.Verify.class, verify -> answer(verify, ReplicaUpkeep.notLeader(verify)))
+                .onMessage(AdminRequest.Skip.class, skip -> answer(skip, ReplicaUpkeep.notLeader(skip)))
+                .onMessage(AdminRequest.Refill.class, refill -> answer(refill, ReplicaUpkeep.notReady(refill)))
+                .onMessage(Local.Finding.class, this::onFinding);
+    }
+
+    private Behavior<RaftMessage> onFinding(Local.Finding finding) {
+        node.replica().onFinding(finding);
+        return this;
+    }
+
+    final Behavior<RaftMessage> answer(AdminRequest request, AdminReply reply) {
+        request.replyTo().tell(reply);
+        return this;
+    }
+
+    /** A leader knows no better server yet, so its clients wait. */
+    private Behavior<RaftMessage> refuseUnsound(ClientRequest request) {
+        boolean leads = leader().equals(Optional.of(node.id()));
+        return reject(request, leads ? Reason.BUSY : Reason.NOT_LEADER);
     }
 
     /** Ignores a message that has no meaning for this role, such as an answer to an earlier role's request. */
@@ -408,6 +433,7 @@ abstract class Role extends AbstractBehavior<RaftMessage> {
     }
 
     private Behavior<RaftMessage> onHelloTick() {
+        node.replica().tick();
         node.admission().greet();
         return this;
     }

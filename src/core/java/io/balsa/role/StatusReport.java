@@ -1,12 +1,10 @@
 package io.balsa.role;
 
-import io.balsa.machine.Usage;
 import io.balsa.measure.Measures;
 import io.balsa.measure.ProgramInfo;
 import io.balsa.model.Configuration;
 import io.balsa.model.NodeId;
 import io.balsa.protocol.reply.AdminReply;
-import io.balsa.protocol.reply.Digests;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -59,23 +57,7 @@ final class StatusReport {
                         node.formats().newest(),
                         node.formats().agreed(),
                         Optional.of(true))),
-                Optional.of(replica()));
-    }
-
-    private AdminReply.Replica replica() {
-        Usage usage = node.usage();
-        long generation =
-                node.log().configurationAt(node.commitIndex()).decisions().generation();
-        return new AdminReply.Replica(
-                generation,
-                usage.usedBytes(),
-                usage.quotaBytes(),
-                usage.sessions(),
-                Digests.NONE,
-                0,
-                0,
-                false,
-                usage.alarms());
+                Optional.of(node.replica().status()));
     }
 
     /** Reports on the machine this server runs on, and on the peers whose messages it refuses. */

@@ -17,6 +17,7 @@ import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.ClientReply;
 import io.balsa.role.IdleDrivenTime;
 import io.balsa.sim.SimDisk;
+import io.balsa.storage.ReplicaFiles;
 import io.balsa.storage.SnapshotStore;
 import java.io.IOException;
 import java.io.InputStream;
@@ -67,7 +68,8 @@ final class ApplierHarness {
         Settings.Subscriptions limits = new Settings.Subscriptions(2, WINDOW, TIMEOUT);
         Settings.Snapshots rare =
                 new Settings.Snapshots(1000, 2, 4000, 1000, 0, 0, 2, 1000, 1, TIMEOUT, Long.MAX_VALUE);
-        Applier.SnapshotParts snapshots = new Applier.SnapshotParts(store, Optional.empty(), writer.getRef(), rare);
+        Applier.SnapshotParts snapshots = new Applier.SnapshotParts(
+                store, Optional.empty(), writer.getRef(), rare, new ReplicaFiles(new SimDisk()));
         this.applier = kit.spawn(Applier.create(new Applier.Parts(
                 host.apply(machine), reader.getRef(), raft.getRef(), applied, queries, limits, snapshots)));
     }

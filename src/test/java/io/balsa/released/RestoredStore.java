@@ -19,6 +19,8 @@ import io.balsa.model.Snapshot;
 import io.balsa.protocol.Client;
 import io.balsa.protocol.Local;
 import io.balsa.protocol.reply.ClientReply;
+import io.balsa.sim.SimDisk;
+import io.balsa.storage.ReplicaFiles;
 import io.balsa.storage.Storage;
 import java.time.Duration;
 import java.util.List;
@@ -61,7 +63,12 @@ final class RestoredStore {
                 new AppliedIndex(),
                 new UnansweredQueries(1, 1),
                 SETTINGS.subscriptions(),
-                new Applier.SnapshotParts(storage.snapshots(), beginning, writer.getRef(), SETTINGS.snapshots()))));
+                new Applier.SnapshotParts(
+                        storage.snapshots(),
+                        beginning,
+                        writer.getRef(),
+                        SETTINGS.snapshots(),
+                        new ReplicaFiles(new SimDisk())))));
         long end = storage.log().last().index();
         last = storage.log().read(end, end, 1).entry(end);
         commit(List.of(), List.of());

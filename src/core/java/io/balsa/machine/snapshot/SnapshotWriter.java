@@ -7,7 +7,10 @@ import io.balsa.protocol.Local;
 import io.balsa.storage.SnapshotPart;
 import io.balsa.storage.SnapshotStore;
 import io.balsa.storage.StorageFullException;
+import java.io.OutputStream;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -39,6 +42,13 @@ public final class SnapshotWriter {
     /** Deletes the draft, because a newer snapshot was installed. Answered by {@link Local.SnapshotFailed}. */
     public record Discard(EntryId last) implements Command {}
 
+    /**
+     * Hashes a frozen state, at the same rate as a snapshot is written.
+     *
+     * @param task receives a function that limits the rate of a stream
+     */
+    public record Digest(Consumer<UnaryOperator<OutputStream>> task) implements Command {}
+
     private SnapshotWriter(
             SnapshotStore store, ActorRef<? super Local> raft, Settings.Snapshots limits, BooleanSupplier isStopping) {
         this.store = store;
@@ -58,6 +68,7 @@ public final class SnapshotWriter {
                     .onMessage(Write.class, writer::onWrite)
                     .onMessage(Publish.class, writer::onPublish)
                     .onMessage(Discard.class, writer::onDiscard)
+                    .onMessage(Digest.class, writer::onDigest)
                     .build();
         });
     }
@@ -65,6 +76,11 @@ public final class SnapshotWriter {
     private Behavior<Command> onWrite(Write write) {
         SnapshotPart paced = out -> write.machine().write(new PacedStream(out, limits.writeRate(), isStopping));
         raft.tell(attempt(store, new Write(write.snapshot(), write.sessions(), paced)));
+        return Behaviors.same();
+    }
+
+    private Behavior<Command> onDigest(Digest digest) {
+        digest.task().accept(out -> new PacedStream(out, limits.writeRate(), isStopping));
         return Behaviors.same();
     }
 

@@ -28,5 +28,10 @@ public record Digests(long index, List<Part> parts) {
      * @param exact whether equal states always have the same value; otherwise it is the hash of a snapshot, whose bytes
      *     may have another order
      */
-    public record Part(String name, long value, boolean exact) {}
+    public record Part(String name, long value, boolean exact) {
+        /** Whether the other is a digest of the same part, made in the same way, with another value. */
+        public boolean contradicts(Part other) {
+            return name.equals(other.name) && exact == other.exact && value != other.value;
+        }
+    }
 }

@@ -1,0 +1,190 @@
+package io.balsa.machine;
+
+import io.balsa.model.Configuration;
+import io.balsa.model.LogEntry;
+import io.balsa.model.MachineAddress;
+import io.balsa.model.Payload;
+import io.balsa.protocol.Local;
+import io.balsa.protocol.reply.Digests;
+import io.balsa.storage.ReplicaFiles;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeSet;
+import org.slf4j.Logger;
+
+/**
+ * Gets a server past a command that its state machine fails on, when an operator says so.
+ *
+ * <ol>
+ *   <li>The first failure ends the process, because the machine may have applied half of the command. A file keeps the
+ *       index.
+ *   <li>After the restart the server copies its state to disk and tries the command again: the code may be mended.
+ *   <li>If it fails again, the server restores the copy and is <em>held</em>: it applies nothing, but takes part in
+ *       Raft. So the leader can commit a configuration that names the index as skipped.
+ *   <li>The raft actor announces that configuration when it is committed, before it is applied. The command is then
+ *       refused in its session, as a quota would refuse it.
+ * </ol>
+ *
+ * <p>A server that was down meanwhile may have applied the command with other code. It finds that out when it applies
+ * the configuration, and is suspended. This needs a server to know whether it has skipped the command, so it takes no
+ * snapshot between the command and the configuration.
+ */
+final class PoisonCommands {
+    private final Applier.Parts parts;
+    private final ReplicaFiles files;
+    private final Sessions sessions;
+    private final Logger log;
+
+    /** The commands to skip that this server has not reached yet. */
+    private final Set<Long> announced = new TreeSet<>();
+
+    /** The commands that this server has skipped, and whose configuration it has not applied yet. */
+    private final Set<Long> skippedAhead = new TreeSet<>();
+
+    /** The skipped commands of the configuration that was applied last. */
+    private List<Long> recorded = List.of();
+
+    /** The command that the machine has failed on, now or before the last start; 0 when there is none. */
+    private long suspect;
+
+    private boolean held;
+
+    PoisonCommands(Applier.Parts parts, Sessions sessions, Logger log) {
+        this.parts = parts;
+        this.files = parts.snapshots().replicaFiles();
+        this.sessions = sessions;
+        this.log = log;
+        this.suspect = files.poisonIndex();
+        files.deleteState();
+    }
+
+    /** Returns the index of the command that must be applied through {@link #retry}; 0 when there is none. */
+    long suspect() {
+        return suspect;
+    }
+
+    /** Returns whether nothing may be applied. */
+    boolean isHeld() {
+        return held;
+    }
+
+    boolean allowsSnapshot() {
+        return skippedAhead.isEmpty();
+    }
+
+    /**
+     * Applies or skips the command of the current entry.
+     *
+     * @throws PoisonCommandException when the machine fails
+     */
+    CommandResult apply(long index, Payload.Command command) {
+        if (!announced.isEmpty() && announced.remove(index)) {
+            log.warn("The command at index {} is skipped, as an operator has decided", index);
+            skippedAhead.add(index);
+            sessions.skipCurrent();
+        }
+        try {
+            return sessions.apply(command);
+        } catch (OutOfMemoryError notOfTheCommand) {
+            throw notOfTheCommand;
+        } catch (Throwable failure) {
+            files.savePoisonIndex(index);
+            throw new PoisonCommandException(index, machineOf(command.command()), failure);
+        }
+    }
+
+    /** Applies the suspect by {@code apply}. If the machine fails on it, or might, the server is held before it. */
+    void retry(Runnable apply) {
+        if (held) {
+            return;
+        }
+        if (announced.contains(suspect)) {
+            apply.run();
+            release();
+            return;
+        }
+        OptionalLong copy = copyState();
+        if (copy.isPresent()) {
+            retry(apply, copy.getAsLong());
+        } else {
+            // Without a way back the command is not tried now. Without the file it is tried at the next start.
+            files.deletePoisonIndex();
+            hold("the state machine has failed at index " + suspect + " before the last start");
+        }
+        files.deleteState();
+    }
+
+    private void retry(Runnable apply, long copySize) {
+        try {
+            apply.run();
+            release();
+        } catch (PoisonCommandException again) {
+            log.error("The state machine has failed again at index {}", suspect, again.getCause());
+            files.restoreState(copySize, in -> {
+                sessions.read(new DataInputStream(in));
+                parts.machine().restore(in);
+            });
+            hold(again.problem());
+        }
+    }
+
+    private OptionalLong copyState() {
+        try {
+            return OptionalLong.of(files.saveState(out -> {
+                sessions.write(new DataOutputStream(out));
+                parts.machine().snapshot(out);
+            }));
+        } catch (IOException | RuntimeException e) {
+            log.warn("The state cannot be copied, so the command at index {} is tried at the next start", suspect, e);
+            return OptionalLong.empty();
+        }
+    }
+
+    /** A committed configuration names these commands as skipped. */
+    void announce(List<Long> indexes, long lastApplied) {
+        indexes.stream().filter(index -> index > lastApplied).forEach(announced::add);
+        held = held && !announced.contains(suspect);
+    }
+
+    /** Checks that this server has skipped the commands that an applied entry names for the first time. */
+    void applied(LogEntry entry, Configuration configuration) {
+        for (long index : configuration.decisions().skipped()) {
+            if (!recorded.contains(index) && !skippedAhead.remove(index)) {
+                parts.raft().tell(new Local.SkippedCommandApplied(index, entry.index()));
+            }
+        }
+        recorded = configuration.decisions().skipped();
+    }
+
+    /** The state is now that of a snapshot, which ends at {@code index} with this configuration. */
+    void restored(long index, Configuration configuration) {
+        recorded = configuration.decisions().skipped();
+        announced.removeIf(skipped -> skipped <= index);
+        skippedAhead.clear();
+        if (suspect != 0 && suspect <= index) {
+            release();
+        }
+    }
+
+    private void hold(String problem) {
+        held = true;
+        parts.raft().tell(new Local.Held(suspect, problem));
+    }
+
+    private void release() {
+        held = false;
+        suspect = 0;
+        files.deletePoisonIndex();
+        parts.raft().tell(Local.Held.NO_MORE);
+    }
+
+    private String machineOf(byte[] command) {
+        boolean named =
+                parts.machine() instanceof NamedMachines group && group.isNamed() && MachineAddress.isIn(command);
+        return named ? MachineAddress.name(command) : Digests.MAIN;
+    }
+}

@@ -1,0 +1,277 @@
+package io.balsa.role;
+
+import io.balsa.Consistency;
+import io.balsa.machine.Applier;
+import io.balsa.machine.Usage;
+import io.balsa.model.FormatLevel;
+import io.balsa.model.NodeId;
+import io.balsa.protocol.AdminRequest;
+import io.balsa.protocol.ClientRequest;
+import io.balsa.protocol.Hello;
+import io.balsa.protocol.Local;
+import io.balsa.protocol.reply.AdminReply;
+import io.balsa.protocol.reply.Alarm;
+import io.balsa.protocol.reply.Digests;
+import io.balsa.role.replica.Comparison;
+import io.balsa.role.replica.Differences;
+import io.balsa.storage.ReplicaFiles;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import org.slf4j.event.Level;
+
+/**
+ * What this server knows about the soundness of its copy of the state, in any role.
+ *
+ * <ul>
+ *   <li>It is <em>suspended</em> when a majority of the voters has another state. It then answers no reads and does not
+ *       lead, also after a restart. Its log is sound, so it still votes and stores entries.
+ *   <li>It is <em>refilling</em> while it waits for the leader's snapshot. It applies nothing meanwhile, so that any
+ *       newer snapshot replaces its state, and it behaves as if suspended.
+ *   <li>It is <em>held</em> while its machine fails on a command. As a leader it hands over to a voter that got past it.
+ * </ul>
+ */
+final class Replica {
+    private final Node node;
+    private final ReplicaFiles files;
+    private final Differences differences = new Differences();
+    private final Set<String> loggedAlarms = new TreeSet<>();
+    private Local.Digested digested = new Local.Digested(Digests.NONE, 0);
+    private Local.Held held = Local.Held.NO_MORE;
+    private Optional<String> suspension;
+    private boolean suspensionSaved = true;
+
+    /** The index of the last refill. Late findings about the state before it do not count. */
+    private long refilledAt;
+
+    Replica(Node node, ReplicaFiles files) {
+        this.node = node;
+        this.files = files;
+        this.suspension = files.suspension();
+    }
+
+    /** Whether this server must answer no read, because its state is wrong or is being replaced. */
+    boolean isSuspended() {
+        return suspension.isPresent() || isRefilling();
+    }
+
+    boolean isRefilling() {
+        return node.commitQueue().isPaused();
+    }
+
+    /** The index of the command that the state machine fails on; 0 when there is none. */
+    long poisonIndex() {
+        return held.index();
+    }
+
+    /** Whether this server is held, and the peer is up, sound, and has applied the command that it is held at. */
+    boolean isOvertakenBy(NodeId peer) {
+        return held.index() != 0
+                && !node.peers().isQuiet(peer)
+                && node.peers()
+                        .link(peer)
+                        .replica()
+                        .filter(other -> !other.suspended() && other.appliedIndex() >= held.index())
+                        .isPresent();
+    }
+
+    private boolean isOvertaken() {
+        return held.index() != 0
+                && node.configuration().members().keySet().stream().anyMatch(this::isOvertakenBy);
+    }
+
+    /** The priority as a leader that this server tells the others. */
+    int priority() {
+        return isSuspended() || isOvertaken() ? 0 : node.settings().membership().priority();
+    }
+
+    /** Whether the client must ask another server. A held server still has a sound, if old, state. */
+    boolean refuses(ClientRequest request) {
+        if (request instanceof ClientRequest.Subscribe) {
+            return false;
+        }
+        return isSuspended() || (held.index() != 0 && !acceptsAnyAge(request));
+    }
+
+    private static boolean acceptsAnyAge(ClientRequest request) {
+        return request instanceof ClientRequest.Query query
+                && query.consistency() == Consistency.STALE
+                && !query.hasMaxAge();
+    }
+
+    /** This server's newest digests. */
+    Local.Digested digested() {
+        return digested;
+    }
+
+    void onFinding(Local.Finding finding) {
+        if (finding instanceof Local.Digested newest && newest.digests().index() > refilledAt) {
+            digested = newest;
+            compare();
+        } else if (finding instanceof Local.Held now) {
+            held = now;
+        } else if (finding instanceof Local.SkippedCommandApplied applied && applied.foundAt() > refilledAt) {
+            suspend("it has applied the command at index " + applied.index() + ", which the others skip");
+        }
+        node.admission().greet();
+    }
+
+    /** Compares with the other members' newest digests. */
+    private void compare() {
+        Comparison comparison = new Comparison(digested.digests(), node.peers().replicas());
+        differences.update(comparison, node.configuration().members().keySet());
+        comparison
+                .opposingMajority(
+                        node.configuration(), node.settings().replica().trustSnapshots())
+                .ifPresent(majority -> suspend(
+                        "its state at index " + comparison.index() + " is not that of the majority " + majority));
+    }
+
+    private void suspend(String reason) {
+        if (suspension.isEmpty()) {
+            suspension = Optional.of(reason);
+            suspensionSaved = files.saveSuspension(reason);
+            tellApplier();
+        }
+    }
+
+    /** Stops applying entries, and asks the leader for a newer snapshot. */
+    AdminReply.Begun refill(AdminRequest.Refill request, NodeId leader) {
+        Hello.Replica source = node.peers().replicas().get(leader);
+        if (source == null || node.reachedFormatLevel() < FormatLevel.FOURTH) {
+            return ReplicaUpkeep.refused(request, ReplicaUpkeep.OLD_FORMATS);
+        }
+        if (source.poisonIndex() != 0) {
+            return ReplicaUpkeep.refused(
+                    request,
+                    "the leader's machine fails at index " + source.poisonIndex() + "; run client.sh diagnose");
+        }
+        node.commitQueue().pause();
+        node.admission().greet();
+        return ReplicaUpkeep.begun(request, node.commitQueue().sentIndex());
+    }
+
+    /** Gives a refill up, so that a server whose state is sound may lead again. */
+    void cancelRefill() {
+        if (isRefilling()) {
+            node.logger().warn("{} gives its refill up, because it has lost its leader", node.id());
+            node.commitQueue().resume();
+        }
+    }
+
+    /** The leader's snapshot up to this index is durable and replaces the state. */
+    void installed(long index) {
+        if (isRefilling()) {
+            node.logger().info("{} is refilled with the leader's state at index {}", node.id(), index);
+            refilledAt = index;
+            digested = new Local.Digested(Digests.NONE, 0);
+            differences.clear();
+            node.commitQueue().resume();
+            endSuspension();
+        }
+    }
+
+    private void endSuspension() {
+        files.deleteSuspension();
+        suspension = Optional.empty();
+        tellApplier();
+    }
+
+    private void tellApplier() {
+        node.commitQueue().applier().tell(new Applier.Suspended(suspension.isPresent()));
+    }
+
+    /**
+     * Does what cannot wait for a message, and logs the alarms that were raised or have ended. The only member of a
+     * cluster is not suspended, because no other could refill it.
+     */
+    void tick() {
+        if (suspension.isPresent() && node.memberStatus().isAlone()) {
+            endSuspension();
+        } else if (suspension.isPresent() && !suspensionSaved) {
+            suspensionSaved = files.saveSuspension(suspension.get());
+        }
+        if (digested.digests().index() > 0) {
+            compare();
+        }
+        logAlarms(alarms());
+    }
+
+    private void logAlarms(List<Alarm> alarms) {
+        Set<String> ended = new TreeSet<>(loggedAlarms);
+        for (Alarm alarm : alarms) {
+            ended.remove(alarm.name());
+            if (loggedAlarms.add(alarm.name())) {
+                node.logger()
+                        .atLevel(alarm.critical() ? Level.ERROR : Level.WARN)
+                        .log(
+                                "{} raises the alarm {}: {}; {}",
+                                node.id(),
+                                alarm.name(),
+                                alarm.problem(),
+                                alarm.nextStep());
+            }
+        }
+        loggedAlarms.removeAll(ended);
+        ended.forEach(name -> node.logger().info("{} ends the alarm {}", node.id(), name));
+    }
+
+    private List<Alarm> alarms() {
+        List<Alarm> alarms = new ArrayList<>(node.usage().alarms());
+        differences
+                .describe(node.id())
+                .ifPresent(
+                        problem -> alarms.add(
+                                new Alarm(
+                                        Alarm.REPLICAS_DIFFER,
+                                        true,
+                                        problem,
+                                        "run client.sh verify to see all members, mend the state machine, then run client.sh refill NODE for each wrong one")));
+        if (isSuspended()) {
+            alarms.add(new Alarm(
+                    Alarm.REPLICA_SUSPENDED,
+                    true,
+                    node.id() + " answers no reads and does not lead: " + suspension.orElse("it is being refilled"),
+                    isRefilling() ? "wait for the leader's snapshot" : "run client.sh refill " + node.id()));
+        }
+        if (held.index() != 0) {
+            alarms.add(new Alarm(Alarm.POISON_COMMAND, true, held.problem(), poisonHint()));
+        }
+        return alarms;
+    }
+
+    private String poisonHint() {
+        return isOvertaken()
+                ? "other members got past it: restart this node with their code, or run client.sh refill " + node.id()
+                : "restart the nodes with mended code; or look at the command with client.sh log show --from "
+                        + held.index() + " --to " + held.index() + ", and run client.sh log skip " + held.index();
+    }
+
+    /** What the other members must know. */
+    Hello.Replica greeting() {
+        return new Hello.Replica(
+                node.settings().replica().quotaBytes(),
+                digested.digests(),
+                isSuspended(),
+                node.appliedIndex(),
+                held.index(),
+                isRefilling() ? node.commitQueue().sentIndex() : -1);
+    }
+
+    /** What operators see. */
+    AdminReply.Replica status() {
+        Usage usage = node.usage();
+        return new AdminReply.Replica(
+                node.log().configurationAt(node.commitIndex()).decisions().generation(),
+                usage.usedBytes(),
+                usage.quotaBytes(),
+                usage.sessions(),
+                digested.digests(),
+                differences.agreedIndex(),
+                held.index(),
+                isRefilling(),
+                alarms());
+    }
+}

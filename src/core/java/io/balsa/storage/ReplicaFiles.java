@@ -1,0 +1,125 @@
+package io.balsa.storage;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+
+/**
+ * The files in a data folder that exist only while something is wrong with its replica of the state. None of them
+ * holds anything that the server has promised, so an operator may delete them while the server is stopped.
+ *
+ * <pre>
+ * suspended      one line of text: why the server answers no reads and does not lead
+ * poison         one line of text: the index of the command that the state machine has failed on
+ * poison.state   the state before that command, while the server tries the command again
+ * </pre>
+ *
+ * <p>All methods throw {@link StorageException} when the disk fails. A full disk is not a failure.
+ */
+public final class ReplicaFiles {
+    private static final String SUSPENDED = "suspended";
+    private static final String POISON = "poison";
+    private static final String STATE = "poison.state";
+
+    private final Disk disk;
+
+    public ReplicaFiles(Disk disk) {
+        this.disk = disk;
+    }
+
+    /** Returns why the server is suspended, if it is. */
+    public Optional<String> suspension() {
+        return read(SUSPENDED);
+    }
+
+    /** @return false when the disk is full */
+    public boolean saveSuspension(String reason) {
+        return write(SUSPENDED, reason);
+    }
+
+    public void deleteSuspension() {
+        delete(SUSPENDED);
+    }
+
+    /** Returns the index of the command that the state machine has failed on; 0 when there is none. */
+    public long poisonIndex() {
+        return read(POISON)
+                .filter(text -> text.matches("[0-9]{1,18}"))
+                .map(Long::parseLong)
+                .orElse(0L);
+    }
+
+    /** Does nothing when the disk is full. */
+    public void savePoisonIndex(long index) {
+        write(POISON, Long.toString(index));
+    }
+
+    public void deletePoisonIndex() {
+        delete(POISON);
+    }
+
+    /**
+     * Writes a state that only this process will read again.
+     *
+     * @return its size, for {@link #restoreState}
+     * @throws IOException when the disk is full or fails, or the state cannot be written
+     */
+    public long saveState(SnapshotPart state) throws IOException {
+        try (Disk.File file = disk.open(STATE)) {
+            file.truncate(0);
+            SnapshotDraft draft = new SnapshotDraft(disk, file);
+            state.write(draft);
+            long size = draft.length();
+            draft.seal();
+            return size;
+        }
+    }
+
+    /** @throws UncheckedIOException when the reader rejects the state */
+    public void restoreState(long size, SnapshotPart.Reader state) {
+        try (Disk.File file = disk.open(STATE)) {
+            state.read(new PartInput(file, 0, size));
+        } catch (IOException e) {
+            throw new UncheckedIOException("the state machine rejects the snapshot that it has just written", e);
+        }
+    }
+
+    public void deleteState() {
+        delete(STATE);
+    }
+
+    private Optional<String> read(String name) {
+        try {
+            return disk.exists(name)
+                    ? Optional.of(UTF_8.decode(disk.content(name)).toString().strip())
+                    : Optional.empty();
+        } catch (IOException e) {
+            throw new StorageException("cannot read the file " + name, e);
+        }
+    }
+
+    private boolean write(String name, String line) {
+        try {
+            disk.replace(name, ByteBuffer.wrap((line + "\n").getBytes(UTF_8)));
+            return true;
+        } catch (StorageFullException full) {
+            return false;
+        } catch (IOException e) {
+            throw new StorageException("cannot write the file " + name, e);
+        }
+    }
+
+    private void delete(String name) {
+        try {
+            if (disk.exists(name)) {
+                disk.delete(name);
+                disk.forceDir("");
+            }
+        } catch (IOException e) {
+            throw new StorageException("cannot delete the file " + name, e);
+        }
+    }
+}
