@@ -86,6 +86,8 @@
  *   a snapshot is cut into chunks               storage.SnapshotStore#chunk; role.Replication#sendSnapshot
  *                                               asks for each chunk, role.SnapshotTransfer limits those in flight
  *   backup, restore and forced recovery         storage.offline.Backup, storage.offline.ForcedConfiguration
+ *   a running cluster sends a backup            client.BackupDownload, role.BackupAwaitingIndex, journal.BackupSender
+ *   a restored log begins a generation          role.NextGeneration chooses it, machine.Generations applies it
  *   what must not change on disk                the files listed in the package-info of storage; the tests in released
  *
  * Clients and state machines

@@ -35,7 +35,7 @@ final class BlockingSubscriber {
 
     private void call(Delivered delivered) {
         try {
-            if (!ended) {
+            if (!ended && !delivered.entries().isEmpty()) {
                 subscriber.accept(delivered);
             }
         } catch (RuntimeException | Error mistake) {

@@ -17,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -30,6 +31,9 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
  * The subscriptions of a client. Each passes every entry to its consumer once and in order, and confirms it to the
  * server when the consumer has processed it. When the server is silent or a delivery was lost, it subscribes again
  * from the next index, at the next server that answers.
+ *
+ * <p>A subscription ends when the generation of the log changes, because its position may then belong to a lost
+ * history. The consumer gets a delivery without entries when the generation is first known, and when it changes.
  */
 final class ClientSubscriptions {
     /**
@@ -90,6 +94,7 @@ final class ClientSubscriptions {
         private CompletionStage<?> processed = CompletableFuture.completedFuture(null);
         private Optional<Endpoint> server = Optional.empty();
         private Optional<ActorRef<Processed>> feed = Optional.empty();
+        private OptionalLong generation = OptionalLong.empty();
         private long next;
         private long request;
         private long appliedElsewhere;
@@ -140,7 +145,10 @@ final class ClientSubscriptions {
     /** The actor that servers send entries to. It checks them, so that the client's thread need not. */
     private static Behavior<Deliver> decoding(Consumer<Event> events) {
         return Behaviors.receive((context, deliver) -> {
-            Delivered delivered = new Delivered(deliver.entries(), deliver.commitIndex());
+            Delivered delivered = new Delivered(
+                    deliver.entries(),
+                    deliver.commitIndex(),
+                    deliver.generation().orElse(0L));
             events.accept(new Received(context.getSelf(), delivered, deliver.feed()));
             return Behaviors.same();
         });
@@ -172,6 +180,28 @@ final class ClientSubscriptions {
         }
         state.feed = Optional.of(received.feed());
         state.begun = true;
+        if (isInSameGeneration(state, received.delivered())) {
+            onEntries(state, received);
+        } else {
+            String reason = "the cluster was restored, recovered or set up anew: its log has generation "
+                    + received.delivered().generation() + ", and may have other entries before index " + state.next;
+            onEvent(new Ended(state.subscriber, new Outcome.Refused<>(Outcome.Refusal.OUT_OF_RANGE, reason)));
+        }
+    }
+
+    /** Tells the consumer of a generation that it does not know yet. */
+    private static boolean isInSameGeneration(State state, Delivered delivered) {
+        OptionalLong before = state.generation;
+        state.generation = OptionalLong.of(delivered.generation());
+        if (!state.generation.equals(before)) {
+            CompletionStage<?> unused = state.wish
+                    .consumer()
+                    .apply(new Delivered(Entries.EMPTY, delivered.commitIndex(), delivered.generation()));
+        }
+        return before.isEmpty() || before.equals(state.generation);
+    }
+
+    private void onEntries(State state, Received received) {
         Entries entries = received.delivered().entries();
         if (!entries.isEmpty() && entries.first().index() > state.next) {
             onLoss(state);
@@ -200,7 +230,8 @@ final class ClientSubscriptions {
         }
         Consumer<Event> events = events();
         Ended thrown = new Ended(state.subscriber, new Outcome.Unavailable<>("the subscriber has thrown an exception"));
-        state.processed = state.wish.consumer().apply(new Delivered(entries, commitIndex));
+        state.processed =
+                state.wish.consumer().apply(new Delivered(entries, commitIndex, state.generation.orElseThrow()));
         state.processed.whenComplete(
                 (done, failure) -> Optional.ofNullable(failure).ifPresent(any -> events.accept(thrown)));
         state.next = entries.last().index() + 1;
@@ -237,14 +268,14 @@ final class ClientSubscriptions {
         timers.startSingleTimer(state, new RaftClient.OfSubscription(new Silent(state.subscriber)), time);
     }
 
-    /** Ends subscriptions that no server has started in time, and subscribes the others. */
+    /** Ends subscriptions that no server has started in time or can serve any more, and subscribes the others. */
     void tick() {
         if (isIdle()) {
             return;
         }
         long now = adminRequests.nanos();
         List.copyOf(subscriptions.values()).stream()
-                .filter(state -> !state.begun && (state.deadline <= now || endpoints.areAllForeign()))
+                .filter(state -> (!state.begun && state.deadline <= now) || endpoints.areAllForeign())
                 .forEach(state -> end(state, unserved(state, now)));
         subscribe();
     }

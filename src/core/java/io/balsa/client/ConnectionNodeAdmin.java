@@ -58,6 +58,12 @@ record ConnectionNodeAdmin(Connection connection) implements NodeAdmin {
                 .thenApply(AdminReply.MembersChanged.class::cast);
     }
 
+    @Override
+    public CompletionStage<AdminReply.BackupPiece> backup(String address, long backup, long piece) {
+        return inquire(
+                PeerAddress.checked(address), new BackupDownload.Question(backup, piece), AdminReply.BackupPiece.class);
+    }
+
     private <T extends AdminReply> CompletionStage<T> inquire(String node, AskServer.Question question, Class<T> kind) {
         return connection
                 .<AdminReply>inquire(answer -> new AskServer(node, question, answer))

@@ -8,6 +8,11 @@ import io.balsa.model.Entries;
  *
  * @param entries the next entries
  * @param commitIndex commit index of the server that sent them
+ * @param generation of that server's log, which grows with each restore and each forced recovery; 0 before the first
  */
 @LowLevel
-public record Delivered(Entries entries, long commitIndex) {}
+public record Delivered(Entries entries, long commitIndex, long generation) {
+    public Delivered(Entries entries, long commitIndex) {
+        this(entries, commitIndex, 0);
+    }
+}

@@ -1,8 +1,8 @@
 package io.balsa.client;
 
 /**
- * The next entries of a subscription are not in the log: a snapshot has replaced them, or the cluster was restored or
- * set up anew and has a shorter log than the subscription has read.
+ * The next entries of a subscription are not in the log: a snapshot has replaced them, or the cluster was restored,
+ * recovered or set up anew.
  */
 public final class LogGapException extends RuntimeException {
     private static final long serialVersionUID = 1;
@@ -33,12 +33,21 @@ public final class LogGapException extends RuntimeException {
                         + " set up anew: query the present state, and go on after the index of that answer");
     }
 
+    static LogGapException otherGeneration(long next, long expected, long found) {
+        return new LogGapException(
+                next,
+                next,
+                "the log has generation " + found + " instead of " + expected + ", so the cluster was restored,"
+                        + " recovered or set up anew, and entries before " + next + " may be others than you have read:"
+                        + " query the present state, and go on after the index of that answer");
+    }
+
     /** Returns the index of the entry that the subscription needed next. */
     public long firstMissing() {
         return firstMissing;
     }
 
-    /** Returns the index of the oldest entry that a server still had. */
+    /** Returns the index of the oldest entry that a server still had; in another generation, {@link #firstMissing}. */
     public long firstAvailable() {
         return firstAvailable;
     }

@@ -3,6 +3,7 @@ package io.balsa.client;
 import io.balsa.client.delivery.Outcome;
 import io.balsa.model.Entries;
 import io.balsa.model.LogEntry;
+import io.balsa.protocol.reply.AdminReply.Replica;
 import io.balsa.protocol.reply.AdminReply.Status;
 import io.balsa.threads.TimerThread;
 import java.time.Duration;
@@ -12,6 +13,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -36,6 +38,7 @@ import java.util.function.Consumer;
 public final class LogSubscription implements AutoCloseable {
     private final Connection connection;
     private final Optional<String> machine;
+    private final long first;
     private final Consumer<String> onConnectionClosed = this::end;
     private final Deque<Block> received = new ArrayDeque<>();
     private CompletableFuture<Void> cancelled = new CompletableFuture<>();
@@ -46,6 +49,7 @@ public final class LogSubscription implements AutoCloseable {
 
     private List<LogEntry> offered = List.of();
     private Optional<Throwable> failure = Optional.empty();
+    private OptionalLong generation = OptionalLong.empty();
     private long next;
     private boolean reading;
     private boolean answeredBefore;
@@ -57,6 +61,7 @@ public final class LogSubscription implements AutoCloseable {
     private LogSubscription(Connection connection, long from, Optional<String> machine) {
         this.connection = connection;
         this.machine = machine;
+        this.first = from;
         this.next = from;
     }
 
@@ -74,10 +79,38 @@ public final class LogSubscription implements AutoCloseable {
     }
 
     /**
+     * Returns the generation of the log, which each restore and each forced recovery changes. Save it with the index at
+     * which you will continue, for {@link #inGeneration}.
+     *
+     * @return empty until a node has answered; present once {@link #next} has returned entries
+     */
+    public synchronized OptionalLong generation() {
+        return generation;
+    }
+
+    /**
+     * Says which generation the first index of this subscription is from. If the log has another one, {@link #next}
+     * fails with a {@link LogGapException}. Call this before the first {@code next}.
+     *
+     * @param saved the {@link #generation} of an earlier subscription
+     * @return this subscription
+     */
+    public synchronized LogSubscription inGeneration(long saved) {
+        if (generation.isPresent() && generation.getAsLong() != saved) {
+            received.clear();
+            failure = Optional.empty();
+            fail(LogGapException.otherGeneration(first, saved, generation.getAsLong()));
+        }
+        generation = OptionalLong.of(saved);
+        return this;
+    }
+
+    /**
      * Returns the next entries as soon as there are any, or an empty list when the wait is over. If you stop waiting
      * for the stage earlier, cancel it: the next call then returns its entries.
      *
-     * @return fails with a {@link LogGapException} when a snapshot has replaced the next entry, with a {@link
+     * @return fails with a {@link LogGapException} when a snapshot has replaced the next entry or the
+     *     generation has changed, with a {@link
      *     RefusedException} when the nodes belong to another cluster, and with an {@link UnavailableException} when no
      *     node answers at the start, or the subscription or its client is closed. All later stages fail likewise
      * @throws IllegalStateException when the stage of the last call is still waiting for entries
@@ -170,7 +203,12 @@ public final class LogSubscription implements AutoCloseable {
 
     private synchronized CompletionStage<Void> onDelivered(Delivered delivered) {
         Block block = new Block(delivered.entries(), new CompletableFuture<>());
-        if (!cancelled.isDone()) {
+        if (generation.isEmpty()) {
+            generation = OptionalLong.of(delivered.generation());
+        }
+        if (generation.getAsLong() != delivered.generation()) {
+            fail(LogGapException.otherGeneration(next, generation.getAsLong(), delivered.generation()));
+        } else if (!cancelled.isDone() && !block.entries().isEmpty()) {
             next = block.entries().last().index() + 1;
             hasRead = true;
             received.add(block);
@@ -206,7 +244,14 @@ public final class LogSubscription implements AutoCloseable {
     /** Servers refuse an index before their log in the same way as one that they have not applied yet. */
     private synchronized void onOutOfRange(Collection<Status> servers) {
         long oldestIndex = servers.stream().mapToLong(Status::firstIndex).min().orElse(0);
-        if (oldestIndex > next) {
+        long newest = servers.stream()
+                .flatMap(server -> server.replica().stream())
+                .mapToLong(Replica::generation)
+                .max()
+                .orElse(0);
+        if (generation.isPresent() && newest > generation.getAsLong()) {
+            fail(LogGapException.otherGeneration(next, generation.getAsLong(), newest));
+        } else if (oldestIndex > next) {
             fail(new LogGapException(next, oldestIndex));
         } else if (hasRead && isAheadOf(servers)) {
             fail(LogGapException.ahead(next, oldestIndex));

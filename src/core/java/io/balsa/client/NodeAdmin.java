@@ -46,6 +46,9 @@ public interface NodeAdmin {
     /** Returns the snapshots of the node. */
     CompletionStage<AdminReply.Snapshots> snapshots(String address);
 
+    /** Returns a piece of a backup, as {@link AdminRequest.GetBackup} describes. */
+    CompletionStage<AdminReply.BackupPiece> backup(String address, long backup, long piece);
+
     /**
      * Asks the leader to change the members of the cluster (§6).
      *

@@ -402,7 +402,7 @@ public final class RaftClient extends AbstractBehavior<RaftClient.Command> {
 
     private <T extends AdminReply> Behavior<Command> ask(
             String endpoint, Class<T> kind, AskServer.Question question, Consumer<? super Outcome<T>> answer) {
-        boolean bulk = kind == AdminReply.LogPage.class;
+        boolean bulk = kind == AdminReply.LogPage.class || question instanceof BackupDownload.Question;
         adminRequests.ask(
                 endpoint, requestQueue.deadline(), new AdminRequests.Question<>(kind, bulk, question, guarded(answer)));
         return sendPending();

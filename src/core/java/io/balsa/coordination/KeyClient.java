@@ -55,7 +55,9 @@ final class KeyClient {
 
     /** Asks, and waits for a change. The answer has the last index that was applied to the queried state. */
     CompletionStage<Applied> await(KvQuery query, Duration wait) {
-        return keys.await(query.encode(), wait);
+        return query instanceof KvQuery.ChangesInGeneration changes
+                ? changes.ask(bytes -> keys.await(bytes, wait))
+                : keys.await(query.encode(), wait);
     }
 
     /**

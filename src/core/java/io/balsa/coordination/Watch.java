@@ -55,6 +55,7 @@ public final class Watch implements AutoCloseable {
     private NavigableMap<byte[], Long> parts = noParts();
 
     private long after = PRESENT;
+    private long generation = KvQuery.ChangesInGeneration.ANY;
 
     private final Context.Activity activity = this::end;
 
@@ -139,8 +140,9 @@ public final class Watch implements AutoCloseable {
         return this;
     }
 
-    private KvQuery.Changes query() {
-        return new KvQuery.Changes(KeyClient.bytes(range.key()), range.prefix(), after, MOST);
+    private KvQuery query() {
+        return new KvQuery.ChangesInGeneration(
+                new KvQuery.Changes(KeyClient.bytes(range.key()), range.prefix(), after, MOST), generation);
     }
 
     private void next() {
@@ -193,6 +195,7 @@ public final class Watch implements AutoCloseable {
                             report(KeyClient.text(change.key()), change.value().map(KeyClient::text), change.index()));
         }
         after = page.next();
+        generation = page.generation();
         return page.gap() || !page.changes().isEmpty();
     }
 

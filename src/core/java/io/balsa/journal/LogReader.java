@@ -7,14 +7,16 @@ import io.balsa.protocol.reply.AdminReply;
 import io.balsa.storage.SegmentedLog;
 import io.balsa.storage.SnapshotFile;
 import io.balsa.storage.SnapshotStore;
+import io.balsa.storage.Storage;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /**
- * The actor that reads entries and snapshot chunks from disk, one request after the other.
+ * The actor that reads entries, snapshot chunks and backups from disk, one request after the other.
  *
  * <p>Spawn it on the dispatcher for blocking work. Its only queue is its mailbox, so each sender must wait for an
  * answer before it sends another request. The actor fails when the disk fails or the data is damaged.
@@ -29,17 +31,30 @@ public final class LogReader {
     private LogReader() {}
 
     /**
-     * @param log the log, which the journal writes at the same time
-     * @param snapshots the snapshots, which other actors write at the same time
+     * @param storage its log and its snapshots, which other actors write at the same time
      */
-    public static Behavior<LogRead> create(SegmentedLog log, SnapshotStore snapshots) {
+    public static Behavior<LogRead> create(Storage storage) {
+        return Behaviors.withTimers(
+                timers -> reading(storage.log(), storage.snapshots(), new BackupSender(storage, timers)));
+    }
+
+    private static Behavior<LogRead> reading(SegmentedLog log, SnapshotStore snapshots, BackupSender backups) {
         return Behaviors.receive(LogRead.class)
                 .onMessage(LogRead.Fetch.class, fetch -> onFetch(log, fetch))
                 .onMessage(LogRead.Read.class, read -> onRead(log, read))
                 .onMessage(LogRead.Page.class, page -> onPage(log, page))
                 .onMessage(LogRead.Chunk.class, chunk -> onChunk(snapshots, chunk))
                 .onMessage(LogRead.Snapshots.class, list -> onSnapshots(log, snapshots, list))
+                .onMessage(LogRead.BeginBackup.class, begin -> after(() -> backups.begin(begin)))
+                .onMessage(LogRead.ContinueBackup.class, next -> after(() -> backups.send(next.request())))
+                .onMessage(LogRead.BackupAbandoned.class, silent -> after(() -> backups.end(silent.backup())))
+                .onSignal(PostStop.class, stop -> after(backups::close))
                 .build();
+    }
+
+    private static Behavior<LogRead> after(Runnable action) {
+        action.run();
+        return Behaviors.same();
     }
 
     private static Behavior<LogRead> onFetch(SegmentedLog log, LogRead.Fetch fetch) {

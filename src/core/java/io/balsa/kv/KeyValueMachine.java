@@ -3,6 +3,7 @@ package io.balsa.kv;
 import io.balsa.kv.KvReply.Status;
 import io.balsa.machine.FormatLevelAware;
 import io.balsa.machine.Freezable;
+import io.balsa.machine.GenerationAware;
 import io.balsa.machine.NewestIndexAware;
 import io.balsa.machine.SessionMachine;
 import io.balsa.machine.StateHash;
@@ -27,9 +28,16 @@ import java.util.function.Consumer;
  * the same ones. These versions do not know values that expire, transactions, and queries for changes.
  */
 public final class KeyValueMachine
-        implements StateMachine, SessionMachine, Watchable, Freezable, FormatLevelAware, NewestIndexAware {
+        implements StateMachine,
+                SessionMachine,
+                Watchable,
+                Freezable,
+                FormatLevelAware,
+                NewestIndexAware,
+                GenerationAware {
     private KvState state = new KvState(new Store(), new Expiries(), 0);
     private int formatLevel = FormatLevel.FIRST;
+    private long generation;
     private long newestIndex = NewestIndexAware.UNKNOWN;
 
     /** Returns the number of keys. */
@@ -43,6 +51,13 @@ public final class KeyValueMachine
             state.keepChangesAfter(index);
         }
         formatLevel = level;
+    }
+
+    /** Forgets the changes before the generation, so that a watcher with an index from before it gets a gap. */
+    @Override
+    public void generation(long generation, long index) {
+        this.generation = generation;
+        state.keepChangesAfter(index);
     }
 
     @Override
@@ -138,14 +153,23 @@ public final class KeyValueMachine
         return hash.value();
     }
 
-    /** Turns a query for the changes after an index that the cluster has not reached into one for the present pairs. */
+    /**
+     * Turns a query for the changes after an index that the cluster has not reached, or that belongs to another
+     * generation, into one for the present pairs. A generation in the result is the present one.
+     */
     private KvQuery withinLog(KvQuery query) {
-        return query instanceof KvQuery.Changes changes && changes.after() > newestIndex
-                ? new KvQuery.Changes(changes.key(), changes.prefix(), -1, changes.limit())
-                : query;
+        if (query instanceof KvQuery.ChangesInGeneration asked) {
+            boolean known = asked.fits(generation) && asked.changes().after() <= newestIndex;
+            return new KvQuery.ChangesInGeneration(
+                    known ? asked.changes() : asked.changes().present(), generation);
+        }
+        return query instanceof KvQuery.Changes changes && changes.after() > newestIndex ? changes.present() : query;
     }
 
     private BooleanSupplier readyFor(KvQuery query) {
+        if (query instanceof KvQuery.ChangesInGeneration asked && isKnown(asked)) {
+            return readyFor(asked.changes());
+        }
         return query instanceof KvQuery.Changes changes && changes.fault() == Status.OK
                 ? () -> !isKnown(changes) || state.changes().isReady(changes)
                 : () -> true;

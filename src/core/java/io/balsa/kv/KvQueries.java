@@ -28,7 +28,11 @@ final class KvQueries {
         return switch (KvQuery.Kind.of(query)) {
             case GET -> get(((KvQuery.Get) query).key());
             case SCAN -> KvReply.ofPage(scan((KvQuery.Scan) query)).encode();
-            case CHANGES -> changes((KvQuery.Changes) query);
+            case CHANGES -> changes((KvQuery.Changes) query, 0);
+            case CHANGES_IN_GENERATION -> {
+                KvQuery.ChangesInGeneration asked = (KvQuery.ChangesInGeneration) query;
+                yield changes(asked.changes(), asked.generation());
+            }
         };
     }
 
@@ -62,7 +66,7 @@ final class KvQueries {
         return new Page(page, Optional.empty());
     }
 
-    private byte[] changes(KvQuery.Changes query) {
+    private byte[] changes(KvQuery.Changes query, long generation) {
         Status fault = query.fault();
         if (fault != Status.OK) {
             return KvReply.bytes(fault);
@@ -71,7 +75,8 @@ final class KvQueries {
                 .find(query)
                 .flatMap(changes -> firstPage(changes, query))
                 .orElseGet(() -> presentPairs(query));
-        return KvReply.ofChanges(page).encode();
+        return KvReply.ofChanges(new KvReply.Changes(page.changes(), page.next(), page.gap(), page.more(), generation))
+                .encode();
     }
 
     /** Returns as many changes as fit into a reply; empty if those of the first entry do not fit. */

@@ -1,11 +1,15 @@
 package io.balsa.kv;
 
+import io.balsa.Applied;
 import io.balsa.LowLevel;
 import io.balsa.machine.codec.ByteReader;
 import io.balsa.machine.codec.ByteWriter;
 import io.balsa.model.FormatLevel;
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.apache.pekko.annotation.InternalApi;
 
 /** A query to the key-value machine, which changes nothing. It is encoded like a {@link KvCommand}. */
@@ -86,18 +90,56 @@ public sealed interface KvQuery {
             return prefix && key.length == 0 ? KvReply.Status.OK : KvReply.Status.ofKey(key);
         }
 
+        /** Returns the query for the present pairs of the same keys. */
+        Changes present() {
+            return new Changes(key, prefix, -1, limit);
+        }
+
         boolean covers(byte[] changed) {
             return prefix ? startsWith(changed, key) : Arrays.equals(changed, key);
         }
 
         @Override
         public byte[] encode() {
-            return Kind.CHANGES
-                    .begin()
-                    .bytes(key)
-                    .flag(prefix)
-                    .number(after)
-                    .integer(limit)
+            return writeTo(Kind.CHANGES.begin()).end();
+        }
+
+        private ByteWriter writeTo(ByteWriter out) {
+            return out.bytes(key).flag(prefix).number(after).integer(limit);
+        }
+    }
+
+    /**
+     * Asks for changes after an index of one generation. A restore or a forced recovery begins another generation, in
+     * which the same index may be another entry; the reply is then a gap. It names the present generation.
+     *
+     * @param generation that of the reply which the index is from, or {@link #ANY}
+     */
+    record ChangesInGeneration(Changes changes, long generation) implements KvQuery {
+        /** The generation of a client that has had no reply yet. */
+        public static final long ANY = -1;
+
+        /**
+         * Sends this query. A cluster below format level 4 refuses it, and then gets the query that it knows.
+         *
+         * @param send sends an encoded query to the key-value machine
+         */
+        @InternalApi
+        public CompletionStage<Applied> ask(Function<byte[], CompletionStage<Applied>> send) {
+            return send.apply(encode())
+                    .thenCompose(answer -> Arrays.equals(answer.reply(), KvReply.bytes(KvReply.Status.MALFORMED))
+                            ? send.apply((fits(0) ? changes : changes.present()).encode())
+                            : CompletableFuture.completedFuture(answer));
+        }
+
+        boolean fits(long present) {
+            return generation == ANY || generation == present;
+        }
+
+        @Override
+        public byte[] encode() {
+            return changes.writeTo(Kind.CHANGES_IN_GENERATION.begin())
+                    .number(generation)
                     .end();
         }
     }
@@ -107,7 +149,8 @@ public sealed interface KvQuery {
     enum Kind {
         GET(16, FormatLevel.FIRST, Get.class),
         SCAN(17, FormatLevel.FIRST, Scan.class),
-        CHANGES(18, FormatLevel.THIRD, Changes.class);
+        CHANGES(18, FormatLevel.THIRD, Changes.class),
+        CHANGES_IN_GENERATION(19, FormatLevel.FOURTH, ChangesInGeneration.class);
 
         private static final Kind[] ALL = values();
 
@@ -155,8 +198,13 @@ public sealed interface KvQuery {
         return switch (in.afterVersion().oneOf(Kind.ALL, kind -> kind.number, "kind of query")) {
             case GET -> new Get(in.rest());
             case SCAN -> new Scan(in.bytes(), in.optionalBytes(), in.integer());
-            case CHANGES -> new Changes(in.bytes(), in.octet() != 0, in.number(), in.integer());
+            case CHANGES -> readChanges(in);
+            case CHANGES_IN_GENERATION -> new ChangesInGeneration(readChanges(in), in.number());
         };
+    }
+
+    private static Changes readChanges(ByteReader<MalformedException> in) throws MalformedException {
+        return new Changes(in.bytes(), in.octet() != 0, in.number(), in.integer());
     }
 
     private static boolean startsWith(byte[] key, byte[] prefix) {

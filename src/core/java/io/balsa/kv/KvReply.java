@@ -90,10 +90,16 @@ public record KvReply(Status status, byte[] body) {
      *     entry has changed more keys than fit into a reply
      * @param more whether not all fitted into this reply. The following query returns the other changes; after a gap, a
      *     {@link KvQuery.Scan} after the last key returns the other pairs
+     * @param generation that {@code next} belongs to, in the reply to a {@link KvQuery.ChangesInGeneration}; otherwise 0
      */
-    public record Changes(List<Change> changes, long next, boolean gap, boolean more) {
+    public record Changes(List<Change> changes, long next, boolean gap, boolean more, long generation) {
         private static final int GAP = 1;
         private static final int MORE = 2;
+        private static final int GENERATION = 4;
+
+        public Changes(List<Change> changes, long next, boolean gap, boolean more) {
+            this(changes, next, gap, more, 0);
+        }
     }
 
     /**
@@ -148,12 +154,14 @@ public record KvReply(Status status, byte[] body) {
 
     static KvReply ofChanges(Changes page) {
         ByteWriter body = new ByteWriter()
-                .octet((page.gap() ? Changes.GAP : 0) | (page.more() ? Changes.MORE : 0))
+                .octet((page.gap() ? Changes.GAP : 0)
+                        | (page.more() ? Changes.MORE : 0)
+                        | (page.generation() != 0 ? Changes.GENERATION : 0))
                 .number(page.next())
                 .list(
                         page.changes(),
                         (out, one) -> out.number(one.index()).bytes(one.key()).optionalBytes(one.value()));
-        return new KvReply(Status.OK, body.end());
+        return new KvReply(Status.OK, (page.generation() != 0 ? body.number(page.generation()) : body).end());
     }
 
     /** Returns the value, in the reply to a {@link KvQuery.Get}. */
@@ -205,7 +213,8 @@ public record KvReply(Status status, byte[] body) {
             long next = in.number();
             List<Change> changes =
                     in.list(in.integer(), one -> new Change(one.number(), one.bytes(), one.optionalBytes()));
-            return new Changes(changes, next, (flags & Changes.GAP) != 0, (flags & Changes.MORE) != 0);
+            long generation = (flags & Changes.GENERATION) != 0 ? in.number() : 0;
+            return new Changes(changes, next, (flags & Changes.GAP) != 0, (flags & Changes.MORE) != 0, generation);
         });
     }
 

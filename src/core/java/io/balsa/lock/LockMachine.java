@@ -11,6 +11,7 @@ import io.balsa.lock.LockQuery.Find;
 import io.balsa.lock.LockQuery.Get;
 import io.balsa.lock.LockReply.Status;
 import io.balsa.machine.Freezable;
+import io.balsa.machine.GenerationAware;
 import io.balsa.machine.SessionMachine;
 import io.balsa.machine.Watchable;
 import java.io.IOException;
@@ -28,7 +29,7 @@ import java.util.function.Consumer;
  * MALFORMED}, and the same one on every server. What a session holds ends with the session; nothing else expires.
  */
 @LowLevel
-public final class LockMachine implements SessionMachine, Watchable, Freezable {
+public final class LockMachine implements SessionMachine, Watchable, Freezable, GenerationAware {
     private final NameChanges changes = new NameChanges();
     private LockTable table = new LockTable(changes);
 
@@ -39,6 +40,11 @@ public final class LockMachine implements SessionMachine, Watchable, Freezable {
         } catch (LockFormatException e) {
             return LockReply.of(Status.MALFORMED).encode();
         }
+    }
+
+    @Override
+    public void generation(long generation, long index) {
+        table.continueAbove(generation);
     }
 
     @Override

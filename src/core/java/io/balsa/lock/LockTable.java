@@ -43,6 +43,11 @@ final class LockTable {
         snapshot.locks().forEach(this::restore);
     }
 
+    /** Makes all later fences larger than this one. */
+    void continueAbove(long fence) {
+        lastFence = Math.max(lastFence, fence);
+    }
+
     /** Returns whether the session holds a name or waits for one. */
     boolean isHolder(long session) {
         return !claims.isEmpty() && claims.containsKey(session);

@@ -9,6 +9,7 @@ import org.apache.pekko.annotation.InternalApi;
 @InternalApi
 public final class AppliedIndex {
     private volatile long index;
+    private volatile long generation;
     private volatile long nextExpiry = SessionMachine.NEVER;
     private volatile Usage usage = Usage.NONE;
 
@@ -32,6 +33,15 @@ public final class AppliedIndex {
 
     void uses(Usage now) {
         usage = now;
+    }
+
+    /** Returns the generation of the applied entries; 0 before the first restore or forced recovery. */
+    public long generation() {
+        return generation;
+    }
+
+    void inGeneration(long next) {
+        generation = next;
     }
 
     void advance(long to) {

@@ -54,6 +54,7 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
     private final LogPageReader logPageReader;
     private final Subscriptions subscriptions;
     private final MachineSnapshots snapshots;
+    private final Generations generations;
     private final Deque<Committed> backlog = new ArrayDeque<>();
     private long commitIndex;
     private long lastApplied;
@@ -187,11 +188,9 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
         this.logPageReader =
                 new LogPageReader(parts.reader(), context.messageAdapter(LogRead.Found.class, PageFound::new), timers);
         this.subscriptions = new Subscriptions(
-                parts.subscriptions(),
-                logPageReader,
-                timers,
-                context.messageAdapter(Subscription.Processed.class, Confirmed::new));
+                parts, logPageReader, timers, context.messageAdapter(Subscription.Processed.class, Confirmed::new));
         this.snapshots = new MachineSnapshots(parts, sessions);
+        this.generations = new Generations(parts.machine(), sessions, parts.applied());
         this.timers = timers;
         useFormats(FormatLevel.FIRST, 0);
         parts.snapshots().newest().ifPresent(this::restore);
@@ -255,6 +254,7 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
 
     private void restore(Snapshot snapshot) {
         useFormats(snapshot.members().formatLevel(), snapshot.last().index());
+        generations.use(snapshot.members().decisions(), snapshot.last().index());
         snapshots.restore(snapshot);
         sessions.use(snapshot.members());
         parts.applied().uses(sessions.usage());
@@ -431,6 +431,7 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
         } else if (payload instanceof Payload.Reconfigure change) {
             useFormats(change.configuration().formatLevel(), entry.index());
             sessions.use(change.configuration());
+            generations.apply(change.configuration().decisions(), entry.index());
             replies.passed(entry.id());
         } else {
             replies.passed(entry.id());

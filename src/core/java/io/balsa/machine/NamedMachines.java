@@ -32,7 +32,7 @@ import java.util.function.Consumer;
  *
  * <p>Commands wait while a snapshot is written, unless all machines are {@link Freezable}.
  */
-public class NamedMachines implements SessionMachine, Watchable, FormatLevelAware, NewestIndexAware {
+public class NamedMachines implements SessionMachine, Watchable, FormatLevelAware, NewestIndexAware, GenerationAware {
     private static final String MAIN = "";
 
     private final StateMachine main;
@@ -115,6 +115,15 @@ public class NamedMachines implements SessionMachine, Watchable, FormatLevelAwar
         for (StateMachine machine : distinct) {
             if (machine instanceof FormatLevelAware aware) {
                 aware.formatLevel(level, index);
+            }
+        }
+    }
+
+    @Override
+    public void generation(long generation, long index) {
+        for (StateMachine machine : distinct) {
+            if (machine instanceof GenerationAware aware) {
+                aware.generation(generation, index);
             }
         }
     }

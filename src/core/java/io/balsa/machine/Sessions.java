@@ -111,6 +111,11 @@ final class Sessions {
         }
     }
 
+    /** Closes all sessions, the least recently used first. */
+    void closeAll() {
+        List.copyOf(table.keySet()).forEach(this::close);
+    }
+
     int count() {
         return table.size();
     }

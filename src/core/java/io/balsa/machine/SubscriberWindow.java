@@ -8,6 +8,7 @@ import io.balsa.protocol.reply.ClientReply.Reason;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /** One subscriber: the next entry to send, and the entries that were sent but not confirmed. */
@@ -16,6 +17,7 @@ final class SubscriberWindow {
 
     private final ClientRequest.Subscribe request;
     private final ActorRef<Subscription.Processed> confirmTo;
+    private final LongSupplier generation;
     private final int window;
     private final Deque<SentBlock> unconfirmed = new ArrayDeque<>();
     private int unconfirmedBytes;
@@ -31,7 +33,12 @@ final class SubscriberWindow {
     /**
      * @param window how many bytes may be unconfirmed at once; a single entry may be larger
      */
-    SubscriberWindow(ClientRequest.Subscribe request, int window, ActorRef<Subscription.Processed> confirmTo) {
+    SubscriberWindow(
+            ClientRequest.Subscribe request,
+            int window,
+            ActorRef<Subscription.Processed> confirmTo,
+            LongSupplier generation) {
+        this.generation = generation;
         this.request = request;
         this.window = window;
         this.confirmTo = confirmTo;
@@ -111,6 +118,7 @@ final class SubscriberWindow {
     }
 
     private void deliver(byte[] block, long commitIndex) {
-        request.subscriber().tell(new Subscription.Deliver(block, commitIndex, confirmTo));
+        request.subscriber()
+                .tell(new Subscription.Deliver(block, commitIndex, confirmTo, Optional.of(generation.getAsLong())));
     }
 }

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongSupplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
@@ -32,6 +33,7 @@ final class Subscriptions {
     private final LogPageReader logPageReader;
     private final TimerScheduler<Applier.Command> timers;
     private final ActorRef<Subscription.Processed> confirmTo;
+    private final LongSupplier generation;
     private final Duration tick;
     private final long timeout;
     private final Map<ActorRef<Subscription.Deliver>, SubscriberWindow> subscribers = new LinkedHashMap<>();
@@ -39,11 +41,12 @@ final class Subscriptions {
     private long committed;
 
     Subscriptions(
-            Settings.Subscriptions limits,
+            Applier.Parts parts,
             LogPageReader logPageReader,
             TimerScheduler<Applier.Command> timers,
             ActorRef<Subscription.Processed> confirmTo) {
-        this.limits = limits;
+        this.limits = parts.subscriptions();
+        this.generation = parts.applied()::generation;
         this.logPageReader = logPageReader;
         this.timers = timers;
         this.confirmTo = confirmTo;
@@ -54,7 +57,7 @@ final class Subscriptions {
 
     /** Starts a subscription, or restarts or ends that of the same subscriber. An empty delivery confirms a start. */
     void add(ClientRequest.Subscribe request) {
-        SubscriberWindow subscriber = new SubscriberWindow(request, limits.windowBytes(), confirmTo);
+        SubscriberWindow subscriber = new SubscriberWindow(request, limits.windowBytes(), confirmTo, generation);
         boolean isNew = !subscribers.containsKey(request.subscriber());
         if (request.from() == 0 && !isNew) {
             drop(subscriber, Reason.OUT_OF_RANGE);

@@ -44,6 +44,19 @@ public sealed interface AdminRequest extends RaftMessage {
     /** Asks which snapshots this server has; answered by {@link AdminReply.Snapshots}. */
     record ListSnapshots(Target target, long request, ActorRef<AdminReply> replyTo) implements AdminRequest {}
 
+    /**
+     * Asks for a piece of a backup; answered by {@link AdminReply.BackupPiece}. Only the leader begins a backup, but it
+     * sends the rest in any role. Servers without {@link AdminReply.Status#replica} do not know this request.
+     *
+     * @param backup a random number that names the download
+     * @param piece 0 begins the download, and each request asks for the next piece or repeats the last one; {@link
+     *     #CANCEL} ends it
+     */
+    record GetBackup(Target target, long request, ActorRef<AdminReply> replyTo, long backup, long piece)
+            implements AdminRequest {
+        public static final long CANCEL = -1;
+    }
+
     /** Makes the leader have all members digest their state at one index; answered by {@link AdminReply.Begun}. */
     record Verify(Target target, long request, ActorRef<AdminReply> replyTo) implements AdminRequest {}
 

@@ -60,6 +60,20 @@ public sealed interface LogRead {
     record Snapshots(AdminRequest.ListSnapshots request) implements LogRead {}
 
     /**
+     * An operator's request for the first piece of a backup. The reader answers the operator directly.
+     *
+     * @param term the current term of this server
+     * @param committed the last committed entry when a majority had confirmed this leader, after the request arrived
+     */
+    record BeginBackup(AdminRequest.GetBackup request, long term, EntryId committed) implements LogRead {}
+
+    /** An operator's request for a further piece of a backup. The reader answers the operator directly. */
+    record ContinueBackup(AdminRequest.GetBackup request) implements LogRead {}
+
+    /** The reader's own timer, which ends a backup whose operator asks for no more pieces. */
+    record BackupAbandoned(long backup) implements LogRead {}
+
+    /**
      * The answer to a {@link Read}.
      *
      * @param fromIndex the same as in the request

@@ -3,6 +3,7 @@ package io.balsa.protocol;
 import io.balsa.LowLevel;
 import io.balsa.model.Entries;
 import io.balsa.protocol.reply.ClientReply;
+import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
@@ -23,8 +24,13 @@ public final class Subscription {
      * @param block see {@link #entries()}
      * @param commitIndex the commit index of this server; more entries may be in flight
      * @param feed the actor that expects the confirmation
+     * @param generation of the log that this server has applied; missing in messages of older versions, where it is 0
      */
-    public record Deliver(byte[] block, long commitIndex, ActorRef<Processed> feed) {
+    public record Deliver(byte[] block, long commitIndex, ActorRef<Processed> feed, Optional<Long> generation) {
+        public Deliver(byte[] block, long commitIndex, ActorRef<Processed> feed) {
+            this(block, commitIndex, feed, Optional.empty());
+        }
+
         public Entries entries() {
             return Entries.decode(block);
         }

@@ -15,6 +15,7 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 final class Clock {
     private final TimerScheduler<RaftMessage> timers;
     private final LongSupplier nanos;
+    private final LongSupplier wallMillis;
     private final RandomGenerator random;
     private final Timing timing;
     private long electionDue;
@@ -22,12 +23,18 @@ final class Clock {
     Clock(TimerScheduler<RaftMessage> timers, Environment environment) {
         this.timers = timers;
         this.nanos = environment.nanos();
+        this.wallMillis = environment.wallMillis();
         this.random = environment.random();
         this.timing = environment.settings().timing();
     }
 
     long now() {
         return nanos.getAsLong();
+    }
+
+    /** The wall clock in ms since 1970. No rule of Raft depends on it. */
+    long wallMillis() {
+        return wallMillis.getAsLong();
     }
 
     boolean isWithin(Duration span, long since) {

@@ -37,6 +37,7 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
  * @param view shows to any thread what the server is doing
  * @param observer is called when the server has recovered
  * @param trace records what the server does; {@link Trace#NONE} costs nothing
+ * @param wallMillis the wall clock in ms since 1970, which only names the generation after a restore
  */
 @LowLevel
 public record Environment(
@@ -48,7 +49,8 @@ public record Environment(
         StateMachine machine,
         NodeView view,
         Observer observer,
-        Trace trace) {
+        Trace trace,
+        LongSupplier wallMillis) {
 
     /** The environment of a real node: files, Artery and the system's clock. */
     public static Environment production(Settings settings, StateMachine machine) {
@@ -70,7 +72,8 @@ public record Environment(
                 NamedMachines.of(machine),
                 new NodeView(),
                 inspection -> {},
-                trace(settings));
+                trace(settings),
+                System::currentTimeMillis);
     }
 
     /** Links over Artery, with TLS if the configuration says so. */

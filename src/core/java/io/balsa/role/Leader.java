@@ -88,6 +88,7 @@ final class Leader extends Role implements Observer.Leadership {
                 .onMessage(Rpc.ReadIndex.Request.class, this::onReadIndex) // thesis §6.4
                 .onMessage(AdminRequest.Transfer.class, this::onTransfer) // thesis §3.10
                 .onMessage(AdminRequest.ChangeMembers.class, this::onChangeMembers) // §6
+                .onMessage(AdminRequest.GetBackup.class, request -> request.piece() == 0, this::onBeginBackup)
                 .onMessageEquals(Local.Tick.HEARTBEAT, this::onHeartbeat) // §5.2, thesis §6.2
                 .onMessage(Local.Fetched.class, this::onFetched)
                 .onMessage(AppendEntries.Request.class, this::onOtherLeader)
@@ -154,6 +155,7 @@ final class Leader extends Role implements Observer.Leadership {
         if (!node.log().holdsConfiguration()) {
             first.add(new Payload.Reconfigure(reconfiguration.firstConfiguration()));
         }
+        NextGeneration.entryFor(node).ifPresent(first::add);
         append(first);
     }
 
@@ -299,6 +301,13 @@ final class Leader extends Role implements Observer.Leadership {
 
     private Behavior<RaftMessage> onReadIndex(Rpc.ReadIndex.Request request) {
         reads.add(request.from(), new FollowerAwaitingIndex(node, request));
+        confirmReads();
+        return this;
+    }
+
+    private Behavior<RaftMessage> onBeginBackup(AdminRequest.GetBackup request) {
+        node.recorder().adminRequested(request.replyTo(), "backup");
+        reads.add(new BackupAwaitingIndex(node, request), node.clock().now());
         confirmReads();
         return this;
     }

@@ -54,6 +54,11 @@ public final class NodeView {
         return applied.get();
     }
 
+    /** Returns the generation of the applied entries; 0 before the first restore or forced recovery. */
+    public long generation() {
+        return applied().generation();
+    }
+
     /** The measurements of this server. */
     public Measures measures() {
         return measures;

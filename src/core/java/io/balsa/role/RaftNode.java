@@ -145,7 +145,7 @@ public final class RaftNode {
     private static Behavior<Object> archive(Storage storage, ActorRef<RaftMessage> raft, Settings.Snapshots limits) {
         SnapshotStore snapshots = storage.snapshots();
         return Behaviors.setup(context -> {
-            ActorRef<LogRead> reader = blocking(context, LogReader.create(storage.log(), snapshots), "log-reader");
+            ActorRef<LogRead> reader = blocking(context, LogReader.create(storage), "log-reader");
             ActorRef<SnapshotWriter.Command> writer =
                     blocking(context, SnapshotWriter.create(snapshots, raft.narrow(), limits), "snapshot-writer");
             ActorRef<SnapshotReceiver.Take> receiver = blocking(

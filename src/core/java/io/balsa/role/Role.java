@@ -100,6 +100,7 @@ abstract class Role extends AbstractBehavior<RaftMessage> {
                 .onMessage(AdminRequest.Transfer.class, this::onTransfer)
                 .onMessage(AdminRequest.TriggerSnapshot.class, this::onTriggerSnapshot)
                 .onMessage(AdminRequest.ListSnapshots.class, this::onListSnapshots)
+                .onMessage(AdminRequest.GetBackup.class, this::onGetBackup)
                 .onMessage(AdminRequest.ChangeMembers.class, this::onChangeMembers)
                 .onMessage(Local.Persisted.class, this::onPersisted)
                 .onMessage(Local.Applied.class, this::onApplied)
@@ -367,6 +368,16 @@ abstract class Role extends AbstractBehavior<RaftMessage> {
 
     private Behavior<RaftMessage> onListSnapshots(AdminRequest.ListSnapshots request) {
         node.parts().reader().tell(new LogRead.Snapshots(request));
+        return this;
+    }
+
+    /** Continues a backup that this server began as leader. */
+    private Behavior<RaftMessage> onGetBackup(AdminRequest.GetBackup request) {
+        if (request.piece() == 0) {
+            new BackupAwaitingIndex(node, request).refuse();
+        } else {
+            node.parts().reader().tell(new LogRead.ContinueBackup(request));
+        }
         return this;
     }
 

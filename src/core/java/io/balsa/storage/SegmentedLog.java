@@ -37,6 +37,7 @@ public final class SegmentedLog {
     private volatile List<Segment> segments;
     private volatile EntryId last;
     private volatile StorageException failure;
+    private volatile long keptFrom = Long.MAX_VALUE;
     private ByteBuffer buffer = ByteBuffer.allocate(0);
     private long epoch;
     private int chain;
@@ -211,12 +212,22 @@ public final class SegmentedLog {
         checkWorking();
         truncation.writeLock().lock();
         try {
-            while (Segment.canDropFirst(segments, index, keepBytes)) {
+            while (Segment.canDropFirst(segments, Math.min(index, keptFrom - 1), keepBytes)) {
                 segmentPool.drop(segments.get(0));
                 segments = List.copyOf(segments.subList(1, segments.size()));
             }
         } finally {
             truncation.writeLock().unlock();
+        }
+    }
+
+    /** Makes {@link #compact} keep the entries from this index on, until the next call. Any thread may call this. */
+    public void keepFrom(long index) {
+        truncation.readLock().lock(); // waits for a compaction that has begun
+        try {
+            keptFrom = index;
+        } finally {
+            truncation.readLock().unlock();
         }
     }
 

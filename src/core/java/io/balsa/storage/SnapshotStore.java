@@ -209,6 +209,18 @@ public final class SnapshotStore {
     }
 
     /**
+     * Opens the newest snapshot up to an index whose header and end are intact. The caller must close it.
+     *
+     * @throws StorageException when the disk failed
+     */
+    public synchronized Optional<OpenSnapshot> openNewest(long upTo) {
+        return list().stream()
+                .filter(file -> file.snapshot().last().index() <= upTo)
+                .findFirst()
+                .map(file -> attempt("open a snapshot", () -> new OpenSnapshot(file, disk.open(file.name()))));
+    }
+
+    /**
      * Replaces a snapshot of another cluster by a copy that belongs to this cluster; durable on return.
      *
      * @param foreign a verified snapshot in this folder

@@ -123,7 +123,8 @@ final class WarmupCluster {
                 new KeyValueMachine(),
                 view,
                 inspection -> {},
-                Trace.NONE);
+                Trace.NONE,
+                System::currentTimeMillis);
     }
 
     /** Returns a link that encodes and decodes each message, as between processes. */

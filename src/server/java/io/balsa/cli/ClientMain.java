@@ -1,5 +1,6 @@
 package io.balsa.cli;
 
+import io.balsa.cli.offline.BackupSource;
 import io.balsa.config.ClientConfig;
 import io.balsa.config.InstalledFile;
 import io.balsa.config.host.NameCache;
@@ -11,9 +12,11 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Iterator;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.Function;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -43,7 +46,7 @@ import picocli.CommandLine.Spec;
             "            8 a disk has failed or the output cannot be written, 9 diagnose has found something,",
             "            10 a lock was lost, 127 a program cannot be started. lock passes on that of its program."
         })
-public final class ClientMain implements Callable<Integer>, Console, AutoCloseable {
+public final class ClientMain implements Callable<Integer>, Console, BackupSource, AutoCloseable {
     @Option(
             names = "--endpoints",
             scope = ScopeType.INHERIT,
@@ -168,6 +171,12 @@ public final class ClientMain implements Callable<Integer>, Console, AutoCloseab
                     "a prompt stays with its cluster: --endpoints, --config, --cluster and --group cannot be used here",
                     "leave it with exit, then: client.sh --endpoints HOST:PORT,… or --config CONF");
         }
+    }
+
+    @Override
+    public <T> T downloadBackup(Function<Iterator<byte[]>, T> receiver) {
+        requireSameCluster();
+        return BackupPieces.of(cluster(), receiver);
     }
 
     @Override

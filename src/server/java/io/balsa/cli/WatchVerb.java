@@ -1,5 +1,6 @@
 package io.balsa.cli;
 
+import io.balsa.Applied;
 import io.balsa.Consistency;
 import io.balsa.client.delivery.Freshness;
 import io.balsa.kv.KvQuery;
@@ -41,14 +42,29 @@ final class WatchVerb extends Verb {
             description = "Begins with the changes from this index on, instead of the present value.")
     private Optional<Long> from = Optional.empty();
 
+    @Option(
+            names = "--generation",
+            paramLabel = "NUMBER",
+            description = "The generation that INDEX is from: 0, or the last one that watch has printed. If the cluster"
+                    + " was restored since, the first line is a gap.")
+    private Optional<Long> saved = Optional.empty();
+
+    private long generation = KvQuery.ChangesInGeneration.ANY;
+
     @Override
     void run(ClientMain client) {
         if (from.isPresent() && from.get() < 1) {
             throw Failure.usage("--from must be 1 or more", "the log begins at index 1");
         }
-        KvQuery.Changes first = query(from.map(index -> index - 1).orElse(PRESENT));
-        KvReply.Changes page =
-                changes(client, await(client.cluster().query(first.encode(), Freshness.of(Consistency.LINEARIZABLE))));
+        if (saved.isPresent() && (from.isEmpty() || saved.get() < 0)) {
+            throw Failure.usage("--generation must be 0 or more, and needs --from", "client.sh watch --help");
+        }
+        generation = saved.orElse(generation);
+        Cluster cluster = client.cluster();
+        Applied first = await(query(from.map(index -> index - 1).orElse(PRESENT))
+                .ask(query -> cluster.query(query, Freshness.of(Consistency.LINEARIZABLE))
+                        .thenApply(reply -> new Applied(0, reply))));
+        KvReply.Changes page = changes(client, first.reply());
         if (from.isPresent()) {
             showChanges(client, page);
         } else {
@@ -57,18 +73,20 @@ final class WatchVerb extends Verb {
         untilInterrupted(() -> follow(client, page.next()));
     }
 
-    private KvQuery.Changes query(long after) {
+    private KvQuery.ChangesInGeneration query(long after) {
         boolean all = key == null;
-        return new KvQuery.Changes(
+        KvQuery.Changes changes = new KvQuery.Changes(
                 all || prefix ? bytes(all ? "" : key) : key(key), all || prefix, after, KvQuery.Scan.MAX_PAIRS);
+        return new KvQuery.ChangesInGeneration(changes, generation);
     }
 
     private void follow(ClientMain client, long last) {
+        Cluster cluster = client.cluster();
         long after = last;
         while (true) {
-            byte[] query = query(after).encode();
-            byte[] answer = throughOutages(
-                    client, () -> await(client.cluster().await(query, WAIT)).reply());
+            KvQuery.ChangesInGeneration query = query(after);
+            byte[] answer = throughOutages(client, () -> await(query.ask(bytes -> cluster.await(bytes, WAIT)))
+                    .reply());
             KvReply.Changes page = changes(client, answer);
             showChanges(client, page);
             after = page.next();
@@ -109,9 +127,15 @@ final class WatchVerb extends Verb {
         }
     }
 
-    private static KvReply.Changes changes(ClientMain client, byte[] answer) {
+    /** Decodes an answer and notes its generation. Prints a new one, because a saved index needs it. */
+    private KvReply.Changes changes(ClientMain client, byte[] answer) {
         KvReply reply = KeyValueVerbs.reply(answer);
         KeyValueVerbs.check(client, new LinkedHashMap<>(), reply.status());
-        return KeyValueVerbs.decoded(reply::changes);
+        KvReply.Changes page = KeyValueVerbs.decoded(reply::changes);
+        if (page.generation() != Math.max(0, generation)) {
+            client.output().remark("the following indexes belong to --generation " + page.generation());
+        }
+        generation = page.generation();
+        return page;
     }
 }

@@ -11,6 +11,7 @@ import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.http.impl.engine.server.ServerTerminationDeadlineReached;
 import org.apache.pekko.http.javadsl.model.AttributeKey;
+import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpEntity;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
@@ -171,15 +172,20 @@ final class ConnectionStage extends GraphStage<FlowShape<HttpRequest, HttpRespon
                 push(responses, response);
                 finished(given.reader());
             } else {
-                push(responses, response.transformEntityDataBytes(watched(given.reader())));
+                push(responses, response.transformEntityDataBytes(watched(given)));
             }
         }
 
-        /** Passes on a streamed response until it ends, or until its reader has read nothing for a while. */
-        private Flow<ByteString, ByteString, NotUsed> watched(Reader reader) {
+        /**
+         * Passes on a streamed response until it ends, or until its reader has read nothing for a while. A download
+         * then fails, because it must not look complete.
+         */
+        private Flow<ByteString, ByteString, NotUsed> watched(Answer given) {
+            Reader reader = given.reader();
+            boolean download = given.response().entity().getContentType().equals(ContentTypes.APPLICATION_OCTET_STREAM);
             return Flow.<ByteString>create()
                     .backpressureTimeout(idleTimeout)
-                    .onErrorComplete(BackpressureTimeoutException.class)
+                    .onErrorComplete(failure -> !download && failure instanceof BackpressureTimeoutException)
                     .watchTermination((unused, ended) -> {
                         PekkoStages.direct(ended).whenComplete((done, failure) -> finished.invoke(reader));
                         return unused;

@@ -227,6 +227,7 @@ public final class HttpServer {
                         new ClusterRoutes(gateway, config.actorSystemConfig()).routes(),
                         page(config.settings(), httpAddresses),
                         new AdminRoutes(gateway, config.client().timeout()).routes(),
+                        new BackupRoutes(gateway).routes(),
                         events.routes())
                 .flatMap(List::stream)
                 .map(route -> route.unless(crowded));

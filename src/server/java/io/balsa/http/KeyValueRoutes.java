@@ -41,7 +41,7 @@ final class KeyValueRoutes {
     List<Route> routes() {
         return List.of(
                 Route.get(PATH, this::get)
-                        .withParameters("consistency", "maxAge", "maxAgeMs", "after", "wait")
+                        .withParameters("consistency", "maxAge", "maxAgeMs", "after", PrefixRoutes.GENERATION, "wait")
                         .withHeaders(IF_MATCH, IF_NONE_MATCH),
                 Route.put(PATH, this::put)
                         .withParameters("ttl")
@@ -74,6 +74,7 @@ final class KeyValueRoutes {
 
     /** Waits until the key has changed, or the client has waited long enough. Then it gets an ordinary answer. */
     private CompletionStage<?> changed(RoutedRequest routed, byte[] key) {
+        long generation = PrefixRoutes.generation(routed);
         OptionalLong after = WaitingRequests.after(routed);
         if (after.isEmpty()) {
             return CompletableFuture.completedFuture(after);
@@ -84,7 +85,10 @@ final class KeyValueRoutes {
             throw HttpProblem.of(ProblemType.BAD_REQUEST, "after is for consistency=linearizable");
         }
         return PrefixRoutes.awaitChanges(
-                gateway, waiting, routed, new KvQuery.Changes(key, false, after.getAsLong(), 1));
+                gateway,
+                waiting,
+                routed,
+                new KvQuery.ChangesInGeneration(new KvQuery.Changes(key, false, after.getAsLong(), 1), generation));
     }
 
     private static Freshness freshness(RoutedRequest routed) {

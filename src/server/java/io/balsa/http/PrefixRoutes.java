@@ -11,6 +11,7 @@ import io.balsa.show.ChangeLine;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
@@ -19,8 +20,12 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
  * then asks for the changes after the index of that answer.
  */
 final class PrefixRoutes {
+    static final String GENERATION = "generation";
+
     private static final String PREFIX = "prefix";
     private static final String LIMIT = "limit";
+    private static final String LIST_AGAIN =
+            "; list the keys again without after=, and continue from the index of that answer";
 
     private final Gateway gateway;
     private final WaitingRequests waiting;
@@ -31,12 +36,13 @@ final class PrefixRoutes {
     }
 
     List<Route> routes() {
-        return List.of(
-                Route.get("/api/v1/kv", this::keys).withParameters(PREFIX, LIMIT, PageToken.NEXT, "after", "wait"));
+        return List.of(Route.get("/api/v1/kv", this::keys)
+                .withParameters(PREFIX, LIMIT, PageToken.NEXT, "after", GENERATION, "wait"));
     }
 
     private CompletionStage<HttpResponse> keys(RoutedRequest routed) {
-        return WaitingRequests.after(routed).isPresent() ? changes(routed) : list(routed);
+        long generation = generation(routed);
+        return WaitingRequests.after(routed).isPresent() ? changes(routed, generation) : list(routed);
     }
 
     private CompletionStage<HttpResponse> list(RoutedRequest routed) {
@@ -51,7 +57,7 @@ final class PrefixRoutes {
         });
     }
 
-    private CompletionStage<HttpResponse> changes(RoutedRequest routed) {
+    private CompletionStage<HttpResponse> changes(RoutedRequest routed, long generation) {
         if (routed.query(PageToken.NEXT).isPresent()) {
             throw HttpProblem.of(
                     ProblemType.BAD_REQUEST,
@@ -59,17 +65,27 @@ final class PrefixRoutes {
         }
         long after = WaitingRequests.after(routed).orElseThrow();
         KvQuery.Changes query = new KvQuery.Changes(prefix(routed), true, after, limit(routed));
-        return awaitChanges(gateway, waiting, routed, query).thenApply(applied -> response(after, applied));
+        return awaitChanges(gateway, waiting, routed, new KvQuery.ChangesInGeneration(query, generation))
+                .thenApply(applied -> response(after, generation, applied));
     }
 
     /** Asks until there are changes, or the client has waited long enough. */
     static CompletionStage<Applied> awaitChanges(
-            Gateway gateway, WaitingRequests waiting, RoutedRequest routed, KvQuery.Changes query) {
-        byte[] encoded = query.encode();
+            Gateway gateway, WaitingRequests waiting, RoutedRequest routed, KvQuery.ChangesInGeneration asked) {
         return waiting.handle(
                 routed,
                 limit -> limit.until(
-                        PrefixRoutes::isNews, wait -> gateway.await(CoordinationMachines.KEYS, encoded, wait)));
+                        PrefixRoutes::isNews,
+                        wait -> asked.ask(bytes -> gateway.await(CoordinationMachines.KEYS, bytes, wait))));
+    }
+
+    /** Returns the generation that the index in {@code after} is from. */
+    static long generation(RoutedRequest routed) {
+        OptionalLong generation = routed.number(GENERATION, 0);
+        if (generation.isPresent() && WaitingRequests.after(routed).isEmpty()) {
+            throw HttpProblem.of(ProblemType.BAD_REQUEST, "generation needs after=, the index that it belongs to");
+        }
+        return generation.orElse(KvQuery.ChangesInGeneration.ANY);
     }
 
     /** Returns whether an answer to a query for changes has any, or cannot have all of them. */
@@ -78,15 +94,19 @@ final class PrefixRoutes {
         return changes.gap() || !changes.changes().isEmpty();
     }
 
-    private static HttpResponse response(long after, Applied applied) {
+    private static HttpResponse response(long after, long generation, Applied applied) {
         KvReply.Changes changes = KeyValueRoutes.decoded(KeyValueRoutes.answer(applied)::changes);
+        if (generation != KvQuery.ChangesInGeneration.ANY && generation != changes.generation()) {
+            throw HttpProblem.of(
+                    ProblemType.OUT_OF_RANGE,
+                    "the cluster was restored or recovered, and has generation " + changes.generation() + " instead of "
+                            + generation + LIST_AGAIN);
+        }
         if (changes.gap()) {
             String why = after > applied.index()
                     ? "the cluster has not reached index " + after + ", so it may have been restored or set up anew"
                     : "the cluster no longer has all changes after " + after;
-            throw HttpProblem.of(
-                    ProblemType.OUT_OF_RANGE,
-                    why + "; list the keys again without after=, and continue from the index of that answer");
+            throw HttpProblem.of(ProblemType.OUT_OF_RANGE, why + LIST_AGAIN);
         }
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("index", changes.next());

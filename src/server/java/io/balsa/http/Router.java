@@ -27,6 +27,8 @@ final class Router {
      */
     private static final String UNKNOWN_PATH = "none";
 
+    private static final String KEYS = "/api/v1/kv";
+
     /** The target {@code *} of an OPTIONS request about the whole server (RFC 9112 §3.2.4). */
     private static final List<String> WHOLE_SERVER = List.of("*");
 
@@ -65,10 +67,20 @@ final class Router {
             String outcome = problem.map(known -> known.type().code()).orElse("ok");
             Duration took = Duration.ofNanos(System.nanoTime() - begin);
             setup.listener().meters().answered(request.method().value(), template, outcome, took);
-            return problem.map(known -> problemResponse(request, known, failure, allowed(offered)))
+            HttpResponse answer = problem.map(known -> problemResponse(request, known, failure, allowed(offered)))
                     .orElseGet(
                             () -> isOptions(request) ? Responses.with(response, "Allow", allowed(offered)) : response);
+            return template.startsWith(KEYS) ? withGeneration(answer) : answer;
         });
+    }
+
+    /**
+     * Names the generation of the indexes in an answer. This node may lag behind the leader that has answered. A watcher
+     * that sends the older generation back is told of a gap, which is safe.
+     */
+    private HttpResponse withGeneration(HttpResponse answer) {
+        return Responses.with(
+                answer, "Raft-Generation", Long.toString(setup.view().generation()));
     }
 
     /** Returns the name of a route in metrics. Requests that wait have another one, because their answers take long. */

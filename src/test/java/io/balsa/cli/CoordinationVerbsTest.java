@@ -88,6 +88,18 @@ final class CoordinationVerbsTest {
     }
 
     @Test
+    void watchFromAnIndexOfAnotherGenerationIsAGap() {
+        run("put k one");
+        run("put k two");
+
+        assertThat(run("watch k --from 3 --generation 0").text()).isEqualTo("3\tput\tk\ttwo\n");
+        Result other = run("watch k --from 3 --generation 7");
+        assertThat(other.text()).containsSubsequence("\tgap\t", "put\tk\ttwo");
+        assertThat(other.err()).contains("--generation 0");
+        assertThat(run("watch k --generation 7").code()).isEqualTo(2);
+    }
+
+    @Test
     void watchSaysWhenChangesAreMissingAndShowsAllPresentValues() {
         String value = "v".repeat(900);
         for (int number = 100; number < 200; number++) {

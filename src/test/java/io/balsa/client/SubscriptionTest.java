@@ -298,6 +298,33 @@ final class SubscriptionTest {
                 .withMessage(reason);
     }
 
+    @Test
+    void anotherGenerationIsAGapAlthoughItsEntriesFollow() {
+        LogSubscription log = connection.subscribe(3);
+        ActorRef<Deliver> feed = subscribedFrom(3);
+        deliver(feed, server, 3, 3);
+        expectNext(log, 3);
+        assertThat(log.generation()).hasValue(0);
+
+        feed.tell(new Deliver(Entries.of(noOp(4)).toByteArray(), 4, server.getRef(), Optional.of(7L)));
+
+        expectGap(log);
+    }
+
+    @Test
+    void aSavedGenerationCountsAlsoWhenEntriesHaveArrivedBeforeIt() {
+        LogSubscription log = connection.subscribe(3);
+        ActorRef<Deliver> feed = subscribedFrom(3);
+        deliver(feed, server, 3, 5);
+        server.awaitAssert(() -> assertThat(log.generation()).isPresent());
+
+        expectGap(log.inGeneration(7));
+    }
+
+    private static void expectGap(LogSubscription log) {
+        assertThat(log.next(LIMIT)).failsWithin(LIMIT).withThrowableThat().withCauseInstanceOf(LogGapException.class);
+    }
+
     private ActorRef<Deliver> subscribedFrom(long index) {
         ClientRequest.Subscribe request = requests.awaitAssert(() -> {
             TIME.timePasses(PollInterval.SHORTEST);

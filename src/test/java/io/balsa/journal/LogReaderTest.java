@@ -40,7 +40,7 @@ final class LogReaderTest {
         SegmentedLog log = storage.log();
         log.append(log.epoch(), List.of(entries(1, 20)));
         log.sync();
-        reader = KIT.spawn(LogReader.create(log, storage.snapshots()));
+        reader = KIT.spawn(LogReader.create(storage));
     }
 
     @AfterAll

@@ -34,6 +34,7 @@ final class GrowingMessagesTest {
             "AdminReply$Status.formats",
             "ClientRequest$OpenSession.expireAfterMillis",
             "ClientRequest$Query.waitMillis",
+            "Subscription$Deliver.generation",
             "ClientReply$SessionOpened.expireAfterMillis");
 
     /** Maps, whose keys are data and not field names. */

@@ -66,7 +66,7 @@ final class SampleMessages {
                 new ClientRequest.Query(TARGET, 1, client, Consistency.STALE, ClientRequest.Query.ANY_AGE, TWO),
                 new ClientRequest.Query(TARGET, 1, client, Consistency.STALE, 500, TWO),
                 new ClientRequest.Subscribe(TARGET, 1, client, 5, probe()),
-                new Subscription.Deliver(BYTES, 7, probe()),
+                new Subscription.Deliver(BYTES, 7, probe(), Optional.of(9L)),
                 new Subscription.Processed(7, probe()));
     }
 
@@ -88,6 +88,8 @@ final class SampleMessages {
         return List.of(
                 new AdminRequest.TriggerSnapshot(TARGET, 1, probe()),
                 new AdminRequest.ListSnapshots(TARGET, 1, probe()),
+                new AdminRequest.GetBackup(TARGET, 1, probe(), 7, 0),
+                new AdminReply.BackupPiece(1, new byte[] {1}, false, Optional.of("why")),
                 new AdminReply.SnapshotTaken(1, LAST, Optional.of("why")),
                 new AdminReply.Snapshots(1, 3, List.of(snapshot)));
     }

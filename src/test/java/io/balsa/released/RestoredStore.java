@@ -56,7 +56,7 @@ final class RestoredStore {
         writer = kit.createTestProbe();
         applier = kit.spawn(Applier.create(new Applier.Parts(
                 machines,
-                kit.spawn(LogReader.create(storage.log(), storage.snapshots())),
+                kit.spawn(LogReader.create(storage)),
                 raft.getRef(),
                 new AppliedIndex(),
                 new UnansweredQueries(1, 1),

@@ -153,6 +153,7 @@ final class ExhaustivenessTest {
                 new Local.SnapshotRefused("why"),
                 new Local.Compacted(EntryId.NONE),
                 new AdminRequest.TriggerSnapshot(TARGET, 1, operator.getRef()),
+                new AdminRequest.GetBackup(TARGET, 1, operator.getRef(), 7, 0),
                 new AdminRequest.ListSnapshots(TARGET, 1, operator.getRef()));
     }
 

@@ -132,6 +132,7 @@ final class RaftNodeTest {
                 new KeyValueMachine(),
                 new NodeView(),
                 observer,
-                Trace.NONE);
+                Trace.NONE,
+                System::currentTimeMillis);
     }
 }

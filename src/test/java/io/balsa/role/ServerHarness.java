@@ -48,6 +48,7 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
  * Time passes only when the test says so.
  */
 final class ServerHarness implements AutoCloseable {
+    static final long WALL_MILLIS = 1_800_000_000_000L;
     static final NodeId N1 = NodeId.of("n1");
     static final NodeId N2 = NodeId.of("n2");
     static final NodeId N3 = NodeId.of("n3");
@@ -132,7 +133,8 @@ final class ServerHarness implements AutoCloseable {
                 machine,
                 view,
                 inspection -> {},
-                Trace.NONE);
+                Trace.NONE,
+                () -> WALL_MILLIS);
         server = KIT.spawn(RaftNode.create(environment));
         peers.get(N2).receiveMessage(); // its Hello, which shows that it has recovered
         greet();

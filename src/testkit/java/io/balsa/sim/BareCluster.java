@@ -129,7 +129,8 @@ final class BareCluster {
                 new NoState(),
                 servers.get(id).view,
                 inspection -> {},
-                Trace.NONE));
+                Trace.NONE,
+                () -> SimServer.WALL_CLOCK_AT_START));
     }
 
     private Behavior<RaftClient.Command> client(SimProcess process) {

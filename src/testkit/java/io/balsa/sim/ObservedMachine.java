@@ -2,6 +2,7 @@ package io.balsa.sim;
 
 import io.balsa.machine.FormatLevelAware;
 import io.balsa.machine.Freezable;
+import io.balsa.machine.GenerationAware;
 import io.balsa.machine.NewestIndexAware;
 import io.balsa.machine.SessionMachine;
 import io.balsa.machine.StateMachine;
@@ -14,7 +15,7 @@ import java.util.function.Consumer;
 
 /** Passes everything on to a state machine of production, and lets an observer see each step that changes its state. */
 final class ObservedMachine<M extends SessionMachine & Watchable & Freezable>
-        implements SessionMachine, Watchable, Freezable, FormatLevelAware, NewestIndexAware {
+        implements SessionMachine, Watchable, Freezable, FormatLevelAware, GenerationAware, NewestIndexAware {
     private final M machine;
     private final Observer observer;
 
@@ -113,6 +114,13 @@ final class ObservedMachine<M extends SessionMachine & Watchable & Freezable>
     public void formatLevel(int level, long index) {
         if (machine instanceof FormatLevelAware aware) {
             aware.formatLevel(level, index);
+        }
+    }
+
+    @Override
+    public void generation(long generation, long index) {
+        if (machine instanceof GenerationAware aware) {
+            aware.generation(generation, index);
         }
     }
 }

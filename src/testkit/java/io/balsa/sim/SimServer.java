@@ -30,6 +30,9 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /** One server with its disk, which stays, and its processes, which come and go. */
 final class SimServer {
+    /** The wall clock of all servers when a run begins, in ms since 1970. */
+    static final long WALL_CLOCK_AT_START = 1_800_000_000_000L;
+
     /**
      * How often to choose another byte when it is zero: most zeros were never written, and a changed bit does little
      * harm there.
@@ -344,7 +347,8 @@ final class SimServer {
                 environment.machines(process, incarnation.machine),
                 incarnation.view,
                 new StateObserver(incarnation, files),
-                environment.trace().traceOf(process)));
+                environment.trace().traceOf(process),
+                () -> WALL_CLOCK_AT_START + environment.runtime().nanos() / 1_000_000));
     }
 
     /** Passes on what the state machine of one process does. */

@@ -287,6 +287,23 @@ public sealed interface AdminReply {
         }
     }
 
+    /**
+     * A piece of a backup. The pieces in their order are the file.
+     *
+     * @param bytes may be empty while the server waits for its disk
+     * @param last whether the file ends with this piece
+     * @param refusal why the download has ended without its last piece, with the next step, for people to read
+     */
+    record BackupPiece(
+            long request,
+            byte[] bytes,
+            boolean last,
+            @JsonProperty(required = true) Optional<String> refusal) implements AdminReply {
+        public static BackupPiece refused(long request, String reason) {
+            return new BackupPiece(request, new byte[0], false, Optional.of(reason));
+        }
+    }
+
     /** The request was meant for another cluster or group. */
     record Foreign(long request, String cluster, String group) implements AdminReply {}
 }

@@ -4,14 +4,13 @@ import io.balsa.model.Configuration;
 import io.balsa.model.CorruptEntryException;
 import io.balsa.model.Entries;
 import io.balsa.model.EntryId;
-import io.balsa.model.Snapshot;
 import io.balsa.storage.CorruptionException;
 import io.balsa.storage.Disk;
 import io.balsa.storage.FolderRefusedException;
-import io.balsa.storage.SnapshotStore;
 import io.balsa.storage.StorageException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Iterator;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -24,12 +23,11 @@ import java.util.function.Consumer;
  * @param name the file's name in that folder
  */
 public record Backup(Disk disk, String name) {
-    private static final byte HEAD = 1;
-    private static final byte ENTRIES = 2;
-    private static final byte END = 3;
-    private static final byte CONFIGURATION = 4;
-    private static final byte SNAPSHOT = 5;
-    private static final int PIECE = 1 << 20;
+    static final byte HEAD = 1;
+    static final byte ENTRIES = 2;
+    static final byte END = 3;
+    static final byte CONFIGURATION = 4;
+    static final byte SNAPSHOT = 5;
 
     /**
      * A description of a backup that was read and checked completely.
@@ -39,52 +37,53 @@ public record Backup(Disk disk, String name) {
      */
     public record Summary(BackupHead head, long entries, long bytes, Optional<Configuration> configuration) {}
 
+    /** Saves the folder of a stopped server, as {@link #save(Iterator)} does. */
+    public Summary save(FolderCheck source) {
+        try (BackupStream pieces = source.backup()) {
+            return save(pieces);
+        }
+    }
+
     /**
-     * Writes the backup under a temporary name, syncs it and renames it. A crash leaves the old file or the new one.
+     * Writes the backup under a temporary name, syncs it, reads and checks it, and renames it. A failure or a crash
+     * leaves the old file or the new one.
      *
+     * @param pieces the bytes of a {@link BackupStream}
+     * @throws CorruptionException when they are not a whole backup
      * @throws StorageException when the disk failed or is full
      */
-    public void save(FolderCheck source) {
+    public Summary save(Iterator<byte[]> pieces) {
         String draft = name + ".tmp";
         try {
-            if (disk.exists(draft)) {
-                disk.delete(draft); // a draft left by a crash may be readable by other users
+            try {
+                write(pieces, draft);
+                Summary summary = new Backup(disk, draft).read(block -> {});
+                disk.rename(draft, name);
+                disk.forceDir("");
+                return summary;
+            } finally {
+                delete(draft);
             }
-            try (Disk.File file = disk.open(draft)) {
-                write(source, Records.begin(draft, file));
-                file.force();
-            }
-            disk.rename(draft, name);
-            disk.forceDir("");
         } catch (IOException e) {
             throw new StorageException("cannot write the backup " + name, e);
         }
     }
 
-    private static void write(FolderCheck source, Records out) throws IOException {
-        out.write(HEAD, source.head().encode());
-        if (source.compaction().isPresent()) {
-            write(source, source.compaction().get(), out);
+    private void write(Iterator<byte[]> pieces, String draft) throws IOException {
+        delete(draft); // a draft left by a crash may be readable by other users
+        try (Disk.File file = disk.open(draft)) {
+            for (long at = 0; pieces.hasNext(); ) {
+                byte[] piece = pieces.next();
+                file.write(ByteBuffer.wrap(piece), at);
+                at += piece.length;
+            }
+            file.force();
         }
-        long first = source.head().base().index() + 1;
-        long entries = 0;
-        for (long next = first; next <= source.last().index(); ) {
-            Entries block = source.block(next, source.last().index());
-            out.write(ENTRIES, block.toByteArray());
-            entries += block.count();
-            next = block.last().index() + 1;
-        }
-        out.write(END, ByteBuffer.allocate(Long.BYTES).putLong(entries).array());
     }
 
-    private static void write(FolderCheck source, Snapshot snapshot, Records out) throws IOException {
-        out.write(CONFIGURATION, Entries.of(snapshot.configuration()).toByteArray());
-        boolean done = false;
-        for (long at = 0; !done; at += PIECE) {
-            SnapshotStore.Chunk piece =
-                    source.snapshots().chunk(snapshot.last(), at, PIECE).orElseThrow();
-            out.write(SNAPSHOT, piece.bytes());
-            done = piece.isLast();
+    private void delete(String draft) throws IOException {
+        if (disk.exists(draft)) {
+            disk.delete(draft);
         }
     }
 

@@ -7,6 +7,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 
 /**
  * The first record of a backup: where it comes from, and which entries it has.
@@ -18,7 +19,7 @@ import java.io.IOException;
  */
 public record BackupHead(String cluster, String group, NodeId node, long term, EntryId base, EntryId last) {
 
-    byte[] encode() throws IOException {
+    byte[] encode() {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (DataOutputStream out = new DataOutputStream(bytes)) {
             out.writeUTF(cluster);
@@ -27,6 +28,8 @@ public record BackupHead(String cluster, String group, NodeId node, long term, E
             out.writeLong(term);
             write(base, out);
             write(last, out);
+        } catch (IOException e) {
+            throw new UncheckedIOException("writing to an array cannot fail", e);
         }
         return bytes.toByteArray();
     }

@@ -13,7 +13,6 @@ import io.balsa.storage.FolderRefusedException;
 import io.balsa.storage.HardState;
 import io.balsa.storage.HardStateStore;
 import io.balsa.storage.SnapshotFile;
-import io.balsa.storage.SnapshotStore;
 import io.balsa.storage.Storage;
 import io.balsa.storage.StorageException;
 import io.balsa.storage.StorageIdentity;
@@ -166,12 +165,8 @@ public final class FolderCheck implements AutoCloseable {
     }
 
     /** Returns the snapshot that replaces the compacted entries; empty when the log has all entries. */
-    Optional<Snapshot> compaction() {
+    private Optional<Snapshot> compaction() {
         return snapshot().filter(found -> firstIndex() > 1);
-    }
-
-    SnapshotStore snapshots() {
-        return storage.snapshots();
     }
 
     /** See {@link Storage#syncedThrough}. */
@@ -221,19 +216,20 @@ public final class FolderCheck implements AutoCloseable {
         }
     }
 
-    /** Returns the first record for a backup of this folder. */
-    BackupHead head() {
+    /** Returns the bytes of a backup of this folder. */
+    BackupStream backup() {
         EntryId base = compaction().map(Snapshot::last).orElse(EntryId.NONE);
-        return new BackupHead(
+        BackupHead head = new BackupHead(
                 identity().clusterId(),
                 identity().group(),
                 identity().nodeId(),
                 hardState().currentTerm(),
                 base,
                 last());
+        return new BackupStream(head, storage.snapshots().openNewest(base.index()), storage.log(), PAGE_BYTES);
     }
 
-    Entries block(long from, long to) {
+    private Entries block(long from, long to) {
         return storage.log().read(from, to, PAGE_BYTES);
     }
 

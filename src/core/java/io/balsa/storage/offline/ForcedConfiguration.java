@@ -1,6 +1,7 @@
 package io.balsa.storage.offline;
 
 import io.balsa.model.Configuration;
+import io.balsa.model.Decisions;
 import io.balsa.model.Entries;
 import io.balsa.model.EntryId;
 import io.balsa.model.FormatLevel;
@@ -32,6 +33,11 @@ import java.util.TreeMap;
  * different configurations by mistake, their entries therefore have different terms, and entries with the same id are
  * still the same in all logs (§5.3). The server's current term becomes that of the entry, with a vote for itself, so
  * that no other server can lead in it.
+ *
+ * <p>The entry keeps the {@link Decisions} of the old log, and marks them as restored. It contains no time and no
+ * random number, so that one backup gives the same log on every server. The first leader sees the mark and begins a
+ * new generation. The mark needs format level 4: the entry has the level of the old log or that of the given
+ * configuration, whichever is higher.
  */
 public final class ForcedConfiguration {
     private static final int TERMS = 1000;
@@ -52,20 +58,29 @@ public final class ForcedConfiguration {
             long own = storage.identity().storageId();
             EntryId last = storage.log().last();
             long term = Math.max(storage.hardStateStore().current().currentTerm(), last.term());
-            EntryId entry = next(term, last, configuration + "" + own);
+            Configuration forced = following(newest(storage), configuration);
+            EntryId entry = next(term, last, forced + "" + own);
             vote(storage, entry.term());
-            append(storage, entry, configuration.atFormatLevel(formatLevel(storage)));
+            append(storage, entry, forced);
             return entry;
         }
     }
 
-    /** Returns the format level of the old cluster. No entry in the log has a newer format. */
-    private static int formatLevel(Storage storage) {
+    private static Optional<Configuration> newest(Storage storage) {
         return Optional.ofNullable(storage.log().configurations().lastEntry())
                 .map(Map.Entry::getValue)
-                .or(() -> storage.snapshot().map(file -> file.snapshot().members()))
-                .map(Configuration::formatLevel)
-                .orElse(FormatLevel.FIRST);
+                .or(() -> storage.snapshot().map(file -> file.snapshot().members()));
+    }
+
+    /** Returns the configuration to append after the newest one of the old log. */
+    private static Configuration following(Optional<Configuration> newest, Configuration wanted) {
+        Configuration old = newest.orElse(Configuration.NONE);
+        int level = Math.max(old.formatLevel(), wanted.formatLevel());
+        return wanted.atFormatLevel(level)
+                .with(
+                        level < FormatLevel.FOURTH
+                                ? Decisions.NONE
+                                : old.decisions().afterRestore());
     }
 
     /**
@@ -90,12 +105,11 @@ public final class ForcedConfiguration {
         }
         try (Storage storage = Storage.open(folder, options)) {
             long term = Math.max(head.term(), head.last().term());
-            EntryId entry = next(term, head.last(), configuration + options.clusterId());
+            Configuration forced = following(summary.configuration(), configuration);
+            EntryId entry = next(term, head.last(), forced + options.clusterId());
             vote(storage, entry.term());
             backup.read(block -> append(storage, block));
-            int formatLevel =
-                    summary.configuration().map(Configuration::formatLevel).orElse(FormatLevel.FIRST);
-            append(storage, entry, configuration.atFormatLevel(formatLevel));
+            append(storage, entry, forced);
             return entry;
         }
     }
@@ -145,6 +159,7 @@ public final class ForcedConfiguration {
         long time = last.index() < storage.log().firstIndex()
                 ? storage.snapshot().map(file -> file.snapshot().time()).orElse(0L)
                 : storage.log().read(last.index(), last.index(), 1).timeAt(last.index());
+        storage.recordFormatLevel(configuration.formatLevel());
         append(storage, Entries.of(new LogEntry(id, time, new Payload.Reconfigure(configuration))));
         storage.log().seal();
     }

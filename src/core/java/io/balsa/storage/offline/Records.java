@@ -42,11 +42,19 @@ final class Records {
         this.file = file;
     }
 
-    /** Starts writing a file. Removes its old content. */
-    static Records begin(String name, Disk.File file) throws IOException {
-        file.truncate(0);
-        file.write(ByteBuffer.allocate(START).putInt(MAGIC).putInt(VERSION).flip(), 0);
-        return new Records(name, file);
+    /** Returns the bytes before the first record. */
+    static byte[] start() {
+        return ByteBuffer.allocate(START).putInt(MAGIC).putInt(VERSION).array();
+    }
+
+    /** Returns the bytes of the record with this number. */
+    static byte[] encode(int number, byte kind, byte[] content) {
+        ByteBuffer out = ByteBuffer.allocate(HEAD + content.length);
+        return out.put(kind)
+                .putInt(content.length)
+                .putInt(checksum(number, kind, content))
+                .put(content)
+                .array();
     }
 
     /**
@@ -71,17 +79,9 @@ final class Records {
         return new Records(name, file);
     }
 
-    /** Returns the position up to which the file was written or read. */
+    /** Returns the position up to which the file was read. */
     long at() {
         return at;
-    }
-
-    void write(byte kind, byte[] content) throws IOException {
-        ByteBuffer out = ByteBuffer.allocate(HEAD + content.length);
-        out.put(kind).putInt(content.length).putInt(checksum(kind, content)).put(content);
-        file.write(out.flip(), at);
-        at += out.limit();
-        number++;
     }
 
     /**
@@ -96,7 +96,7 @@ final class Records {
         ByteBuffer content = ByteBuffer.allocate(length);
         file.readFully(content, at + HEAD);
         byte kind = head.get(0);
-        check(checksum(kind, content.array()) == head.getInt(5), "the checksum of a record does not match");
+        check(checksum(number, kind, content.array()) == head.getInt(5), "the checksum of a record does not match");
         at += HEAD + length;
         number++;
         return new Part(kind, content.array());
@@ -111,7 +111,7 @@ final class Records {
         }
     }
 
-    private int checksum(byte kind, byte[] content) {
+    private static int checksum(int number, byte kind, byte[] content) {
         CRC32C crc = new CRC32C();
         ByteBuffer head = ByteBuffer.allocate(HEAD);
         crc.update(head.putInt(number).put(kind).putInt(content.length).flip());

@@ -4,6 +4,8 @@
  * <p>They use the same recovery code as a server, so both agree on what is damaged: {@link io.balsa.storage.Storage}
  * opens the folder, but over a {@link io.balsa.storage.offline.CopyOnWriteDisk}, which keeps every change in memory.
  * Start with {@link io.balsa.storage.offline.FolderCheck}.
+ *
+ * <p>{@link io.balsa.storage.offline.BackupStream} produces every backup, also that of a running server.
  */
 @InternalApi
 package io.balsa.storage.offline;

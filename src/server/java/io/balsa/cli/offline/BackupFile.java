@@ -40,7 +40,7 @@ final class BackupFile {
      */
     static Backup toRead(Path path) {
         if (!Files.exists(path)) {
-            throw usage("there is no file " + path, "client.sh backup save --data DIR " + path + " makes one");
+            throw usage("there is no file " + path, "client.sh backup save " + path + " makes one");
         }
         if (!Files.isRegularFile(path)) {
             throw usage(path + NO_FILE, "a backup is read more than once: write it to a file first");

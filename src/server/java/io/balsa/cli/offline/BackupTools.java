@@ -5,6 +5,7 @@ import io.balsa.config.NodeConfig;
 import io.balsa.config.Settings;
 import io.balsa.model.Configuration;
 import io.balsa.model.EntryId;
+import io.balsa.model.FormatLevel;
 import io.balsa.model.NodeId;
 import io.balsa.show.Answer;
 import io.balsa.show.Console;
@@ -20,15 +21,16 @@ import java.security.SecureRandom;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeSet;
+import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The verbs {@code backup save}, {@code inspect} and {@code restore}. A backup is the log of a node in one file. */
 @Command(
         name = "backup",
-        description = "Saves the log of a stopped node in one file, or restores it.",
+        description = "Saves a running cluster or a stopped node in one file, or restores it.",
         subcommands = {BackupTools.Save.class, BackupTools.Inspect.class, BackupTools.Restore.class})
 public final class BackupTools {
     private static final int SEGMENT_BYTES = 16 << 20;
@@ -37,24 +39,33 @@ public final class BackupTools {
     @Command(
             name = "save",
             description = {
-                "Writes the whole log of a stopped node, with the snapshot before it, into one file with checksums."
-                        + " Changes nothing in the data folder.",
-                "The file gets its name only after it is synced. A torn tail is left out."
+                "Writes a snapshot and the log after it into one file with checksums. The file gets its name only"
+                        + " after it is synced and checked.",
+                "Without --data, downloads them from the leader while clients go on writing; the file has every write"
+                        + " that was acknowledged before. With --data, reads the folder of a stopped node and changes"
+                        + " nothing in it; a torn tail is left out."
             })
     public static final class Save extends OfflineVerb {
         @Parameters(paramLabel = "FILE")
         private Path file;
 
-        @Mixin
+        @ArgGroup(exclusive = false)
         private DataOption data;
 
         @Override
         void run(Console console) {
             Backup backup = BackupFile.toWrite(file);
+            console.print(answer(file, data == null ? download(backup, (BackupSource) console) : copy(backup)));
+        }
+
+        private static Backup.Summary download(Backup backup, BackupSource cluster) {
+            return cluster.downloadBackup(backup::save);
+        }
+
+        private Backup.Summary copy(Backup backup) {
             try (FolderCheck source = FolderCheck.of(data.disk())) {
-                backup.save(source);
+                return backup.save(source);
             }
-            console.print(answer(file, read(backup)));
         }
     }
 
@@ -77,7 +88,8 @@ public final class BackupTools {
                 "Creates the data folder for a node of a new cluster from a backup.",
                 "The members are those of --peers, else of raft.peers in --config, else those of the backup. If"
                         + " there are several, restore all of them from the same file, with the same members,"
-                        + " before you start any; or restore one, start it, and add the others to it."
+                        + " before you start any; or restore one, start it, and add the others to it.",
+                "The new cluster ends all sessions with their locks, and grants larger fences than the old one."
             })
     public static final class Restore extends OfflineVerb {
         @Parameters(paramLabel = "FILE")
@@ -117,7 +129,7 @@ public final class BackupTools {
             Backup.Summary summary = read(backup);
             requireNewClusterId(summary.head().cluster());
             NodeId self = self();
-            Configuration members = members(console, summary);
+            Configuration members = members(console, summary).atFormatLevel(formatLevel(console));
             if (!members.members().containsKey(self) || clusterId.isBlank()) {
                 throw usage(
                         node + " is not among the members " + members.members().keySet());
@@ -157,6 +169,13 @@ public final class BackupTools {
             }
         }
 
+        /** Returns the level that the new cluster begins with at least. A new generation needs level 4. */
+        private static int formatLevel(Console console) {
+            return console.configuration()
+                    .map(file -> Recover.formatLevel(NodeConfig.load(file).settings(), console))
+                    .orElse(FormatLevel.FOURTH);
+        }
+
         private Configuration members(Console console, Backup.Summary summary) {
             if (peers != null) {
                 return peers;
@@ -164,6 +183,8 @@ public final class BackupTools {
             Optional<Path> file = console.configuration();
             if (file.isEmpty()) {
                 return summary.configuration()
+                        .map(Configuration::completed)
+                        .map(old -> new Configuration(old.members(), old.voters(), new TreeSet<>())) // new disks
                         .orElseThrow(() -> usage("the backup holds no configuration; name the members with --peers"));
             }
             NodeConfig config = NodeConfig.load(file.get());
@@ -193,7 +214,7 @@ public final class BackupTools {
             throw new OfflineFailure(
                     Kind.CORRUPT,
                     damaged.getMessage(),
-                    "use another backup, or make one of a stopped node: client.sh backup save --data DIR FILE");
+                    "use another backup, or make a new one: client.sh backup save FILE");
         }
     }
 

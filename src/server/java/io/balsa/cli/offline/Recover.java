@@ -5,6 +5,7 @@ import io.balsa.config.NodeConfig;
 import io.balsa.config.Settings;
 import io.balsa.model.Configuration;
 import io.balsa.model.EntryId;
+import io.balsa.model.FormatLevel;
 import io.balsa.show.Answer;
 import io.balsa.show.Console;
 import io.balsa.show.Table;
@@ -61,7 +62,8 @@ public final class Recover extends OfflineVerb {
         boolean writes = accepted && !dryRun;
         json.put("changed", writes);
         if (writes) {
-            EntryId entry = ForcedConfiguration.recover(disk, options, settings.bootstrap());
+            Configuration members = settings.bootstrap().atFormatLevel(formatLevel(settings, console));
+            EntryId entry = ForcedConfiguration.recover(disk, options, members);
             json.put("entry", entry.index());
             json.put("entryTerm", entry.term());
             table.row("done", "the new members are entry " + entry);
@@ -73,6 +75,17 @@ public final class Recover extends OfflineVerb {
                     "nothing was changed: this can lose commands that a majority had acknowledged",
                     "--i-accept-data-loss makes the change; --dry-run only shows it");
         }
+    }
+
+    /** Returns the level that a forced configuration has at least: that of generations, unless the settings forbid it. */
+    static int formatLevel(Settings settings, Console console) {
+        if (settings.membership().formatLevel() >= FormatLevel.FOURTH) {
+            return FormatLevel.FOURTH;
+        }
+        console.output()
+                .remark(
+                        "raft.format-level is below 4, so older data begins no new generation, and its fences may repeat");
+        return FormatLevel.FIRST;
     }
 
     private static StorageOptions options(Settings settings) {
@@ -108,6 +121,7 @@ public final class Recover extends OfflineVerb {
                         found.tornTail().map(tail -> "cut at " + tail.file()).orElse("none"))
                 .row("members before", words(before))
                 .row("members after", words(after))
+                .row("ended", "all sessions with their locks, from format level 4 on")
                 .row("forgotten", "the disks of " + forgotten);
     }
 

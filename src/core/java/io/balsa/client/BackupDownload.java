@@ -1,0 +1,118 @@
+package io.balsa.client;
+
+import io.balsa.client.delivery.Outcome;
+import io.balsa.protocol.AdminRequest;
+import io.balsa.protocol.Target;
+import io.balsa.protocol.reply.AdminReply;
+import io.balsa.protocol.reply.Alarm;
+import io.balsa.threads.TimerThread;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ThreadLocalRandom;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.annotation.InternalApi;
+
+/**
+ * Fetches a backup of a running cluster from its leader, one piece at a time. The pieces in their order are the file.
+ * It has every command that was acknowledged before the first piece was requested, and only committed ones.
+ *
+ * <p>After each piece the download pauses three times as long as the piece took. So it slows down when the leader is
+ * busy, and leaves most of the time to the clients.
+ */
+@InternalApi
+public final class BackupDownload {
+    private static final int PAUSE_FACTOR = 3;
+    private static final long SHORTEST_PAUSE = Duration.ofMillis(4).toNanos();
+    private static final long LONGEST_PAUSE = Duration.ofMillis(200).toNanos();
+
+    /** The leader may commit an entry before its own disk has it. This many empty pieces take at least ten seconds. */
+    private static final int MOST_EMPTY = 50;
+
+    private final NodeAdmin nodes;
+    private final String address;
+    private final long id = ThreadLocalRandom.current().nextLong();
+    private long piece;
+    private long pause;
+    private int emptyInARow;
+    private volatile boolean complete;
+
+    /** The request for a piece, whose answer needs the connection for large messages. */
+    record Question(long backup, long piece) implements RaftClient.AskServer.Question {
+        @Override
+        public AdminRequest of(Target target, long request, ActorRef<AdminReply> replyTo) {
+            return new AdminRequest.GetBackup(target, request, replyTo, backup, piece);
+        }
+    }
+
+    /**
+     * Prepares a download, and sends nothing yet.
+     *
+     * @throws RefusedException when the leader's version cannot send a backup
+     * @throws UnavailableException when the leader's replica is suspended
+     */
+    public BackupDownload(NodeAdmin nodes, AdminReply.Status leader, String address) {
+        if (leader.replica().isEmpty()) {
+            throw new RefusedException(
+                    Outcome.Refusal.UNSUPPORTED,
+                    "the leader " + leader.node()
+                            + " is too old to send a backup: upgrade it, or stop a follower and use"
+                            + " client.sh backup save FILE --data DIR");
+        }
+        requireSound(leader);
+        this.nodes = nodes;
+        this.address = address;
+    }
+
+    /** Returns whether {@link #next} has returned the last piece. */
+    public boolean isComplete() {
+        return complete;
+    }
+
+    /**
+     * Returns the next piece, which may be empty. Call it again only after its stage has completed. The stage fails with
+     * an {@link UnavailableException} when the backup cannot be completed.
+     */
+    public CompletionStage<byte[]> next() {
+        return TimerThread.pause(Duration.ofNanos(pause)).thenCompose(later -> {
+            long begin = System.nanoTime();
+            return nodes.backup(address, id, piece++).thenCompose(answer -> take(answer, System.nanoTime() - begin));
+        });
+    }
+
+    private CompletionStage<byte[]> take(AdminReply.BackupPiece answer, long took) {
+        if (answer.refusal().isPresent()) {
+            throw new UnavailableException(answer.refusal().get());
+        }
+        emptyInARow = answer.bytes().length == 0 ? emptyInARow + 1 : 0;
+        if (emptyInARow > MOST_EMPTY) {
+            throw new UnavailableException(
+                    "the leader's disk lacks committed entries: check that it has room, or transfer the leadership");
+        }
+        pause = emptyInARow > 0
+                ? LONGEST_PAUSE
+                : Math.max(SHORTEST_PAUSE, Math.min(PAUSE_FACTOR * took, LONGEST_PAUSE));
+        if (!answer.last()) {
+            return CompletableFuture.completedFuture(answer.bytes());
+        }
+        // A comparison of the replicas may have found the source wrong meanwhile.
+        return nodes.status(address).thenApply(source -> {
+            requireSound(source);
+            complete = true;
+            return answer.bytes();
+        });
+    }
+
+    private static void requireSound(AdminReply.Status source) {
+        if (source.alarms().stream().anyMatch(alarm -> alarm.name().equals(Alarm.REPLICA_SUSPENDED))) {
+            throw new UnavailableException(
+                    "the state of " + source.node() + " differs from that of the other nodes, so it is no source for a"
+                            + " backup: try again when another node leads");
+        }
+    }
+
+    /** Lets the leader free the files of this backup. The stage never fails: the leader frees them later by itself. */
+    public CompletionStage<Void> release() {
+        return nodes.backup(address, id, AdminRequest.GetBackup.CANCEL).handle((answer, failure) -> null);
+    }
+}

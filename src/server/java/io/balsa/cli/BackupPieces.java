@@ -1,0 +1,50 @@
+package io.balsa.cli;
+
+import io.balsa.client.BackupDownload;
+import io.balsa.client.RefusedException;
+import io.balsa.client.UnavailableException;
+import io.balsa.show.ClusterView;
+import java.util.Iterator;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** The pieces of a running cluster's backup, for a verb that waits for each. */
+record BackupPieces(BackupDownload download) implements Iterator<byte[]> {
+    /**
+     * Passes the pieces to a receiver, and then lets the leader free its files.
+     *
+     * @throws Failure when the backup cannot be completed
+     */
+    static <T> T of(Cluster cluster, Function<Iterator<byte[]>, T> receiver) {
+        BackupDownload download = prepare(cluster);
+        try {
+            return receiver.apply(new BackupPieces(download));
+        } finally {
+            download.release().toCompletableFuture().join();
+        }
+    }
+
+    private static BackupDownload prepare(Cluster cluster) {
+        ClusterView view = cluster.view();
+        Supplier<Failure> noLeader = () ->
+                Failure.unavailable(view.whyNoLeader()).alsoHinting("without a leader, stop a node and add --data DIR");
+        try {
+            return new BackupDownload(
+                    cluster.nodes(),
+                    view.leading().orElseThrow(noLeader),
+                    view.leaderAddress().orElseThrow(noLeader));
+        } catch (RefusedException | UnavailableException refused) {
+            throw Failure.of(refused).withHint("client.sh diagnose shows the versions and alarms of the nodes");
+        }
+    }
+
+    @Override
+    public boolean hasNext() {
+        return !download.isComplete();
+    }
+
+    @Override
+    public byte[] next() {
+        return Verb.await(download.next());
+    }
+}

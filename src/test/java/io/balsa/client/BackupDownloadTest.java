@@ -1,0 +1,63 @@
+package io.balsa.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.balsa.model.EntryId;
+import io.balsa.protocol.reply.AdminReply;
+import io.balsa.protocol.reply.Alarm;
+import io.balsa.protocol.reply.Digests;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** Which leaders are no source for a backup. */
+final class BackupDownloadTest {
+    private final NodeAdmin nodes = new ConnectionNodeAdmin(null);
+
+    @Test
+    void anOlderLeaderIsNotAsked() {
+        assertThatThrownBy(() -> new BackupDownload(nodes, leader(Optional.empty()), "a1"))
+                .isInstanceOf(RefusedException.class)
+                .hasMessageContainingAll("too old", "--data");
+    }
+
+    @Test
+    void aSuspendedReplicaIsNoSourceButAPoisonedOneIs() {
+        assertThatThrownBy(() -> new BackupDownload(nodes, leaderWith(Alarm.REPLICA_SUSPENDED), "a1"))
+                .isInstanceOf(UnavailableException.class)
+                .hasMessageContaining("differs");
+        assertThat(new BackupDownload(nodes, leaderWith(Alarm.POISON_COMMAND), "a1").isComplete())
+                .isFalse();
+    }
+
+    private static AdminReply.Status leaderWith(String alarm) {
+        List<Alarm> alarms = List.of(new Alarm(alarm, true, "", ""));
+        return leader(Optional.of(new AdminReply.Replica(0, 0, 0, 0, Digests.NONE, 0, 0, false, alarms)));
+    }
+
+    private static AdminReply.Status leader(Optional<AdminReply.Replica> replica) {
+        EntryId end = new EntryId(1, 1);
+        Optional<String> self = Optional.of("n1");
+        return new AdminReply.Status(
+                1,
+                "demo",
+                "main",
+                "n1",
+                "Leader",
+                1,
+                self,
+                self,
+                true,
+                end,
+                end,
+                1,
+                1,
+                1,
+                0,
+                "ok",
+                List.of(),
+                Optional.empty(),
+                replica);
+    }
+}

@@ -1,0 +1,237 @@
+package io.balsa.it.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.balsa.cli.InProcessClient;
+import io.balsa.client.Connection;
+import io.balsa.client.LogGapException;
+import io.balsa.client.LogSubscription;
+import io.balsa.coordination.Coordination;
+import io.balsa.it.fixture.HttpNodes;
+import io.balsa.it.fixture.HttpNodes.Answer;
+import io.balsa.it.fixture.Shell;
+import io.balsa.it.fixture.Waiting;
+import io.balsa.model.PeerAddress;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the runbooks for backup, restore and the loss of a majority, with the commands of {@code operations.md}. */
+@Tag("long")
+final class BackupRunbookIT {
+    private static final String KEYS = "/api/v1/kv";
+    private static final Duration LIMIT = Duration.ofSeconds(30);
+
+    @TempDir
+    private Path folder;
+
+    private HttpNodes nodes;
+    private final AtomicLong acknowledged = new AtomicLong();
+    private final AtomicBoolean writing = new AtomicBoolean(true);
+
+    @BeforeEach
+    void start() throws Exception {
+        nodes = new HttpNodes(folder.resolve("old"), 3, Map.of("raft.client.timeout", "1 m"));
+        startAll();
+        nodes.awaitNewestFormats();
+    }
+
+    @AfterEach
+    void stop() {
+        writing.set(false);
+        nodes.close();
+    }
+
+    @Test
+    void backupsUnderLoadAreRestoredInNewGenerations() throws Exception {
+        nodes.put(1, KEYS + "/large", "v".repeat(700_000));
+        nodes.post(1, "/api/v1/snapshot", "");
+        long saved = saveBothWaysUnderLoad();
+        long fence = holdLock();
+        Answer position = nodes.get(1, KEYS + "/count");
+
+        for (String file : List.of("shop.backup", "shop.backup", "download.tmp")) {
+            restore(file, "shop-" + fence);
+
+            assertThat(Long.parseLong(nodes.get(2, KEYS + "/count").text())).isGreaterThanOrEqualTo(saved);
+            assertThat(nodes.get(2, KEYS + "/large").body()).hasSize(700_000);
+            long before = fence;
+            fence = holdLock();
+            assertThat(fence).isGreaterThan(before).isLessThan(1L << 53);
+            position = assertGapAfter(position);
+        }
+    }
+
+    @Test
+    void recoverBeginsAGenerationForClientsThatKeepRunning() throws Exception {
+        try (Connection client = Connection.open(nodes.address(1), nodes.address(2), nodes.address(3));
+                Coordination coordination = Coordination.of(client, Duration.ofMinutes(5))) {
+            Map<String, Optional<String>> seen = new ConcurrentHashMap<>();
+            coordination.map("m").watchAll(change -> seen.put(change.key(), change.value()));
+            LogSubscription log = client.subscribe(1);
+            Waiting.join(log.next(LIMIT));
+            nodes.stop(1);
+            coordination.map("m").put("lost", "v");
+            long fence = coordination.lock("job").acquire(LIMIT).fence();
+            Waiting.await("the watch has the write", () -> seen.containsKey("lost"));
+
+            recoverFirstNode();
+
+            assertThat(holdLock()).isGreaterThan(fence).isGreaterThan(1L << 50);
+            Waiting.await("the watch learns of the loss", () -> seen.get("lost").isEmpty());
+            assertThatThrownBy(
+                            () -> Waiting.await("the subscription fails", () -> Waiting.join(log.next(LIMIT)) == null))
+                    .hasStackTraceContaining("LogGapException");
+        }
+    }
+
+    /** Returns the count that was acknowledged before both backups. A lock is held in both. */
+    private long saveBothWaysUnderLoad() throws Exception {
+        FutureTask<Void> load = new FutureTask<>(() -> {
+            while (writing.get()) {
+                assertThat(nodes.put(3, KEYS + "/count", Long.toString(acknowledged.get() + 1))
+                                .status())
+                        .isLessThan(300);
+                acknowledged.incrementAndGet();
+            }
+            return null;
+        });
+        new Thread(load, "load").start();
+        holdLock("held");
+        Waiting.await("writes go on", () -> acknowledged.get() > 20);
+        long saved = acknowledged.get();
+        run(fromPage("save shop.backup\n"), "--endpoints", endpoint(1));
+        Answer download = nodes.get(2, "/api/v1/backup");
+        assertThat(download.status()).isEqualTo(200);
+        Files.write(folder.resolve("download.tmp"), download.body());
+        run(fromPage("inspect download.tmp"));
+        Waiting.await("writes that the backups lack", () -> acknowledged.get() > saved + 40);
+        writing.set(false);
+        load.get(LIMIT.toSeconds(), TimeUnit.SECONDS);
+        return saved;
+    }
+
+    private void restore(String file, String cluster) throws Exception {
+        nodes.close();
+        String data = folder.resolve(cluster).toString();
+        String peers = "node-1=" + endpoint(1) + ",node-2=" + endpoint(2) + ",node-3=" + endpoint(3);
+        for (int node = 1; node <= 3; node++) {
+            run(fromPage("restore shop.backup")
+                    .replace("shop.backup", file)
+                    .replace("shop-2", cluster)
+                    .replace("--data restored --node node-1", "--data " + data + " --node node-" + node)
+                    .replaceFirst("--peers \\S+", "--peers " + peers));
+        }
+        nodes.set("raft.cluster-id", cluster);
+        nodes.set("raft.data-dir", data);
+        startAll();
+        assertThat(nodes.get(1, "/api/v1/locks/held").json().get("fence").asLong())
+                .as("the lock of the backup")
+                .isZero();
+    }
+
+    private void recoverFirstNode() throws Exception {
+        nodes.close();
+        Path conf = Files.writeString(
+                folder.resolve("node-1.conf"),
+                "raft { cluster-id = http, node-id = node-1, peers.node-1 = \"" + nodes.address(1) + "\" }");
+        run(
+                "recover --i-accept-data-loss",
+                "--config",
+                conf.toString(),
+                "--data",
+                folder.resolve("old/node-1/main").toString());
+        nodes.start(1);
+        nodes.awaitReady(1);
+    }
+
+    /** Lets the log grow past a position of an earlier generation, and returns one of the present generation. */
+    private Answer assertGapAfter(Answer position) throws Exception {
+        long index = Long.parseLong(position.header("Raft-Index"));
+        long generation = Long.parseLong(position.header("Raft-Generation"));
+        Waiting.await(
+                "the log has passed the position",
+                () -> Long.parseLong(nodes.put(1, KEYS + "/other", "v").header("Raft-Index")) > index);
+
+        assertThat(nodes.get(1, KEYS + "?after=" + index + "&generation=" + generation)
+                        .status())
+                .isEqualTo(410);
+        Answer now = nodes.get(1, KEYS + "/count?wait=5m&after=" + index + "&generation=" + generation);
+        String present = now.header("Raft-Generation");
+        assertThat(nodes.get(1, KEYS + "?after=" + index + "&generation=" + present)
+                        .status())
+                .isEqualTo(200);
+        try (Connection client = Connection.open(nodes.address(1))) {
+            assertThat(client.subscribe(index + 1).inGeneration(generation).next(LIMIT))
+                    .failsWithin(LIMIT)
+                    .withThrowableThat()
+                    .withCauseInstanceOf(LogGapException.class);
+            assertThat(Waiting.join(client.subscribe(index + 1)
+                            .inGeneration(Long.parseLong(present))
+                            .next(LIMIT)))
+                    .isNotEmpty();
+        }
+        return now;
+    }
+
+    private long holdLock() throws Exception {
+        return holdLock("job");
+    }
+
+    private long holdLock(String name) throws Exception {
+        String session = nodes.post(1, "/api/v1/sessions?ttl=10m", "")
+                .json()
+                .get("session")
+                .asText();
+        return nodes.put(1, "/api/v1/locks/" + name, "", "Idempotency-Key", session + ":1")
+                .json()
+                .get("fence")
+                .asLong();
+    }
+
+    private void startAll() throws Exception {
+        nodes.start(1, 2, 3);
+        nodes.awaitReady(1, 2, 3);
+    }
+
+    private String endpoint(int node) {
+        return PeerAddress.parse(nodes.address(node)).hostAndPort();
+    }
+
+    /** Returns the arguments of the page's line for {@code client.sh backup} that begins so. */
+    private static String fromPage(String beginning) throws IOException {
+        String page =
+                Files.readString(Path.of("src/site/markdown/operations.md")).replace("\\\n", "");
+        int start = page.indexOf("backup " + beginning);
+        assertThat(start).as(beginning).isPositive();
+        return page.substring(start, page.indexOf('\n', start));
+    }
+
+    private void run(String line, String... more) {
+        List<String> words = new ArrayList<>(List.of("--timeout", Waiting.OF_VERBS));
+        Arrays.stream(line.split(" +", -1))
+                .map(word ->
+                        word.matches(".*\\.(backup|tmp)") ? folder.resolve(word).toString() : word)
+                .forEach(words::add);
+        words.addAll(List.of(more));
+        InProcessClient.Ended ended = InProcessClient.run(Shell.HOME, words.toArray(String[]::new));
+        assertThat(ended.code()).as(ended.err()).isZero();
+    }
+}

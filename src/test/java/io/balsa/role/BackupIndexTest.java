@@ -1,0 +1,62 @@
+package io.balsa.role;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.model.EntryId;
+import io.balsa.protocol.AdminRequest;
+import io.balsa.protocol.AppendEntries;
+import io.balsa.protocol.Target;
+import io.balsa.protocol.reply.AdminReply;
+import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** A backup begins like a linearizable read, but needs no state machine. */
+final class BackupIndexTest {
+    private final ServerHarness server = new ServerHarness(3);
+    private final TestProbe<AdminReply> operator = server.kit().createTestProbe();
+
+    @AfterEach
+    void close() {
+        server.releaseMachine();
+        server.close();
+    }
+
+    @Test
+    void aFollowerBeginsNone() {
+        ask(0);
+
+        assertThat(answer().refusal().orElseThrow()).contains("does not lead");
+    }
+
+    @Test
+    void theLeaderBeginsWhenAMajorityHasConfirmedIt() {
+        server.holdMachine();
+        server.lead();
+        server.awaitDurable();
+        acknowledge(0);
+
+        ask(0);
+        ask(1);
+        assertThat(answer().refusal())
+                .as("the answer to the second request: no download has begun")
+                .isPresent();
+
+        acknowledge(Long.MAX_VALUE);
+        assertThat(answer().bytes()).isNotEmpty();
+    }
+
+    private void acknowledge(long round) {
+        long term = server.term();
+        server.tell(new AppendEntries.Response(
+                ServerHarness.voiceOf(ServerHarness.N2), term, round, true, new EntryId(2, term), 2, EntryId.NONE));
+    }
+
+    private void ask(long piece) {
+        server.tell(new AdminRequest.GetBackup(new Target("test", "main"), 1, operator.getRef(), 7, piece));
+    }
+
+    private AdminReply.BackupPiece answer() {
+        return operator.expectMessageClass(AdminReply.BackupPiece.class);
+    }
+}

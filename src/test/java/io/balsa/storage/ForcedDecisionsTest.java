@@ -1,0 +1,83 @@
+package io.balsa.storage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.model.Configuration;
+import io.balsa.model.Decisions;
+import io.balsa.model.Entries;
+import io.balsa.model.EntryId;
+import io.balsa.model.FormatLevel;
+import io.balsa.model.LogEntry;
+import io.balsa.model.NodeId;
+import io.balsa.model.Payload;
+import io.balsa.sim.SimDisk;
+import io.balsa.storage.offline.Backup;
+import io.balsa.storage.offline.FolderCheck;
+import io.balsa.storage.offline.ForcedConfiguration;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** A forced configuration keeps the decisions of the old log, and asks the first leader for a generation. */
+final class ForcedDecisionsTest {
+    private static final Configuration MEMBERS =
+            Configuration.of(Map.of(NodeId.of("node-1"), "a1", NodeId.of("node-2"), "a2"));
+    private static final Configuration FOURTH = MEMBERS.atFormatLevel(FormatLevel.FOURTH);
+    private static final Decisions OLD = new Decisions(5000, 7, false, List.of(3L, 9L));
+
+    private final SimDisk disk = new SimDisk();
+
+    @Test
+    void recoverKeepsTheDecisions() throws IOException {
+        logWith(FOURTH.with(OLD));
+
+        ForcedConfiguration.recover(disk, TestFolder.OPTIONS, MEMBERS);
+
+        assertThat(newest(disk)).isEqualTo(FOURTH.with(OLD.afterRestore()));
+    }
+
+    @Test
+    void oneBackupGivesTheSameEntryOnEveryServer() throws IOException {
+        logWith(FOURTH.with(OLD));
+        Backup backup = new Backup(new SimDisk(), "backup");
+        try (FolderCheck source = FolderCheck.of(disk)) {
+            backup.save(source);
+        }
+        SimDisk first = new SimDisk();
+        SimDisk second = new SimDisk();
+
+        assertThat(ForcedConfiguration.restore(backup, first, options("node-1"), FOURTH))
+                .isEqualTo(ForcedConfiguration.restore(backup, second, options("node-2"), FOURTH));
+        assertThat(newest(first)).isEqualTo(newest(second)).isEqualTo(FOURTH.with(OLD.afterRestore()));
+    }
+
+    @Test
+    void olderDataIsRaisedOnlyOnRequest() throws IOException {
+        logWith(MEMBERS.atFormatLevel(FormatLevel.THIRD));
+
+        ForcedConfiguration.recover(disk, TestFolder.OPTIONS, MEMBERS);
+        assertThat(newest(disk)).isEqualTo(MEMBERS.atFormatLevel(FormatLevel.THIRD));
+
+        ForcedConfiguration.recover(disk, TestFolder.OPTIONS, FOURTH);
+        assertThat(newest(disk)).isEqualTo(FOURTH.with(Decisions.NONE.afterRestore()));
+    }
+
+    private void logWith(Configuration configuration) throws IOException {
+        try (Storage storage = TestFolder.open(disk)) {
+            LogEntry entry = new LogEntry(new EntryId(1, 1), 0, new Payload.Reconfigure(configuration));
+            storage.log().append(storage.log().epoch(), List.of(Entries.of(entry)));
+            storage.log().sync();
+        }
+    }
+
+    private static StorageOptions options(String node) {
+        return new StorageOptions("new", "main", NodeId.of(node), true, TestFolder.SEGMENT, 0, node::hashCode);
+    }
+
+    private static Configuration newest(SimDisk folder) {
+        try (FolderCheck found = FolderCheck.of(folder)) {
+            return found.configuration().orElseThrow().getValue();
+        }
+    }
+}
