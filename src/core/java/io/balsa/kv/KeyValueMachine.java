@@ -1,6 +1,7 @@
 package io.balsa.kv;
 
 import io.balsa.kv.KvReply.Status;
+import io.balsa.machine.CanonicalSnapshot;
 import io.balsa.machine.FormatLevelAware;
 import io.balsa.machine.Freezable;
 import io.balsa.machine.GenerationAware;
@@ -32,6 +33,7 @@ public final class KeyValueMachine
                 SessionMachine,
                 Watchable,
                 Freezable,
+                CanonicalSnapshot,
                 FormatLevelAware,
                 NewestIndexAware,
                 GenerationAware {

@@ -10,6 +10,7 @@ import io.balsa.lock.LockQuery.Await;
 import io.balsa.lock.LockQuery.Find;
 import io.balsa.lock.LockQuery.Get;
 import io.balsa.lock.LockReply.Status;
+import io.balsa.machine.CanonicalSnapshot;
 import io.balsa.machine.Freezable;
 import io.balsa.machine.GenerationAware;
 import io.balsa.machine.SessionMachine;
@@ -29,7 +30,7 @@ import java.util.function.Consumer;
  * MALFORMED}, and the same one on every server. What a session holds ends with the session; nothing else expires.
  */
 @LowLevel
-public final class LockMachine implements SessionMachine, Watchable, Freezable, GenerationAware {
+public final class LockMachine implements SessionMachine, Watchable, Freezable, CanonicalSnapshot, GenerationAware {
     private final NameChanges changes = new NameChanges();
     private LockTable table = new LockTable(changes);
 
