@@ -12,6 +12,7 @@ import io.balsa.lock.LockQuery.Get;
 import io.balsa.lock.LockReply.Status;
 import io.balsa.machine.CanonicalSnapshot;
 import io.balsa.machine.Freezable;
+import io.balsa.machine.GenerationAware;
 import io.balsa.machine.Holdings;
 import io.balsa.machine.SessionMachine;
 import io.balsa.machine.Sized;
@@ -35,7 +36,7 @@ import org.apache.pekko.annotation.InternalApi;
  * MALFORMED}, and the same one on every server. What a session holds ends with the session; nothing else expires.
  */
 @LowLevel
-public final class LockMachine implements SessionMachine, Watchable, Freezable, CanonicalSnapshot, Sized, Holdings {
+public final class LockMachine implements SessionMachine, Watchable, Freezable, CanonicalSnapshot, GenerationAware, Sized, Holdings {
     private final NameChanges changes = new NameChanges();
     private LockTable table = new LockTable(changes);
 
@@ -46,6 +47,11 @@ public final class LockMachine implements SessionMachine, Watchable, Freezable, 
         } catch (LockFormatException e) {
             return LockReply.of(Status.MALFORMED).encode();
         }
+    }
+
+    @Override
+    public void generation(long generation, long index) {
+        table.continueAbove(generation);
     }
 
     @Override
