@@ -20,6 +20,7 @@ import io.balsa.protocol.LogRead;
 import io.balsa.protocol.RaftMessage;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.link.Link;
+import io.balsa.protocol.reply.AdminReply;
 import io.balsa.role.membership.MemberStatus;
 import io.balsa.role.read.StateAge;
 import io.balsa.role.read.VoterLease;
@@ -210,6 +211,11 @@ final class Node implements Observer.Inspection {
     @Override
     public int openQueries() {
         return queries().count();
+    }
+
+    @Override
+    public AdminReply.Replica replicaStatus() {
+        return replica.status();
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.balsa.role;
 import io.balsa.model.Configuration;
 import io.balsa.model.EntryId;
 import io.balsa.model.NodeId;
+import io.balsa.protocol.reply.AdminReply;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.apache.pekko.annotation.InternalApi;
@@ -58,6 +59,9 @@ public interface Observer {
 
         /** The number of queries that were accepted and not answered yet. */
         int openQueries();
+
+        /** What the server tells operators about its copy of the state. */
+        AdminReply.Replica replicaStatus();
     }
 
     /** The state of a leader. Only the server's thread may read it. */

@@ -100,7 +100,9 @@ final class ReplicaUpkeep {
             return false;
         }
         return node.log().last().index() > verifyIndex
-                || others.values().stream().anyMatch(other -> other.digests().index() < verifyIndex);
+                || others.values().stream()
+                        .anyMatch(other -> other.appliedIndex() >= verifyIndex
+                                && other.digests().index() < verifyIndex);
     }
 
     private boolean mayCompare() {

@@ -2,6 +2,7 @@ package io.balsa.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.sim.RunReduction.Disturbance;
 import java.time.Duration;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
@@ -10,6 +11,9 @@ import org.junit.jupiter.api.Test;
 /** Seeds that once failed. */
 @Tag("long")
 final class KeptSeedsTest {
+    /** These seeds failed in clusters that did not compare their replicas. */
+    private static final Set<Disturbance> AS_FOUND = Set.of(Disturbance.COMPARISONS);
+
     /**
      * A leader that was paused gets acknowledgements of entries that the follower has dropped since, for the next
      * leader.
@@ -76,13 +80,13 @@ final class KeptSeedsTest {
     }
 
     private static RunPlan ofSomeSeconds(long seed) {
-        return RunPlan.of(seed, FaultProfile.ALL, new RunReduction(Set.of(), Set.of(), Duration.ofMillis(3500)));
+        return RunPlan.of(seed, FaultProfile.ALL, new RunReduction(Set.of(), AS_FOUND, Duration.ofMillis(3500)));
     }
 
     /** A leader hands over while a joint configuration is committed and the new one is not in its log yet. */
     @Test
     void aLeaderMayEndInTheMiddleOfAChange() {
-        RunReduction sixSeconds = new RunReduction(Set.of(), Set.of(), Duration.ofSeconds(6));
+        RunReduction sixSeconds = new RunReduction(Set.of(), AS_FOUND, Duration.ofSeconds(6));
         assertThat(Seeds.run(RunPlan.of(200440, FaultProfile.MEMBERS, sixSeconds))
                         .hash())
                 .isNotZero();

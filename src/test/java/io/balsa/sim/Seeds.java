@@ -48,6 +48,7 @@ final class Seeds {
 
         System.out.println("simulator: " + total + " violations=0");
         assertThat(total.get("committed")).isPositive();
+        assertThat(total.get("agreements")).isPositive();
         if (!FEW) {
             assertThat(MinimumCounts.below(total, profile))
                     .as("happened too seldom")

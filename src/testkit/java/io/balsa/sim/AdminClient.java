@@ -53,6 +53,20 @@ final class AdminClient {
         return request;
     }
 
+    /** Asks a server to replace its state by the leader's; returns the number of the request. */
+    long refill(SimServer server) {
+        long request = ++requests;
+        send(server, new AdminRequest.Refill(ClientEndpoint.TARGET, request, replyTo.get(server.id())));
+        return request;
+    }
+
+    /** Asks a server to have a command skipped, if it leads; returns the number of the request. */
+    long skip(SimServer server, long index) {
+        long request = ++requests;
+        send(server, new AdminRequest.Skip(ClientEndpoint.TARGET, request, replyTo.get(server.id()), index));
+        return request;
+    }
+
     private void send(SimServer server, RaftMessage message) {
         environment
                 .network()

@@ -33,6 +33,7 @@ final class FaultRun {
     private final Cluster cluster;
     private final ClientPopulation clientPopulation;
     private final FaultInjector faultInjector;
+    private final ReplicaOperator replicaOperator;
     private final ClientHistory clientHistory = new ClientHistory();
     private final EventCounts counts = new EventCounts();
 
@@ -51,6 +52,8 @@ final class FaultRun {
         environment.network().addTap(new DuplicateRecorder());
         clientPopulation = new ClientPopulation(cluster, clientHistory, plan.runConditions());
         faultInjector = new FaultInjector(cluster, plan, clientPopulation, counts);
+        replicaOperator = new ReplicaOperator(cluster, plan);
+        replicaOperator.configure();
     }
 
     /** Records in the history of the clients which commands the network delivers twice. */
@@ -105,10 +108,11 @@ final class FaultRun {
                 plan.runConditions().driftingClocks() || plan.runConditions().contestedLeases() ? DRIFT : 0);
         cluster.boot();
         if (plan.runConditions().locks()) {
-            await(() -> formatLevel() == FormatLevel.NEWEST, "all servers use the newest formats");
+            await(() -> formatLevel() >= FormatLevel.THIRD, "all servers use the formats of locks");
         }
         clientPopulation.start();
         faultInjector.begin();
+        replicaOperator.begin();
         cluster.runFor(plan.reduction().span());
         faultInjector.end();
         cluster.runFor(TEN_ELECTION_TIMEOUTS);
@@ -116,6 +120,7 @@ final class FaultRun {
         await(faultInjector.membershipFaults()::isDone, "every server that lost its disk is known by its new one");
         clientPopulation.close();
         await(clientPopulation::isIdle, "every client gets its answer");
+        awaitComparison();
         await(cluster.clusterState()::isSettled, "all logs are equal");
         checkStates();
         checkNonMembersDisturbNoMember();
@@ -133,6 +138,14 @@ final class FaultRun {
         cluster.runFor(TEN_ELECTION_TIMEOUTS);
         awaitWithin(LONGEST_TRANSFER, cluster.clusterState()::hasLeader, "a leader still");
         require(cluster.term(cluster.leader()) <= term + 1, "no further election after term " + term);
+    }
+
+    private void awaitComparison() {
+        await(
+                () -> !replicaOperator.expectsComparison() || replicaOperator.haveAllAgreed(),
+                "all members compare their last state");
+        counts.add("comparedClusters", replicaOperator.expectsComparison() ? 1 : 0);
+        cluster.safety().replicaChecks().count(counts);
     }
 
     private List<SimServer> running() {

@@ -61,6 +61,10 @@ final class MinimumCounts {
             Map.entry("disksLost", 15L),
             Map.entry("changesMade", 30L),
             Map.entry("changesRefused", 20L),
+            Map.entry("comparedClusters", 70L),
+            Map.entry("equalDigests", 4000L),
+            Map.entry("agreements", 5000L),
+            Map.entry("refills", 15L),
             Map.entry("dedupeHits", 1000L));
 
     private static final Map<String, Long> WITH_LOCKS = Map.ofEntries(
@@ -69,6 +73,8 @@ final class MinimumCounts {
             Map.entry("elections", 130L),
             Map.entry("snapshots", 2500L),
             Map.entry("installed", 40L),
+            Map.entry("comparedClusters", 70L),
+            Map.entry("equalDigests", 4000L),
             Map.entry("grants", 1500L),
             Map.entry("fromQueue", 1200L),
             Map.entry("afterLoss", 100L),

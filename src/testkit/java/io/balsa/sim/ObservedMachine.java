@@ -1,21 +1,27 @@
 package io.balsa.sim;
 
+import io.balsa.machine.CanonicalSnapshot;
 import io.balsa.machine.FormatLevelAware;
 import io.balsa.machine.Freezable;
 import io.balsa.machine.GenerationAware;
+import io.balsa.machine.Holdings;
 import io.balsa.machine.NewestIndexAware;
 import io.balsa.machine.SessionMachine;
+import io.balsa.machine.Sized;
 import io.balsa.machine.StateMachine;
 import io.balsa.machine.Watchable;
+import io.balsa.model.Holding;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** Passes everything on to a state machine of production, and lets an observer see each step that changes its state. */
-final class ObservedMachine<M extends SessionMachine & Watchable & Freezable>
-        implements SessionMachine, Watchable, Freezable, FormatLevelAware, GenerationAware, NewestIndexAware {
+final class ObservedMachine<M extends SessionMachine & Watchable & Freezable & CanonicalSnapshot & Sized & Holdings>
+        implements SessionMachine, Watchable, Freezable, CanonicalSnapshot, Sized, Holdings, FormatLevelAware, GenerationAware, NewestIndexAware {
     private final M machine;
     private final Observer observer;
 
@@ -71,6 +77,31 @@ final class ObservedMachine<M extends SessionMachine & Watchable & Freezable>
     @Override
     public boolean isHolder(long session) {
         return machine.isHolder(session);
+    }
+
+    @Override
+    public Set<Long> holders() {
+        return machine.holders();
+    }
+
+    @Override
+    public boolean mayHold(long session, byte[] command) {
+        return machine.mayHold(session, command);
+    }
+
+    @Override
+    public Stream<Holding> heldBy(long session) {
+        return machine.heldBy(session);
+    }
+
+    @Override
+    public long usedBytes() {
+        return machine.usedBytes();
+    }
+
+    @Override
+    public boolean mayGrow(long session, byte[] command) {
+        return machine.mayGrow(session, command);
     }
 
     @Override

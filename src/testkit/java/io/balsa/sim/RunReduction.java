@@ -44,7 +44,9 @@ record RunReduction(Set<Integer> without, Set<Disturbance> calm, Duration span) 
         /** Conditions are as hard on leases as allowed. */
         CONTESTED_LEASES,
         /** Some servers are preferred as leaders. */
-        PREFERENCES
+        PREFERENCES,
+        /** Servers are upgraded, their replicas are compared, and operators refill some. */
+        COMPARISONS
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.balsa.sim;
 
+import io.balsa.machine.PoisonCommandException;
 import io.balsa.model.Configuration;
 import io.balsa.model.EntryId;
 import io.balsa.model.NodeId;
@@ -16,6 +17,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -41,6 +43,8 @@ final class SafetyChecks implements SimServer.Watcher {
     private Optional<Violation> firstViolation = Optional.empty();
     private final Map<NodeId, Long> snapshotsSeen = new TreeMap<>();
     private Runnable otherChecks = () -> {};
+    private final ReplicaChecks replicaChecks = new ReplicaChecks();
+    private Optional<Consumer<SimServer>> afterPoison = Optional.empty();
     private boolean scriptedPeers;
     private long elections;
     private long newestLeaderTerm;
@@ -74,6 +78,15 @@ final class SafetyChecks implements SimServer.Watcher {
         withLostDisks.computeIfAbsent(server.id(), first -> new ArrayList<>()).add(observedServers.get(server.id()));
         membershipChecks.recordLostFolder(server.id());
         observedServers.put(server.id(), newServer(server.id(), Configuration.NONE));
+    }
+
+    ReplicaChecks replicaChecks() {
+        return replicaChecks;
+    }
+
+    /** Lets a process end because its state machine fails on a command; the listener is called then. */
+    void expectPoison(Consumer<SimServer> listener) {
+        afterPoison = Optional.of(listener);
     }
 
     ReferenceLog reference() {
@@ -150,6 +163,8 @@ final class SafetyChecks implements SimServer.Watcher {
         boolean waitsForRoom = server.stoppedForLackOfRoom() && isCausedBy(cause, StorageFullException.class);
         if (server.hasBitRot() && isRefusal(cause)) {
             server.retire();
+        } else if (afterPoison.isPresent() && isCausedBy(cause, PoisonCommandException.class)) {
+            afterPoison.get().accept(server);
         } else if (!waitsForRoom && !server.diskFaults().hasFailed()) {
             Throwable why = cause.orElseGet(() -> new IllegalStateException("without a cause"));
             report(new Violation(server.id() + " ended by itself", why));
@@ -223,6 +238,7 @@ final class SafetyChecks implements SimServer.Watcher {
             checkElection(now);
         }
         checkSnapshot(server, now);
+        replicaChecks.check(now);
         leaderChecks.checkMemory(now, server.settings());
         if (observed.isLeading() && !scriptedPeers) {
             leaderChecks.check(now, server.leadership(), server.settings());

@@ -9,9 +9,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 
 /**
  * What all servers and clients of one run share: the runtime, the actor system, the network, the trace, the random
@@ -38,6 +41,9 @@ final class SimEnvironment {
     private boolean contested;
     private boolean preferences;
     private int formatLevel = FormatLevel.FIRST;
+    private final Set<NodeId> upgraded = new TreeSet<>();
+    private Function<NodeId, Settings.Replica> replicas = node -> new Settings.Replica(0, Duration.ZERO, false);
+    private long wallClockAtStart = SimServer.WALL_CLOCK_AT_START;
     private BiFunction<SimProcess, StateMachine, StateMachine> machines = (process, main) -> main;
 
     private SimEnvironment(long seed, Tuning tuning) {
@@ -85,6 +91,12 @@ final class SimEnvironment {
         static final Tuning ORDINARY = new Tuning(64 * 1024, 64 * 1024, 16 * 1024, 4, 256 * 1024, 100, 16, NEVER);
         static final Tuning TIGHT = new Tuning(4 * 1024, 1024, 512, 3, 2 * 1024, 20, 6, NEVER);
         static final Tuning LOOSE = new Tuning(2 * 1024, 4 * 1024, 4 * 1024, 8, 64 * 1024, 100, 16, NEVER);
+
+        /** The same with room for so many sessions, which then last a quarter of as many seconds. */
+        Tuning withSessions(int most) {
+            return new Tuning(
+                    segmentBytes, tailBytes, maxBatchBytes, maxInFlight, maxPendingBytes, maxPendingReads, most, snapshots);
+        }
 
         /** The same with snapshots by these limits. */
         Tuning withSnapshots(Settings.Snapshots limits) {
@@ -193,11 +205,40 @@ final class SimEnvironment {
     }
 
     /**
-     * Lets servers that are created from now on accept the newest formats, which their cluster uses once all members
+     * Lets servers that start from now on accept the newest formats, which their cluster uses once all members
      * have said so.
      */
     void newestFormats() {
-        formatLevel = FormatLevel.NEWEST;
+        formatsUpTo(FormatLevel.NEWEST);
+    }
+
+    /** Sets the newest format level that servers accept until they are upgraded. */
+    void formatsUpTo(int level) {
+        formatLevel = level;
+    }
+
+    /** Lets one server accept the newest formats from its next start on. */
+    void upgrade(NodeId node) {
+        upgraded.add(node);
+    }
+
+    /** Sets the quota and the comparisons of each server that starts from now on. */
+    void replicas(Function<NodeId, Settings.Replica> settings) {
+        replicas = settings;
+    }
+
+    /** The wall clock of all servers, in ms since 1970. */
+    long wallMillis() {
+        return wallClockAtStart + runtime.nanos() / 1_000_000;
+    }
+
+    /** Sets the wall clock, so that this run can continue the time of an earlier one. */
+    void setWallMillis(long millis) {
+        wallClockAtStart += millis - wallMillis();
+    }
+
+    private int formatLevel(NodeId node) {
+        return upgraded.contains(node) ? FormatLevel.NEWEST : formatLevel;
     }
 
     /**
@@ -253,10 +294,10 @@ final class SimEnvironment {
                         tuning.sessions(), 64, Duration.ofMillis(tuning.sessions() * 250L), tuning.sessions() * 512L),
                 tuning.snapshots(),
                 new Settings.Subscriptions(8, 16 * 1024, Duration.ofSeconds(5)),
-                new Settings.Membership(join, priority(node), 5, Duration.ofSeconds(2), 4, formatLevel),
+                new Settings.Membership(join, priority(node), 5, Duration.ofSeconds(2), 4, formatLevel(node)),
                 new Settings.Tracing(Optional.empty(), 0, 0),
                 false,
-                new Settings.Replica(0, Duration.ZERO, false));
+                replicas.apply(node));
     }
 
     private Settings.Storage storage() {

@@ -1,5 +1,6 @@
 package io.balsa.sim;
 
+import io.balsa.machine.CanonicalSnapshot;
 import io.balsa.machine.Freezable;
 import io.balsa.machine.StateMachine;
 import java.io.DataInputStream;
@@ -19,7 +20,7 @@ import java.util.function.Consumer;
  * large commands do not make a large state. A watcher sees what is applied, so that the copies can be compared
  * command by command.
  */
-class SimMachine implements StateMachine {
+class SimMachine implements StateMachine, CanonicalSnapshot {
     /** The query that asks for the fingerprint. */
     static final byte[] FINGERPRINT = {1};
 

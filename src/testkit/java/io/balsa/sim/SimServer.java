@@ -175,6 +175,11 @@ final class SimServer {
         watcher.lostDisk(this);
     }
 
+    /** Gives a server that has never run the disk that an earlier cluster has left. */
+    void inheritDisk(SimDisk image) {
+        disk = image;
+    }
+
     /** Fills the empty disk as an earlier process would have left it. */
     void prepareDisk(long currentTerm, Entries log) {
         try (Storage storage = Storage.open(disk, storageOptions())) {
@@ -241,6 +246,8 @@ final class SimServer {
             return;
         }
         diskFaults.repair();
+        settings = environment.settings(
+                id, settings.bootstrap(), settings.membership().join());
         endedBeforeRecovery = false;
         Incarnation next = new Incarnation();
         current = next;
@@ -348,7 +355,7 @@ final class SimServer {
                 incarnation.view,
                 new StateObserver(incarnation, files),
                 environment.trace().traceOf(process),
-                () -> WALL_CLOCK_AT_START + environment.runtime().nanos() / 1_000_000));
+                environment::wallMillis));
     }
 
     /** Passes on what the state machine of one process does. */
