@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.model.NodeId;
 import io.balsa.protocol.reply.Alarm;
+import io.balsa.sim.SimEnvironment.Tuning;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -81,6 +82,26 @@ final class DivergenceTest {
             divergeAndHeal();
         });
         assertThat(found).isPositive();
+    }
+
+    /** The leader's newest snapshot is older than the difference, and one request must be enough. */
+    @Test
+    void aRefillTakesASnapshotThatIsNewEnough() {
+        incident = new Incident(1, 3, tuning -> Tuning.ORDINARY);
+        checks = new SuspensionChecks(incident);
+        incident.install(Cluster.S3, new Ledger.Code(1, false, true));
+        incident.start();
+        Cluster cluster = incident.cluster();
+        cluster.servers().forEach(cluster.members().adminClient()::snapshot);
+        cluster.runFor(Incident.SEVERAL_COMPARISONS);
+        new PatientClient("odd", cluster).call(Ledger.command("odd-1"));
+        awaitVerdict();
+        cluster.runFor(Incident.SEVERAL_COMPARISONS);
+
+        checks.expectRefills();
+        incident.refillIfSuspended(Cluster.S3);
+
+        assertThat(incident.expectEqualReplicas()).containsExactly("odd-1/0");
     }
 
     private void startWithoutDigests(long seed, boolean trustSnapshots) {

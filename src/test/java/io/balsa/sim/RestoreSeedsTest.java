@@ -31,10 +31,8 @@ final class RestoreSeedsTest {
             Backup backup = underAnotherClusterId(backupOf(grantAndCopyDisk(seed)));
 
             for (int restores = 1; restores <= 2; restores++) {
-                continueWith(seed + restores, server -> {
-                    ForcedConfiguration.restore(backup, server.disk(), server.storageOptions(), members());
-                    server.boot();
-                });
+                continueWith(seed + restores, 3, server -> ForcedConfiguration.restore(backup, server.disk(), server.storageOptions(), members()));
+                incident.awaitLastComparison();
             }
         });
     }
@@ -44,12 +42,9 @@ final class RestoreSeedsTest {
         Incident.forSeeds(SEEDS, seed -> {
             SimDisk survivor = grantAndCopyDisk(seed);
 
-            continueWith(seed, server -> {
-                if (server.id().equals(Cluster.S1)) {
-                    server.inheritDisk(survivor);
-                    ForcedConfiguration.recover(survivor, server.storageOptions(), members());
-                    server.boot();
-                }
+            continueWith(seed, 1, server -> {
+                server.inheritDisk(survivor);
+                ForcedConfiguration.recover(survivor, server.storageOptions(), members());
             });
         });
     }
@@ -68,15 +63,15 @@ final class RestoreSeedsTest {
     }
 
     /** The checks of Raft know nothing of the earlier history, so they cannot tell what a majority holds. */
-    private void continueWith(long seed, Consumer<SimServer> prepare) {
+    private void continueWith(long seed, int servers, Consumer<SimServer> prepare) {
         long now = incident.cluster().environment().wallMillis();
-        incident = new Incident(seed, 3);
+        incident = new Incident(seed, servers);
         incident.cluster().environment().setWallMillis(now);
         incident.cluster().safety().expectScriptedPeers();
         incident.voters().forEach(id -> prepare.accept(incident.cluster().server(id)));
+        incident.cluster().boot();
         incident.duringFaults(() -> {});
         grant("next");
-        incident.awaitLastComparison();
     }
 
     /** Takes and releases a lock several times, and keeps it at the end. The locks of an earlier history are free. */

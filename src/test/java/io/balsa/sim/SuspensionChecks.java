@@ -27,7 +27,7 @@ final class SuspensionChecks implements SimNetwork.Tap {
     private final Cluster cluster;
     private final ClientEndpoint reader;
 
-    /** The variants that each server's ledger has had when it told the others its digests. */
+    /** The variants that each server's ledger has had. */
     private final Map<NodeId, Set<String>> variants = new TreeMap<>();
 
     /** The servers that have said that they are suspended, and have not been asked to refill themselves since. */
@@ -44,6 +44,7 @@ final class SuspensionChecks implements SimNetwork.Tap {
         this.cluster = incident.cluster();
         this.reader = new ClientEndpoint("reader", cluster.environment(), cluster.ids(), this::onReply);
         cluster.environment().network().addTap(this);
+        cluster.safety().alsoCheck(this::noteVariant);
         cluster.safety().replicaChecks().expectDifferences();
         cluster.environment().runtime().after(BETWEEN_READS.toNanos(), this::read);
     }
@@ -64,11 +65,18 @@ final class SuspensionChecks implements SimNetwork.Tap {
                 .toString();
     }
 
+    private void noteVariant() {
+        for (SimServer server : cluster.servers()) {
+            if (server.runsOn(cluster.environment().runtime().lastProcess()) && server.inspection().isPresent()) {
+                variants.computeIfAbsent(server.id(), id -> new TreeSet<>()).add(variant(server.id()));
+            }
+        }
+    }
+
     @Override
     public void onSend(Transmission transmission) {
         NodeId from = transmission.route().from();
         if (transmission.message() instanceof Hello hello) {
-            variants.computeIfAbsent(from, id -> new TreeSet<>()).add(variant(from));
             hello.replica()
                     .filter(replica -> replica.suspended() && replica.refillAfter() < 0)
                     .ifPresent(replica -> onSuspended(from));
