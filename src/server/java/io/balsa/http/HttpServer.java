@@ -230,6 +230,7 @@ public final class HttpServer {
                         new AdminRoutes(gateway, config.client().timeout()).routes(),
                         events.routes())
                 .flatMap(List::stream)
+                .map(new BodyLimit(2 * config.client().maxPendingBytes())::around)
                 .map(route -> route.unless(crowded));
         HealthRoutes health = new HealthRoutes(gateway, setup.listener().health(), meters, setup.view());
         return Stream.concat(ordinary, health.routes().stream()).toList();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.it.fixture.HttpNodes;
 import io.balsa.it.fixture.HttpNodes.Answer;
+import io.balsa.it.fixture.Waiting;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -40,6 +41,26 @@ final class HttpLimitsIT {
             assertProblem(beyond, 409, "beyond-window");
             assertThat(beyond.json().get("outcome").asText()).isEqualTo("none");
             assertThat(nodes.get(1, "/api/v1/kv/k").status()).isEqualTo(404);
+        }
+    }
+
+    @Test
+    void largeBodiesThatArriveSlowlyHaveALimitTogether() throws Exception {
+        String large = "v".repeat(40_000);
+        Map<String, Object> settings = Map.of("raft.client.max-pending", "64 KiB", "raft.http.body-timeout", "10 m");
+        try (HttpNodes nodes = new HttpNodes(folder, 1, settings)) {
+            nodes.start(1);
+            nodes.awaitReady(1);
+
+            try (Socket slow = new Socket(InetAddress.getLoopbackAddress(), nodes.port(1))) {
+                String head = "PUT /api/v1/kv/slow HTTP/1.1\r\nHost: 127.0.0.1:" + nodes.port(1)
+                        + "\r\nContent-Length: 100000\r\n\r\nx";
+                slow.getOutputStream().write(head.getBytes(StandardCharsets.US_ASCII));
+                Waiting.await("a refusal", () -> nodes.put(1, "/api/v1/kv/k", large, "Content-Range", "bytes 0-1/9").status() == 503);
+                assertThat(nodes.put(1, "/api/v1/kv/small", "v").status()).isEqualTo(201);
+            }
+
+            Waiting.await("room", () -> nodes.put(1, "/api/v1/kv/k", large).status() == 201);
         }
     }
 
