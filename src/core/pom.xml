@@ -122,6 +122,7 @@
             <sourceFileInclude>io/balsa/machine/Freezable.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/machine/NamedMachines.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/machine/SessionMachine.java</sourceFileInclude>
+            <sourceFileInclude>io/balsa/machine/Sized.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/machine/StateMachine.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/machine/Watchable.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/model/Configuration.java</sourceFileInclude>

@@ -5,6 +5,7 @@
  *   <li>{@link io.balsa.machine.StateMachine} is the interface that users implement.
  *   <li>{@link io.balsa.machine.Applier} is the actor that calls it, and the only one that does. Entries are applied
  *       once and in order.
+ *   <li>{@code Quota} refuses commands that would make a full state grow, by the size of each {@code Sized} machine.
  *   <li>{@code Sessions} makes commands exactly once (§8). Its decisions depend only on the log, so they are the same
  *       on every server.
  *   <li>{@code PendingReplies} and {@code QueriesAwaitingApply} hold the clients that wait for an entry or a read

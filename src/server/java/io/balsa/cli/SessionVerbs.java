@@ -58,11 +58,16 @@ final class SessionVerbs {
 
     @Command(name = "close", description = "Ends sessions, releases what they hold, and discards their stored replies.")
     static final class Close extends Verb {
-        @Parameters(paramLabel = "SESSION", arity = "1..*", description = "An id from session open or session list.")
-        private List<Long> sessions;
+        @Parameters(index = "0", paramLabel = "SESSION", description = "An id from session open or session list.")
+        private long first;
+
+        @Parameters(index = "1..*", paramLabel = "MORE", description = "Further ids.")
+        private List<Long> more = new ArrayList<>();
 
         @Override
         void run(ClientMain client) {
+            List<Long> sessions = new ArrayList<>(more);
+            sessions.add(0, first);
             if (sessions.stream().anyMatch(session -> session < 1)) {
                 throw Failure.usage("the session must be 1 or more", "client.sh session open gives one");
             }
