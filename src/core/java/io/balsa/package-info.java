@@ -93,6 +93,8 @@
  *                                               servers and repeats requests
  *   a repeated command is applied once          machine.Sessions#apply
  *   a session ends                              machine.Sessions: closed, expired, or too many
+ *   replicas are compared, one is suspended     role.replica has the overview; machine.Digester, role.Replica
+ *   a state machine throws an exception         machine.PoisonCommands; role.ReplicaUpkeep#skip
  *   a command finds its named machine           machine.NamedMachines, model.MachineAddress
  *   a subscriber gets entries                   client.LogSubscription; client.ClientSubscriptions chooses a server,
  *                                               where machine.Subscriptions sends them

@@ -18,7 +18,8 @@ import java.io.OutputStream;
  * the leader's process have no such limit, but do not rely on that, because any server may become leader. All servers
  * keep the reply to a command of a session in memory and in their snapshots until the client has received it.
  *
- * <p>A machine whose state can be copied cheaply should also implement {@link Freezable}.
+ * <p>A machine whose state can be copied cheaply should also implement {@link Freezable}. The members compare their
+ * snapshots at intervals, or their digests if the machine is {@link Digestible}.
  */
 public interface StateMachine {
 

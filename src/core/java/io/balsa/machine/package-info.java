@@ -10,11 +10,12 @@
  *   <li>{@code PendingReplies} and {@code QueriesAwaitingApply} hold the clients that wait for an entry or a read
  *       index, and {@code QueriesAwaitingChange} those that wait for a change of the state.
  *   <li>{@code MachineSnapshots} takes and restores snapshots (§7), {@link io.balsa.machine.snapshot} decides when.
+ *   <li>{@code Digester} hashes the state, so that replicas can be compared.
  *   <li>{@code Subscriptions} sends applied entries to subscribers.
  * </ul>
  *
  * <p>An exception from {@link io.balsa.machine.StateMachine#apply} ends the process, because a replica that missed a
- * command must not continue. Begin with {@link io.balsa.machine.StateMachine}, then read {@link
- * io.balsa.machine.Applier}.
+ * command must not continue; {@code PoisonCommands} has the way past it. Begin with {@link
+ * io.balsa.machine.StateMachine}, then read {@link io.balsa.machine.Applier}.
  */
 package io.balsa.machine;

@@ -111,7 +111,6 @@ public final class RaftNode {
     private static Node.Parts parts(ActorContext<RaftMessage> context, Environment environment, Storage storage) {
         Settings settings = environment.settings();
         ActorRef<RaftMessage> self = context.getSelf();
-        SnapshotStore snapshots = storage.snapshots();
         Stopwatch stopwatch =
                 new Stopwatch(environment.nanos(), environment.view().measures());
         ActorRef<Journal.Command> journal = context.spawn(
@@ -124,12 +123,7 @@ public final class RaftNode {
         ActorRef<SnapshotWriter.Command> writer = archive.narrow();
         UnansweredQueries queries = new UnansweredQueries(
                 settings.limits().maxPendingReads(), settings.limits().maxPendingBytes());
-        Applier.SnapshotParts ofApplier = new Applier.SnapshotParts(
-                snapshots,
-                storage.snapshot().map(SnapshotFile::snapshot),
-                writer,
-                settings.snapshots(),
-                new ReplicaFiles(environment.disk()));
+        Applier.SnapshotParts ofApplier = snapshotParts(environment, storage, writer);
         AppliedIndex applied = environment.view().applied();
         ActorRef<Applier.Command> applier = context.spawn(
                 Applier.create(new Applier.Parts(
@@ -140,6 +134,16 @@ public final class RaftNode {
         context.watch(largeMessageReceiver(context));
         return new Node.Parts(
                 storage, journal, archive.narrow(), applier, writer, archive.narrow(), queries, stopwatch);
+    }
+
+    private static Applier.SnapshotParts snapshotParts(
+            Environment environment, Storage storage, ActorRef<SnapshotWriter.Command> writer) {
+        return new Applier.SnapshotParts(
+                storage.snapshots(),
+                storage.snapshot().map(SnapshotFile::snapshot),
+                writer,
+                environment.settings().snapshots(),
+                new ReplicaFiles(environment.disk()));
     }
 
     /**

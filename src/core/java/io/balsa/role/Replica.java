@@ -30,7 +30,8 @@ import org.slf4j.event.Level;
  *       lead, also after a restart. Its log is sound, so it still votes and stores entries.
  *   <li>It is <em>refilling</em> while it waits for the leader's snapshot. It applies nothing meanwhile, so that any
  *       newer snapshot replaces its state, and it behaves as if suspended.
- *   <li>It is <em>held</em> while its machine fails on a command. As a leader it hands over to a voter that got past it.
+ *   <li>It is <em>held</em> while its machine fails on a command. As a leader it hands over to a voter that got past
+ *       it.
  * </ul>
  */
 final class Replica {
@@ -222,13 +223,12 @@ final class Replica {
         List<Alarm> alarms = new ArrayList<>(node.usage().alarms());
         differences
                 .describe(node.id())
-                .ifPresent(
-                        problem -> alarms.add(
-                                new Alarm(
-                                        Alarm.REPLICAS_DIFFER,
-                                        true,
-                                        problem,
-                                        "run client.sh verify to see all members, mend the state machine, then run client.sh refill NODE for each wrong one")));
+                .ifPresent(problem -> alarms.add(new Alarm(
+                        Alarm.REPLICAS_DIFFER,
+                        true,
+                        problem,
+                        "run client.sh verify to see all members, mend the state machine,"
+                                + " then run client.sh refill NODE for each wrong one")));
         if (isSuspended()) {
             alarms.add(new Alarm(
                     Alarm.REPLICA_SUSPENDED,

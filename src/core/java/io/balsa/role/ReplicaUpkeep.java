@@ -18,8 +18,8 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * What a leader does for the replicas of all members: it keeps the quota up to date, has them compared, refills one that asks for it, and has a
- * command skipped that they fail on.
+ * What a leader does for the replicas of all members: it keeps the quota up to date, has them compared, refills one
+ * that asks for it, and has a command skipped that they fail on.
  */
 final class ReplicaUpkeep {
     /** Each so many bytes that were hashed while commands waited add a second before the next comparison. */
@@ -32,8 +32,7 @@ final class ReplicaUpkeep {
     private final Replication replication;
     private final Reconfiguration reconfiguration;
 
-    /** Appends an entry, unless the leader accepts none now. */
-    private final Predicate<Payload> append;
+    private final OwnEntries entries;
 
     /** The last entry of this term that asked for digests; 0 before the first. */
     private long verifyIndex;
@@ -42,12 +41,18 @@ final class ReplicaUpkeep {
     private long snapshotAskedAt;
     private boolean anyRefilled;
 
+    /** The leader's log, for entries that no client waits for. */
+    interface OwnEntries {
+        /** Returns false when the leader accepts no entry now. */
+        boolean append(Payload payload);
+    }
+
     /** The first comparison comes after half an interval, because a new leader often follows a restart. */
-    ReplicaUpkeep(Node node, Replication replication, Reconfiguration reconfiguration, Predicate<Payload> append) {
+    ReplicaUpkeep(Node node, Replication replication, Reconfiguration reconfiguration, OwnEntries entries) {
         this.node = node;
         this.replication = replication;
         this.reconfiguration = reconfiguration;
-        this.append = append;
+        this.entries = entries;
         this.verifiedAt =
                 node.clock().now() - node.settings().replica().verifyInterval().toNanos() / 2;
         this.snapshotAskedAt =
@@ -58,7 +63,7 @@ final class ReplicaUpkeep {
     void tick() {
         Configuration next = reconfiguration.withQuota(node.configuration());
         if (!next.equals(node.configuration()) && reconfiguration.isIdle()) {
-            append.test(new Payload.Reconfigure(next));
+            entries.append(new Payload.Reconfigure(next));
         }
         SortedMap<NodeId, Hello.Replica> others = node.peers().replicas();
         others.keySet().removeIf(node.peers()::isQuiet);
@@ -83,7 +88,7 @@ final class ReplicaUpkeep {
             return;
         }
         if (node.log().last().index() <= index) {
-            append.test(new Payload.NoOp());
+            entries.append(new Payload.NoOp());
         } else if (node.appliedIndex() > index
                 && !node.clock().isWithin(node.settings().snapshots().retry(), snapshotAskedAt)) {
             snapshotAskedAt = node.clock().now();
@@ -109,7 +114,7 @@ final class ReplicaUpkeep {
     }
 
     private boolean compare() {
-        boolean appended = append.test(new Payload.Verify());
+        boolean appended = entries.append(new Payload.Verify());
         if (appended) {
             verifyIndex = node.log().last().index();
             verifiedAt = node.clock().now();

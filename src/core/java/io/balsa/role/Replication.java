@@ -372,8 +372,8 @@ final class Replication {
     }
 
     /**
-     * Reads the next chunk of the newest snapshot for a follower that needs compacted entries (§7) or a refill. The chunk is sent
-     * when it has been read.
+     * Reads the next chunk of the newest snapshot for a follower that needs compacted entries (§7) or a refill. The
+     * chunk is sent when it has been read.
      */
     private void sendSnapshot(NodeId follower, Progress progress) {
         if (node.peers().isQuiet(follower)) {

@@ -12,8 +12,9 @@
  * </pre>
  *
  * <p>Every role becomes a follower when it hears of a newer term (decision 12 has the exceptions). A candidate also
- * does when it has lost the election, and a leader when it hears no majority for about an election timeout or is no
- * longer a voter. A follower becomes a candidate directly when the leader asks it to take over (thesis §3.10).
+ * does when it has lost the election, and a leader when it hears no majority for about an election timeout, is no
+ * longer a voter, or finds that its state is not that of the majority ({@code Replica}). A follower becomes a candidate
+ * directly when the leader asks it to take over (thesis §3.10).
  *
  * <p>A role is a table of messages and their handlers. The rules for all roles, such as the one on newer terms (§5.1),
  * stand in {@code Role}. What belongs to one role, such as a leader's {@code Progress} for each follower, is dropped

@@ -196,7 +196,10 @@ final class AdminTest {
         if (address.equals(address("n3"))) {
             return new Outcome.Unavailable<>("n3 does not answer");
         }
-        String node = address.equals(address("n1")) ? "n1" : "n2";
+        return answerOf(address.equals(address("n1")) ? "n1" : "n2");
+    }
+
+    private Outcome<AdminReply.Status> answerOf(String node) {
         String role = leader.equals(Optional.of(node)) ? "Leader" : "Follower";
         List<Peer> peers = Stream.of("n3", "n2", "n1")
                 .map(id -> new Peer(id, address(id), !id.equals("n3"), false, 0, 0, 0, 0, "connected"))

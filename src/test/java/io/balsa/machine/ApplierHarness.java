@@ -56,6 +56,15 @@ final class ApplierHarness {
 
     private ApplierHarness(
             ActorTestKit kit, SnapshotStore store, RecordingMachine machine, UnaryOperator<StateMachine> host) {
+        this(kit, store, machine, host, new ReplicaFiles(new SimDisk()));
+    }
+
+    ApplierHarness(
+            ActorTestKit kit,
+            SnapshotStore store,
+            RecordingMachine machine,
+            UnaryOperator<StateMachine> host,
+            ReplicaFiles files) {
         this.machine = machine;
         this.store = store;
         this.time = ManualTime.get(kit.system());
@@ -68,8 +77,8 @@ final class ApplierHarness {
         Settings.Subscriptions limits = new Settings.Subscriptions(2, WINDOW, TIMEOUT);
         Settings.Snapshots rare =
                 new Settings.Snapshots(1000, 2, 4000, 1000, 0, 0, 2, 1000, 1, TIMEOUT, Long.MAX_VALUE);
-        Applier.SnapshotParts snapshots = new Applier.SnapshotParts(
-                store, Optional.empty(), writer.getRef(), rare, new ReplicaFiles(new SimDisk()));
+        Applier.SnapshotParts snapshots =
+                new Applier.SnapshotParts(store, Optional.empty(), writer.getRef(), rare, files);
         this.applier = kit.spawn(Applier.create(new Applier.Parts(
                 host.apply(machine), reader.getRef(), raft.getRef(), applied, queries, limits, snapshots)));
     }

@@ -30,8 +30,10 @@ final class GrowingMessagesTest {
     /** The fields that the first released version does not send. Each has an Optional type. */
     private static final Set<String> ADDED = Set.of(
             "Hello.formats",
+            "Hello.replica",
             "AdminReply$MembersChanged.reason",
             "AdminReply$Status.formats",
+            "AdminReply$Status.replica",
             "ClientRequest$OpenSession.expireAfterMillis",
             "ClientRequest$Query.waitMillis",
             "ClientReply$SessionOpened.expireAfterMillis");

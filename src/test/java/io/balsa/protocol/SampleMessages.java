@@ -5,7 +5,9 @@ import io.balsa.model.EntryId;
 import io.balsa.model.NodeId;
 import io.balsa.model.Sender;
 import io.balsa.protocol.reply.AdminReply;
+import io.balsa.protocol.reply.Alarm;
 import io.balsa.protocol.reply.ClientReply;
+import io.balsa.protocol.reply.Digests;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,6 +23,10 @@ final class SampleMessages {
     private static final EntryId LAST = new EntryId(7, 3);
     private static final Target TARGET = new Target("c", "g");
 
+    private static final Digests DIGESTS = new Digests(7, List.of(new Digests.Part("lock", Long.MIN_VALUE, true)));
+    private static final AdminReply.Replica REPLICA = new AdminReply.Replica(
+            1, 2, 3, 4, DIGESTS, 5, 6, true, List.of(new Alarm(Alarm.QUOTA_WARNING, false, "what", "how")));
+
     private final ActorTestKit kit;
 
     SampleMessages(ActorTestKit kit) {
@@ -28,7 +34,7 @@ final class SampleMessages {
     }
 
     Stream<Object> all() {
-        return Stream.of(rpcs(), requests(), replies(), admin(), snapshots(), changes())
+        return Stream.of(rpcs(), requests(), replies(), admin(), snapshots(), changes(), replicas())
                 .flatMap(List::stream);
     }
 
@@ -92,6 +98,16 @@ final class SampleMessages {
                 new AdminReply.Snapshots(1, 3, List.of(snapshot)));
     }
 
+    private List<Object> replicas() {
+        Hello.Replica replica = new Hello.Replica(1L << 40, DIGESTS, true, 9, 10, -1);
+        return List.of(
+                new Hello(SENDER, 42, false, "h:1", 1, 0, Optional.empty(), Optional.of(replica)),
+                new AdminRequest.Verify(TARGET, 1, probe()),
+                new AdminRequest.Skip(TARGET, 1, probe(), 9),
+                new AdminRequest.Refill(TARGET, 1, probe()),
+                new AdminReply.Begun(1, 9, Optional.of(AdminReply.Begun.Refusal.REFUSED), "why"));
+    }
+
     private List<Object> changes() {
         AdminRequest.Members adding = AdminRequest.Members.adding(Map.of("n4", "pekko://raft@h:4/user/raft"));
         AdminRequest.Members removing =
@@ -106,33 +122,37 @@ final class SampleMessages {
                 new AdminReply.MembersChanged(1, 7, Optional.of(AdminReply.MembersChanged.Refusal.NO_QUORUM)));
     }
 
-    private List<Object> admin() {
+    private static AdminReply.Status status() {
         AdminReply.Peer peer =
                 new AdminReply.Peer("n2", "pekko://raft@h:2/user/raft", true, false, 8, 7, -1, 512, "quiet");
+        return new AdminReply.Status(
+                1,
+                "c",
+                "g",
+                "n1",
+                "Leader",
+                3,
+                Optional.of("n1"),
+                Optional.empty(),
+                true,
+                LAST,
+                EntryId.NONE,
+                5,
+                4,
+                1,
+                3,
+                "ok",
+                List.of(peer),
+                Optional.empty(),
+                Optional.of(REPLICA));
+    }
+
+    private List<Object> admin() {
         return List.of(
                 new AdminRequest.GetStatus(TARGET, 1, probe()),
                 new AdminRequest.GetLog(TARGET, 1, probe(), 1, 9),
                 new AdminRequest.Transfer(TARGET, 1, probe(), Optional.of("n2")),
-                new AdminReply.Status(
-                        1,
-                        "c",
-                        "g",
-                        "n1",
-                        "Leader",
-                        3,
-                        Optional.of("n1"),
-                        Optional.empty(),
-                        true,
-                        LAST,
-                        EntryId.NONE,
-                        5,
-                        4,
-                        1,
-                        3,
-                        "ok",
-                        List.of(peer),
-                        Optional.empty(),
-                        Optional.empty()),
+                status(),
                 new AdminReply.LogPage(1, 1, 7, 5, BYTES),
                 new AdminReply.Transferred(1, 2, Optional.of(AdminReply.Transferred.Refusal.IN_VAIN)),
                 new AdminReply.Foreign(1, "c2", "g"));

@@ -3,6 +3,7 @@ package io.balsa.released;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.model.Configuration;
+import io.balsa.model.Decisions;
 import io.balsa.model.Entries;
 import io.balsa.model.EntryId;
 import io.balsa.model.FormatLevel;
@@ -33,7 +34,13 @@ final class EntryFormatsTest {
     private static final Map<Integer, List<Payload>> LATER = Map.of(
             FormatLevel.SECOND,
             List.of(new Payload.Reconfigure(
-                    Configuration.of(Map.of(NodeId.of("node-1"), "a1")).atFormatLevel(FormatLevel.SECOND))));
+                    Configuration.of(Map.of(NodeId.of("node-1"), "a1")).atFormatLevel(FormatLevel.SECOND))),
+            FormatLevel.FOURTH,
+            List.of(
+                    new Payload.Verify(),
+                    new Payload.Reconfigure(Configuration.of(Map.of(NodeId.of("node-1"), "a1"))
+                            .atFormatLevel(FormatLevel.FOURTH)
+                            .with(new Decisions(1L << 33, 1L << 50, true, List.of(7L, 1L << 40))))));
 
     /** All examples of one kind of entry at one level. */
     private record Kind(int level, int number, Entries entries) {

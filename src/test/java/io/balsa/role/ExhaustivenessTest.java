@@ -23,6 +23,7 @@ import io.balsa.protocol.Target;
 import io.balsa.protocol.TimeoutNow;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.protocol.reply.ClientReply;
+import io.balsa.protocol.reply.Digests;
 import io.balsa.storage.SnapshotStoreTest;
 import java.lang.reflect.Modifier;
 import java.time.Duration;
@@ -115,15 +116,6 @@ final class ExhaustivenessTest {
                 new Rpc.ReadIndex.Request(voiceOf(N2), term, 1),
                 new Rpc.ReadIndex.Response(voiceOf(N2), term, 1, false, 0),
                 new InstallSnapshot.Response(voiceOf(N2), term, none, 0, InstallSnapshot.State.MISSED),
-                new Hello(
-                        voiceOf(N2),
-                        0,
-                        false,
-                        "pekko://raft@127.0.0.1:7999/user/raft",
-                        1,
-                        0,
-                        Optional.empty(),
-                        Optional.empty()),
                 new Local.Persisted(0, none),
                 new Local.StorageFull(false),
                 new Local.Fetched(0, N2, Entries.EMPTY),
@@ -133,9 +125,29 @@ final class ExhaustivenessTest {
                 new AdminRequest.ChangeMembers(TARGET, 1, operator.getRef(), AdminRequest.Members.promoting("n9")),
                 new AdminRequest.GetLog(TARGET, 1, operator.getRef(), 1, 2)));
         samples.addAll(requests());
+        samples.addAll(ofReplicas());
         samples.addAll(ofSnapshots(term));
         samples.add(new Local.Applied(server.status().applied()));
         return samples;
+    }
+
+    private List<RaftMessage> ofReplicas() {
+        return List.of(
+                new Hello(
+                        voiceOf(N2),
+                        0,
+                        false,
+                        "pekko://raft@127.0.0.1:7999/user/raft",
+                        1,
+                        0,
+                        Optional.empty(),
+                        Optional.empty()),
+                new AdminRequest.Verify(TARGET, 1, operator.getRef()),
+                new AdminRequest.Skip(TARGET, 1, operator.getRef(), 9),
+                new AdminRequest.Refill(TARGET, 1, operator.getRef()),
+                new Local.Digested(Digests.NONE, 0),
+                Local.Held.NO_MORE,
+                new Local.SkippedCommandApplied(0, 0));
     }
 
     private List<RaftMessage> ofSnapshots(long term) {

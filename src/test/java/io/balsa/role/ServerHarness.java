@@ -77,6 +77,7 @@ final class ServerHarness implements AutoCloseable {
     private final NoMachine machine = new NoMachine();
     private final Set<NodeId> silent = new TreeSet<>();
     private final Map<NodeId, Hello.Formats> formats = new TreeMap<>();
+    private final Map<NodeId, Hello.Replica> replicas = new TreeMap<>();
     private final Map<RaftMessage, Boolean> inBulk = Collections.synchronizedMap(new IdentityHashMap<>());
     private final boolean demandsPasses;
     private volatile boolean proven;
@@ -173,6 +174,12 @@ final class ServerHarness implements AutoCloseable {
         formats.put(peer, read);
     }
 
+    /** From now on the peer's {@code Hello} messages say this about its replica. The first is sent at once. */
+    void announceReplica(NodeId peer, Hello.Replica replica) {
+        replicas.put(peer, replica);
+        greet();
+    }
+
     private void greet() {
         for (NodeId peer : peers.keySet()) {
             if (!silent.contains(peer)) {
@@ -185,7 +192,7 @@ final class ServerHarness implements AutoCloseable {
                         1,
                         0,
                         reads,
-                        Optional.empty()));
+                        Optional.ofNullable(replicas.get(peer))));
             }
         }
     }

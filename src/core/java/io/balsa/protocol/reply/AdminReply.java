@@ -79,8 +79,8 @@ public sealed interface AdminReply {
 
     /**
      * The result of a {@link io.balsa.protocol.AdminRequest.Verify}, {@link io.balsa.protocol.AdminRequest.Skip} or
-     * {@link io.balsa.protocol.AdminRequest.Refill}. The work has begun; the {@link Status} of the members shows when it
-     * is done.
+     * {@link io.balsa.protocol.AdminRequest.Refill}. The work has begun; the {@link Status} of the members shows when
+     * it is done.
      *
      * @param index of the entry that was appended for it; for a refill, the last one that the server will apply before
      * @param refusal why nothing was done

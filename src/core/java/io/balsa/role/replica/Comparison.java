@@ -42,9 +42,9 @@ public final class Comparison {
     }
 
     /**
-     * The members that have one state, another than this server's, if they are a majority of the voters. They must agree
-     * on all machines: by a majority for each machine, every server could be in a minority. Suspended members do not
-     * count for the same reason.
+     * The members that have one state, another than this server's, if they are a majority of the voters. They must
+     * agree on all machines: by a majority for each machine, every server could be in a minority. Suspended members do
+     * not count for the same reason.
      *
      * @param trustSnapshots whether hashes of snapshots count like exact digests
      */

@@ -1,0 +1,116 @@
+package io.balsa.machine;
+
+import static io.balsa.machine.ApplierHarness.command;
+import static io.balsa.machine.ApplierHarness.entry;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
+
+import io.balsa.kv.KeyValueMachine;
+import io.balsa.machine.snapshot.SnapshotWriter;
+import io.balsa.model.Entries;
+import io.balsa.model.Payload;
+import io.balsa.protocol.Local;
+import io.balsa.protocol.reply.Digests;
+import io.balsa.protocol.reply.Digests.Part;
+import io.balsa.sim.SimDisk;
+import io.balsa.storage.ReplicaFiles;
+import java.io.OutputStream;
+import java.time.Duration;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+
+final class DigesterTest {
+    private static final ActorTestKit KIT = ApplierHarness.kit();
+    private static final Payload VERIFY = new Payload.Verify();
+
+    /** Its digest is its last command. */
+    private static final class DigestingMachine extends RecordingMachine implements Digestible {
+        @Override
+        public Supplier<byte[]> digest() {
+            String last = told().get(told().size() - 1).replaceFirst(".*:", "");
+            return () -> last.getBytes(UTF_8);
+        }
+    }
+
+    @AfterAll
+    static void stop() {
+        KIT.shutdownTestKit();
+    }
+
+    /** The value is the published one of FNV-1a for "a". Members of other versions compute it too. */
+    @Test
+    void theDigestIsThatOfTheStateAtTheEntry() {
+        ApplierHarness server = start(new DigestingMachine(), UnaryOperator.identity());
+
+        server.commit(3, Entries.of(entry(1, 1, command("a")), entry(2, 1, VERIFY), entry(3, 1, command("b"))));
+        server.expectApplied(3);
+
+        Local.Digested digested = finish(server);
+        assertThat(digested.digests().index()).isEqualTo(2);
+        assertThat(digested.digests().parts())
+                .contains(new Part(Digests.MAIN, 0xaf63dc4c8601ec8cL, true))
+                .allMatch(Part::exact);
+        assertThat(digested.blockingBytes()).isZero();
+    }
+
+    @Test
+    void aMachineWithoutADigestMakesItsPartAndTheSessionsInexact() {
+        ApplierHarness server =
+                start(new RecordingMachine(), main -> NamedMachines.of(main).with("kv", new KeyValueMachine()));
+
+        server.commit(1, Entries.of(entry(1, 1, VERIFY)));
+        server.expectApplied(1);
+
+        Local.Digested digested = finish(server);
+        assertThat(digested.digests().parts())
+                .extracting(Part::name, Part::exact)
+                .containsExactly(tuple(Digests.MAIN, false), tuple("kv", true), tuple(Digests.SESSIONS, false));
+        assertThat(digested.blockingBytes())
+                .as("the snapshot of the main machine")
+                .isEqualTo(Integer.BYTES);
+    }
+
+    @Test
+    void aMachineThatFailsIsLeftOutAndTheServerGoesOn() {
+        RecordingMachine machine = new RecordingMachine() {
+            @Override
+            public void snapshot(OutputStream out) {
+                throw new UnsupportedOperationException();
+            }
+        };
+        ApplierHarness server = start(machine, UnaryOperator.identity());
+
+        server.commit(2, Entries.of(entry(1, 1, VERIFY), entry(2, 1, command("a"))));
+        server.expectApplied(2);
+
+        assertThat(finish(server).digests().parts()).extracting(Part::name).containsExactly(Digests.SESSIONS);
+    }
+
+    @Test
+    void ofManyRequestsOnlyTheNewestAreDigestedAndOneAtATime() {
+        ApplierHarness server = ApplierHarness.of(KIT);
+
+        server.commit(2, Entries.of(entry(1, 1, VERIFY), entry(2, 1, VERIFY)));
+        server.commit(3, Entries.of(entry(3, 1, VERIFY)));
+        server.commit(4, Entries.of(entry(4, 1, VERIFY)));
+        server.raft.receiveSeveralMessages(3);
+
+        assertThat(finish(server).digests().index()).isEqualTo(2);
+        assertThat(finish(server).digests().index()).isEqualTo(4);
+        server.settled();
+        server.writer.expectNoMessage(Duration.ZERO);
+    }
+
+    private static Local.Digested finish(ApplierHarness server) {
+        server.writer.expectMessageClass(SnapshotWriter.Digest.class).task().accept(UnaryOperator.identity());
+        return server.raft.expectMessageClass(Local.Digested.class);
+    }
+
+    private static ApplierHarness start(RecordingMachine machine, UnaryOperator<StateMachine> host) {
+        return new ApplierHarness(KIT, ApplierHarness.emptyStore(), machine, host, new ReplicaFiles(new SimDisk()));
+    }
+}

@@ -1,0 +1,182 @@
+package io.balsa.role;
+
+import static io.balsa.role.ServerHarness.N2;
+import static io.balsa.role.ServerHarness.N3;
+import static io.balsa.role.ServerHarness.voiceOf;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.Consistency;
+import io.balsa.model.EntryId;
+import io.balsa.model.FormatLevel;
+import io.balsa.model.NodeId;
+import io.balsa.protocol.AdminRequest;
+import io.balsa.protocol.AppendEntries;
+import io.balsa.protocol.Client;
+import io.balsa.protocol.ClientRequest;
+import io.balsa.protocol.Hello;
+import io.balsa.protocol.Local;
+import io.balsa.protocol.Target;
+import io.balsa.protocol.TimeoutNow;
+import io.balsa.protocol.reply.AdminReply;
+import io.balsa.protocol.reply.AdminReply.Begun;
+import io.balsa.protocol.reply.Alarm;
+import io.balsa.protocol.reply.ClientReply;
+import io.balsa.protocol.reply.ClientReply.Reason;
+import io.balsa.protocol.reply.Digests;
+import java.util.List;
+import java.util.Map;
+import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A leader whose replica, or those of its followers, are not sound. */
+final class ReplicaUpkeepTest {
+    private static final Target TARGET = new Target("test", "main");
+    private static final long MIB = 1 << 20;
+
+    private final ServerHarness server =
+            ServerHarness.with(Map.of("raft.quota", "64 MiB", "raft.verify.interval", "0"));
+    private final TestProbe<AdminReply> operator = server.kit().createTestProbe();
+    private final TestProbe<ClientReply> client = server.kit().createTestProbe();
+
+    @BeforeEach
+    void lead() {
+        for (NodeId peer : List.of(N2, N3)) {
+            server.announceFormats(peer, new Hello.Formats(FormatLevel.NEWEST, FormatLevel.NEWEST));
+            server.announceReplica(peer, withQuota(32 * MIB));
+        }
+        server.lead();
+        commitAll();
+    }
+
+    @AfterEach
+    void close() {
+        server.close();
+    }
+
+    @Test
+    void theQuotaIsTheSmallestOfTheMembers() {
+        assertThat(replica().quotaBytes()).isEqualTo(32 * MIB);
+
+        server.announceReplica(N3, withQuota(16 * MIB));
+        beat();
+        assertThat(replica().quotaBytes()).isEqualTo(16 * MIB);
+
+        server.announceReplica(N2, withQuota(128 * MIB));
+        server.announceReplica(N3, withQuota(0));
+        beat();
+        assertThat(replica().quotaBytes()).as("its own").isEqualTo(64 * MIB);
+    }
+
+    @Test
+    void aLeaderInTheMinorityStepsDownAndStaysSuspendedAfterARestart() {
+        List.of(N2, N3).forEach(peer -> server.announceReplica(peer, withDigests(2)));
+
+        server.tell(new Local.Digested(digests(1), 0));
+        server.status();
+        server.pass(100);
+
+        assertThat(server.role()).isEqualTo(Follower.NAME);
+        assertThat(alarms()).containsExactly(Alarm.REPLICAS_DIFFER, Alarm.REPLICA_SUSPENDED);
+        server.restart();
+        server.pass(3000);
+        server.tell(new TimeoutNow(voiceOf(N2), server.term()));
+        assertThat(server.role()).isEqualTo(Follower.NAME);
+        assertThat(staleRead()).isInstanceOfSatisfying(ClientReply.Rejected.class, no -> assertThat(no.reason())
+                .isEqualTo(Reason.NOT_LEADER));
+    }
+
+    @Test
+    void withoutAMajorityForOneStateTheLeaderOnlyRaisesTheAlarm() {
+        server.announceReplica(N2, withDigests(2));
+        server.announceReplica(N3, withDigests(3));
+
+        server.tell(new Local.Digested(digests(1), 0));
+        beat();
+
+        assertThat(alarms()).containsExactly(Alarm.REPLICAS_DIFFER);
+        assertThat(server.role()).isEqualTo(Leader.NAME);
+        assertThat(staleRead()).isInstanceOf(ClientReply.Queried.class);
+    }
+
+    @Test
+    void aCommandIsSkippedOnlyIfAMajorityFailsOnItAndNoMemberHasAppliedIt() {
+        assertThat(skip(2).reason()).contains("no member waits");
+        server.tell(new Local.Held(2, "it has failed"));
+        server.announceReplica(N2, held(2));
+        server.announceReplica(N3, new Hello.Replica(32 * MIB, Digests.NONE, false, 2, 0, -1));
+        assertThat(skip(2).reason()).contains("n3] applied the command");
+        server.tell(new Local.Held(9, "it has failed"));
+        assertThat(skip(9).reason()).contains("only [n1] failed");
+        assertThat(server.status().last().index()).isEqualTo(2);
+
+        server.announceReplica(N2, held(9));
+
+        assertThat(skip(9).refusal()).isEmpty();
+        assertThat(skip(9).index()).as("a repetition appends nothing").isEqualTo(3);
+    }
+
+    @Test
+    void aHeldLeaderRefusesCommandsAndAnswersStaleReads() {
+        server.tell(new Local.Held(3, "it has failed"));
+
+        server.tell(
+                new ClientRequest.Submit(TARGET, 1, new Client(client.ref(), client.ref()), 0, 0, 0, new byte[1][1]));
+
+        assertThat(client.expectMessageClass(ClientReply.Rejected.class).reason())
+                .isEqualTo(Reason.BUSY);
+        assertThat(staleRead()).isInstanceOf(ClientReply.Queried.class);
+        assertThat(alarms()).containsExactly(Alarm.POISON_COMMAND);
+    }
+
+    private Begun skip(long index) {
+        server.tell(new AdminRequest.Skip(TARGET, 1, operator.ref(), index));
+        return operator.expectMessageClass(Begun.class);
+    }
+
+    private ClientReply staleRead() {
+        Client reader = new Client(client.ref(), client.ref());
+        server.tell(new ClientRequest.Query(
+                TARGET, 1, reader, Consistency.STALE, ClientRequest.Query.ANY_AGE, new byte[1][1]));
+        return client.receiveMessage();
+    }
+
+    private List<String> alarms() {
+        return server.status().alarms().stream().map(Alarm::name).toList();
+    }
+
+    private AdminReply.Replica replica() {
+        return server.status().replica().orElseThrow();
+    }
+
+    private void beat() {
+        server.status();
+        server.pass(100);
+        commitAll();
+    }
+
+    private void commitAll() {
+        server.awaitDurable();
+        EntryId last = server.status().last();
+        server.tell(new AppendEntries.Response(
+                voiceOf(N2), last.term(), Long.MAX_VALUE, true, last, last.index(), EntryId.NONE));
+        server.awaitApplied(last.index());
+    }
+
+    private static Digests digests(long value) {
+        return new Digests(2, List.of(new Digests.Part(Digests.MAIN, value, true)));
+    }
+
+    private static Hello.Replica withDigests(long value) {
+        return new Hello.Replica(32 * MIB, digests(value), false, 0, 0, -1);
+    }
+
+    private static Hello.Replica withQuota(long bytes) {
+        return new Hello.Replica(bytes, Digests.NONE, false, 0, 0, -1);
+    }
+
+    private static Hello.Replica held(long index) {
+        return new Hello.Replica(32 * MIB, Digests.NONE, false, index - 1, index, -1);
+    }
+}
