@@ -95,6 +95,8 @@
  *   a session ends                              machine.Sessions: closed, expired, or too many
  *   a full state refuses a write                machine.Quota, with the sizes of each machine.Sized; the default is in
  *                                               config.HeapDefaults
+ *   replicas are compared, one is suspended     role.replica has the overview; machine.Digester, role.Replica
+ *   a state machine throws an exception         machine.PoisonCommands; role.ReplicaUpkeep#skip
  *   a command finds its named machine           machine.NamedMachines, model.MachineAddress
  *   a subscriber gets entries                   client.LogSubscription; client.ClientSubscriptions chooses a server,
  *                                               where machine.Subscriptions sends them
