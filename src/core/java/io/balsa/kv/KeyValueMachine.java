@@ -41,7 +41,10 @@ public final class KeyValueMachine
                 Freezable,
                 CanonicalSnapshot,
                 FormatLevelAware,
-                NewestIndexAware, Sized, QuotaAware, Holdings {
+                NewestIndexAware,
+                Sized,
+                QuotaAware,
+                Holdings {
     private KvState state = new KvState(new Store(), new Expiries(), 0);
     private int formatLevel = FormatLevel.FIRST;
     private long newestIndex = NewestIndexAware.UNKNOWN;

@@ -31,7 +31,8 @@ final class QueriesAwaitingApply {
 
     private boolean suspended;
 
-    QueriesAwaitingApply(StateMachine machine, Sessions sessions, UnansweredQueries open, FrameLimit limit, Logger log) {
+    QueriesAwaitingApply(
+            StateMachine machine, Sessions sessions, UnansweredQueries open, FrameLimit limit, Logger log) {
         this.limit = limit;
         this.machine = machine;
         this.sessions = sessions;

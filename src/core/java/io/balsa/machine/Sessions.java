@@ -352,7 +352,7 @@ final class Sessions {
      */
     private void evictBarelyUsed(int among) {
         table.entrySet().stream()
-                .filter(session -> !isHolder(session.getKey()))
+                .filter(session -> session.getKey() != recentId && !isHolder(session.getKey()))
                 .limit(among)
                 .filter(session -> session.getValue().isBarelyUsed())
                 .findFirst()

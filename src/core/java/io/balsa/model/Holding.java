@@ -11,7 +11,7 @@ import org.apache.pekko.annotation.InternalApi;
  */
 @InternalApi
 public record Holding(Kind kind, byte[] name, long fence, byte[] client) {
-    /** What is held. The order is part of the format of {@code protocol.SessionList}. */
+    /** What is held. */
     public enum Kind {
         /** Permits of a lock, a semaphore or an election. */
         LOCK,

@@ -34,6 +34,9 @@ public record SessionList(List<Row> sessions, boolean more) {
     /** The letters "bSL" and the version of the format. */
     private static final int MAGIC = 0x62534C01;
 
+    /** A kind is encoded as its position here. */
+    private static final List<Holding.Kind> KINDS = List.of(Holding.Kind.LOCK, Holding.Kind.WAIT, Holding.Kind.KEY);
+
     /**
      * Asks for the sessions whose id is larger than {@code after}.
      *
@@ -128,7 +131,7 @@ public record SessionList(List<Row> sessions, boolean more) {
         }
         out.writeInt(row.holdings.size());
         for (Holding holding : row.holdings) {
-            out.writeByte(List.of(Holding.Kind.values()).indexOf(holding.kind()));
+            out.writeByte(KINDS.indexOf(holding.kind()));
             out.writeInt(holding.name().length);
             out.write(holding.name());
             out.writeLong(holding.fence());
@@ -140,7 +143,7 @@ public record SessionList(List<Row> sessions, boolean more) {
     private static List<Holding> readHoldings(ByteBuffer in) {
         List<Holding> holdings = new ArrayList<>();
         for (int left = in.getInt(); left > 0; left--) {
-            holdings.add(new Holding(Holding.Kind.values()[in.get()], readBytes(in), in.getLong(), readBytes(in)));
+            holdings.add(new Holding(KINDS.get(in.get()), readBytes(in), in.getLong(), readBytes(in)));
         }
         return holdings;
     }

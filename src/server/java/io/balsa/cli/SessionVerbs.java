@@ -47,7 +47,8 @@ final class SessionVerbs {
         List<SessionList.Row> rows = new ArrayList<>();
         Optional<SessionList.Query> next = Optional.of(new SessionList.Query(0, lock));
         while (next.isPresent()) {
-            byte[] answer = Verb.await(client.cluster().query(next.get().encode(), Freshness.of(Consistency.LINEARIZABLE)));
+            byte[] answer =
+                    Verb.await(client.cluster().query(next.get().encode(), Freshness.of(Consistency.LINEARIZABLE)));
             SessionList page = SessionList.decode(answer)
                     .orElseThrow(() -> Failure.usage("the leader cannot list sessions", "upgrade all nodes"));
             rows.addAll(page.sessions());

@@ -23,7 +23,11 @@ final class BodyLimit {
     Route around(Route route) {
         return route.inputs().body()
                 ? new Route(
-                        route.method(), route.template(), route.least(), route.inputs(), routed -> answer(route, routed))
+                        route.method(),
+                        route.template(),
+                        route.least(),
+                        route.inputs(),
+                        routed -> answer(route, routed))
                 : route;
     }
 

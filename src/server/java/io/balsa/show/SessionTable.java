@@ -38,7 +38,9 @@ public final class SessionTable {
         json.put("ttlMs", session.ttlMillis());
         json.put("replyBytes", session.replyBytes());
         json.put("holdingCount", session.holdingCount());
-        json.put("holdings", session.holdings().stream().map(SessionTable::fields).toList());
+        json.put(
+                "holdings",
+                session.holdings().stream().map(SessionTable::fields).toList());
         return json;
     }
 

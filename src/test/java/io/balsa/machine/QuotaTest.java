@@ -197,7 +197,7 @@ final class QuotaTest {
     private static class Tally implements StateMachine {
         private long sum;
 
-        public long usedBytes() {
+        long sum() {
             return sum;
         }
 
@@ -220,6 +220,11 @@ final class QuotaTest {
     }
 
     private static final class SizedTally extends Tally implements Sized {
+        @Override
+        public long usedBytes() {
+            return sum();
+        }
+
         @Override
         public boolean mayGrow(long session, byte[] command) {
             return command.length > 0;

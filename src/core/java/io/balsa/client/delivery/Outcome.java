@@ -27,7 +27,8 @@ public sealed interface Outcome<T> {
                         case SESSIONS_FULL -> Refusal.SESSIONS_FULL;
                     };
             return new Refused<>(
-                    refusal, "not applied: " + command.problem() + "; " + command.cause().nextStep());
+                    refusal,
+                    "not applied: " + command.problem() + "; " + command.cause().nextStep());
         }
 
         /** Returns whether the refusal also holds for all earlier attempts, because the session has kept it. */

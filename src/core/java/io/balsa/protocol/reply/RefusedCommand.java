@@ -63,7 +63,9 @@ public record RefusedCommand(Cause cause, long used, long limit) {
 
     /** Returns a number of bytes for people to read. */
     public static String size(long bytes) {
-        return String.format(Locale.ROOT, "%.1f MiB", bytes / (1024.0 * 1024));
+        return bytes < 1024 * 1024
+                ? bytes / 1024 + " KiB"
+                : String.format(Locale.ROOT, "%.1f MiB", bytes / (1024.0 * 1024));
     }
 
     /** The form in which it is kept, and sent among the replies. */

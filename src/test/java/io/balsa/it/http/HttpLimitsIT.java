@@ -56,7 +56,11 @@ final class HttpLimitsIT {
                 String head = "PUT /api/v1/kv/slow HTTP/1.1\r\nHost: 127.0.0.1:" + nodes.port(1)
                         + "\r\nContent-Length: 100000\r\n\r\nx";
                 slow.getOutputStream().write(head.getBytes(StandardCharsets.US_ASCII));
-                Waiting.await("a refusal", () -> nodes.put(1, "/api/v1/kv/k", large, "Content-Range", "bytes 0-1/9").status() == 503);
+                Waiting.await(
+                        "a refusal",
+                        () -> nodes.put(1, "/api/v1/kv/k", large, "Content-Range", "bytes 0-1/9")
+                                        .status()
+                                == 503);
                 assertThat(nodes.put(1, "/api/v1/kv/small", "v").status()).isEqualTo(201);
             }
 

@@ -59,7 +59,9 @@ final class QuotaIT {
             awaitAll(growth + " is reported", replica -> names(replica).contains(Alarm.QUOTA_EXCEEDED));
             copyTheState(growth, count, burst);
             send(growth::undo, 0, count, BURST);
-            awaitAll(growth + " is undone", replica -> replica.usedBytes() == 0 && names(replica).isEmpty());
+            awaitAll(
+                    growth + " is undone",
+                    replica -> replica.usedBytes() == 0 && names(replica).isEmpty());
             System.out.println("quota: " + HEAPS + " took " + count + " commands of " + growth);
         }
         floodWithSessionsAndReplies();
@@ -97,7 +99,8 @@ final class QuotaIT {
     /** Replaces the whole state during a snapshot. The first follower misses that, and gets the leader's snapshot. */
     private void copyTheState(Growth growth, int count, int burst) throws Exception {
         String leader = nodes.awaitLeader();
-        List<String> paused = HEAPS.size() < 3 ? List.of() : nodes.others(leader).subList(0, 1);
+        List<String> paused =
+                HEAPS.size() < 3 ? List.of() : nodes.others(leader).subList(0, 1);
         for (String id : paused) {
             nodes.freeze(id);
         }
@@ -141,7 +144,8 @@ final class QuotaIT {
             assertThat(nodes.verb("break-lock", "job").code()).isZero();
             assertThat(nodes.verb("del", "0").code()).isZero();
             assertThat(Waiting.join(lost)).contains("the cluster has ended it");
-            assertThat(shared.lock("job").acquire(Duration.ofMinutes(1)).fence()).isGreaterThan(held.fence());
+            assertThat(shared.lock("job").acquire(Duration.ofMinutes(1)).fence())
+                    .isGreaterThan(held.fence());
         }
     }
 
@@ -164,9 +168,8 @@ final class QuotaIT {
             return false;
         }
         Throwable cause = failure.getCause() == null ? failure : failure.getCause();
-        assertThat(cause)
-                .isInstanceOfSatisfying(RefusedException.class, refused -> assertThat(refused.refusal())
-                        .isEqualTo(Outcome.Refusal.QUOTA));
+        assertThat(cause).isInstanceOfSatisfying(RefusedException.class, refused -> assertThat(refused.refusal())
+                .isEqualTo(Outcome.Refusal.QUOTA));
         return true;
     }
 
