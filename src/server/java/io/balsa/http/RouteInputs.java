@@ -89,7 +89,7 @@ record RouteInputs(List<String> parameters, List<String> headers, boolean body, 
     }
 
     private CompletionStage<?> requireNoBody(RoutedRequest routed) {
-        return routed.body(LONGEST_NO_BODY).handle((bytes, failure) -> {
+        return routed.body(LONGEST_NO_BODY, "an empty body").handle((bytes, failure) -> {
             if (failure != null && HttpProblem.of(failure).type() != ProblemType.TOO_LARGE) {
                 throw HttpProblem.of(failure);
             }

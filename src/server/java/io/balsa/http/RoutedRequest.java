@@ -157,17 +157,23 @@ record RoutedRequest(
     /** Reads the whole body. Fails when it is larger than {@code raft.http.max-body-size} or arrives too slowly. */
     CompletionStage<byte[]> body() {
         requireWhole();
-        long length = request.entity().getContentLengthOption().orElse(0);
-        if (length > limits.bodyBytes()) {
-            request.discardEntityBytes(system);
-            throw HttpProblem.of(
-                    ProblemType.TOO_LARGE, length + " bytes, more than raft.http.max-body-size " + limits.bodyBytes());
-        }
-        return body(limits.bodyBytes());
+        return body(limits.bodyBytes(), "raft.http.max-body-size");
     }
 
-    /** Reads a body. Fails when it is still arriving after {@code most} bytes, or arrives too slowly. */
-    CompletionStage<byte[]> body(long most) {
+    /**
+     * Reads a body. Fails as too large when it has more than {@code most} bytes, whether it comes with the head, after
+     * it, or in chunks; and when it arrives too slowly.
+     *
+     * @param limit the name of this limit, for the client
+     */
+    CompletionStage<byte[]> body(long most, String limit) {
+        // Pekko has no limit for a body that came with the head, and calls a later one malformed if it is too long.
+        long length = request.entity().getContentLengthOption().orElse(0);
+        if (length > most) {
+            discardBody();
+            return CompletableFuture.failedFuture(
+                    HttpProblem.of(ProblemType.TOO_LARGE, length + " bytes, more than " + limit + " " + most));
+        }
         if (request.entity() instanceof HttpEntity.Strict whole) {
             return CompletableFuture.completedFuture(whole.getData().toArray());
         }

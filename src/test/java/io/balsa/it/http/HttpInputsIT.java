@@ -1,5 +1,6 @@
 package io.balsa.it.http;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -7,7 +8,10 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.balsa.it.fixture.HttpNodes;
 import io.balsa.it.fixture.HttpNodes.Answer;
+import io.balsa.it.fixture.RawHttp;
 import io.balsa.it.fixture.Waiting;
+import java.io.IOException;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,6 +31,7 @@ final class HttpInputsIT {
     private static final String COMMANDS = "/api/v1/commands";
     private static final String KV = "/api/v1/kv/";
     private static final String KEY = "Idempotency-Key";
+    private static final String REMOVAL = "DELETE " + KV + "kept HTTP/1.1\r\nHost: localhost\r\nConnection: close";
     private static final Map<String, String> CONDITIONS = Map.of(
             "If-Match", "\"tag\"",
             "If-None-Match", "*",
@@ -190,6 +195,39 @@ final class HttpInputsIT {
 
         assertRefused("DELETE", "body", refused);
         assertThat(nodes.get(1, KV + "kept").text()).isEqualTo("theirs");
+    }
+
+    /** Pekko hands a body over whole if it comes with the head, and otherwise as a stream. */
+    @ParameterizedTest
+    @CsvSource({"x, 1", "' ', 17", "x, 17", "x, 18", "x, 19", "x, 1000"})
+    void aBodyIsRefusedInTheSameWordsHoweverItArrives(String letter, int length) throws Exception {
+        nodes.put(1, KV + "kept", "theirs");
+        String body = letter.repeat(length);
+        String announced = "Content-Length: " + length;
+
+        List<String> answers = List.of(
+                remove(announced, "", body),
+                removeWhenAsked(announced, body),
+                remove("Transfer-Encoding: chunked", "", Integer.toHexString(length), body, "0", "", ""));
+
+        assertThat(answers).allSatisfy(answer -> assertThat(answer)
+                .contains("HTTP/1.1 400 ", "this request takes no body, so send none"));
+        assertThat(nodes.get(1, KV + "kept").text()).isEqualTo("theirs");
+    }
+
+    private static String remove(String... rest) throws IOException {
+        return RawHttp.exchange(nodes.port(1), REMOVAL, String.join("\r\n", rest));
+    }
+
+    /** Sends the body only after the node has answered the head. */
+    private static String removeWhenAsked(String header, String body) throws IOException {
+        try (Socket socket = RawHttp.send(nodes.port(1), REMOVAL, header, "Expect: 100-continue", "", "")) {
+            String status = new String(socket.getInputStream().readNBytes("HTTP/1.1 100".length()), UTF_8);
+            if (status.endsWith("100")) {
+                socket.getOutputStream().write(body.getBytes(UTF_8));
+            }
+            return status + new String(socket.getInputStream().readAllBytes(), UTF_8);
+        }
     }
 
     @Test
