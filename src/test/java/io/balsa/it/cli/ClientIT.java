@@ -30,7 +30,7 @@ final class ClientIT {
 
     @BeforeAll
     void start(@TempDir Path folder) throws Exception {
-        nodes = new NodeProcesses(folder, "client.timeout = 30 s");
+        nodes = new NodeProcesses(folder, "client.timeout = 30 s", NodeProcesses.NO_VERIFICATION);
         nodes.start("node-1", "node-2", "node-3");
         nodes.awaitLeader();
     }

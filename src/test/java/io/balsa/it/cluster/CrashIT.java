@@ -62,7 +62,7 @@ final class CrashIT {
 
     @BeforeAll
     void configure(@TempDir Path folder) throws Exception {
-        nodes = new NodeProcesses(folder);
+        nodes = new NodeProcesses(folder, NodeProcesses.NO_VERIFICATION);
     }
 
     @BeforeEach

@@ -24,9 +24,10 @@ final class HttpCourtesyIT {
 
     @BeforeAll
     static void start() throws Exception {
-        nodes = new HttpNodes(folder, 1, Map.of("raft.http.courtesy", "on"));
+        nodes = new HttpNodes(folder, 1, Map.of("raft.http.courtesy", "on", "raft.verify.interval", 0));
         nodes.start(1);
         nodes.awaitReady(1);
+        nodes.awaitNewestFormats();
     }
 
     @Test

@@ -39,6 +39,8 @@ final class HttpIT {
                         LIMIT,
                         "raft.http.courtesy",
                         "on",
+                        "raft.verify.interval",
+                        0,
                         "raft.priority",
                         1,
                         "raft.client.timeout",

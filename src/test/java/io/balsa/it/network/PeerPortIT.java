@@ -130,6 +130,7 @@ final class PeerPortIT {
     }
 
     private static void start(NodeProcesses nodes) throws Exception {
+        nodes.set(NODE, "raft." + NodeProcesses.NO_VERIFICATION);
         nodes.jvm("-Xmx256m -XX:+ExitOnOutOfMemoryError");
         nodes.startAll();
         nodes.awaitLeader();
