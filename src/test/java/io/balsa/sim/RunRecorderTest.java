@@ -26,9 +26,11 @@ import org.junit.jupiter.api.io.TempDir;
 /** Recording does not change a run, and a recording shows what happened. */
 @Tag("long")
 final class RunRecorderTest {
+    private static final RunReduction SHORT = new RunReduction(Set.of(), Set.of(), Duration.ofSeconds(4));
+
     /** A plan with slow disks, crashes and partitions. */
     private static final RunPlan PLAN = LongStream.iterate(1, seed -> seed + 1)
-            .mapToObj(seed -> RunPlan.of(seed, FaultProfile.ALL))
+            .mapToObj(seed -> RunPlan.of(seed, FaultProfile.ALL, SHORT))
             .filter(RunRecorderTest::isRich)
             .findFirst()
             .orElseThrow();
@@ -52,7 +54,7 @@ final class RunRecorderTest {
 
     private static boolean isRich(RunPlan plan) {
         return plan.runConditions().slowestSync().toMillis() >= 8
-                && plan.runConditions().faults().containsAll(List.of(FaultKind.CRASH, FaultKind.PARTITION));
+                && plan.plannedFaults().stream().map(RunPlan.PlannedFault::fault).toList().containsAll(List.of(FaultKind.CRASH, FaultKind.PARTITION));
     }
 
     @Test

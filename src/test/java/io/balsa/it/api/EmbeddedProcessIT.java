@@ -68,6 +68,7 @@ final class EmbeddedProcessIT {
 
     private static NodeCommand program() {
         String config = "-Dlogback.configurationFile=" + Shell.HOME.resolve("conf/logback.xml");
-        return new NodeCommand(List.of(JAVA, config, "-cp", System.getProperty("java.class.path"), PROGRAM), "");
+        String classes = System.getProperty("java.class.path");
+        return new NodeCommand(List.of(JAVA, "-XX:TieredStopAtLevel=1", config, "-cp", classes, PROGRAM), "");
     }
 }

@@ -54,9 +54,10 @@ final class ReadmeIT {
     @Test
     @Tag("long")
     void theCounterOfTheTutorialSurvivesAKill() throws Exception {
-        String settings = Pattern.compile("705\\d")
+        String printed = Pattern.compile("705\\d")
                 .matcher(block("src/site/markdown/tutorial.md", "hocon", 0))
                 .replaceAll(port -> Integer.toString(Ports.free()));
+        String settings = printed + "raft.warmup = off\n";
         List<String> nodes = List.of("node-1", "node-2", "node-3");
         try (JavaPrograms programs = new JavaPrograms(folder)) {
             for (String node : nodes) {

@@ -13,6 +13,7 @@ import io.balsa.it.fixture.ContendingClients;
 import io.balsa.it.fixture.NodeProcesses;
 import io.balsa.it.fixture.Waiting;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -30,6 +31,10 @@ import org.junit.jupiter.api.io.TempDir;
 final class LinearizableIT {
     private static final int ROUNDS = Integer.getInteger("balsa.linear.rounds", 2);
     private static final int CLIENTS = 24;
+
+    /** In a short run the clients leave the processor to starting nodes, and still write while a leader is frozen. */
+    private static final Duration PAUSE = Duration.ofMillis(ROUNDS > 2 ? 0 : 50);
+
     private static final int CALM_MILLIS = 700;
     private static final int FROZEN_MILLIS = 200;
 
@@ -56,7 +61,7 @@ final class LinearizableIT {
                 connections.add(nodes.connect(CONFIG));
                 connections.add(nodes.connect(CONFIG, id));
             }
-            try (ContendingClients contendingClients = new ContendingClients(connections, CLIENTS)) {
+            try (ContendingClients contendingClients = new ContendingClients(connections, CLIENTS, PAUSE)) {
                 trouble(nodes);
                 notes = contendingClients.end();
             }

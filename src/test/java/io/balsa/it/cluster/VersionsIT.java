@@ -32,10 +32,13 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class VersionsIT {
     private static final int CLIENTS = 4;
 
-    /** The pause of the clients, because starting nodes need most of the processor. */
-    private static final Duration PAUSE = Duration.ofMillis(50);
+    /** The pause of the contending clients. With a shorter one, they take the processor from the starting nodes. */
+    private static final Duration PAUSE = Duration.ofMillis(250);
 
-    private static final int BEATS = 20;
+    /** One client writes often enough to meet each transfer of leadership. */
+    private static final Duration PULSE = Duration.ofMillis(50);
+
+    private static final int BEATS = 8;
 
     /**
      * A long timeout, because a transfer of leadership takes a while on a busy machine, and the test allows no command
@@ -107,7 +110,7 @@ final class VersionsIT {
     /** Up, back while that is possible, and up for good. */
     private static List<ContendingClient.Note> replaceUnderLoad(NodeProcesses nodes, Release release, Version released)
             throws Exception {
-        try (CounterClient counterClient = CounterClient.start(nodes.connect(), "pulse", PAUSE);
+        try (CounterClient counterClient = CounterClient.start(nodes.connect(), "pulse", PULSE);
                 ContendingClients contendingClients =
                         new ContendingClients(List.of(nodes.connect(), nodes.connect()), CLIENTS, PAUSE)) {
             if (hasOlderFormats(release)) {

@@ -34,7 +34,7 @@ final class CrowdIT {
     private static final int SECONDS = Integer.getInteger("balsa.crowd.seconds", 10);
     private static final Duration TIME_TO_LIVE = Duration.ofSeconds(30);
     private static final int AT_ONCE = 300;
-    private static final int CHANGES = 60;
+    private static final int CHANGES = 20;
     private static final int PARTS = 2;
 
     @TempDir

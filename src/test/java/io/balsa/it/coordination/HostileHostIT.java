@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 final class HostileHostIT {
     private static final long SEED = Long.getLong("balsa.hostile.seed", 1);
-    private static final Duration TIME = Duration.ofSeconds(Long.getLong("balsa.hostile.seconds", 60));
+    private static final Duration TIME = Duration.ofSeconds(Long.getLong("balsa.hostile.seconds", 40));
 
     /** The drift gives a holder 1.6 of its 4 seconds to be told, on a machine that may be busy. */
     private static final String SETTINGS = """

@@ -67,14 +67,15 @@ final class DevelopmentNodeIT {
         assertThat(commands).hasSize(3);
         assertThat(commands.get(0)).isEqualTo(home + "/bin/client.sh put greeting hello");
         for (String command : commands) {
-            Shell.Result result = Shell.run("sh", "-c", command);
+            Shell.Result result = Shell.run(Shell.archiveOf("client"), "sh", "-c", command);
             assertThat(result.code()).as(command + result.err()).isZero();
         }
         assertThat(stop(node)).isZero();
         assertThat(said("first")).containsOnlyOnce(LAST_LINE);
 
         awaitCommands("second", start("second"));
-        assertThat(Shell.run("sh", "-c", commands.get(1)).text()).contains("hello");
+        Shell.Result kept = Shell.run(Shell.archiveOf("client"), "sh", "-c", commands.get(1));
+        assertThat(kept.text()).contains("hello");
     }
 
     @Test
@@ -109,7 +110,7 @@ final class DevelopmentNodeIT {
         List<String> line = new ArrayList<>(
                 List.of(home + "/bin/node.sh", "--dev", "--port", ports.get(0).toString()));
         Collections.addAll(line, options);
-        ProcessBuilder builder = Shell.builder(line.toArray(String[]::new))
+        ProcessBuilder builder = Shell.builder(Shell.archiveOf("node"), line.toArray(String[]::new))
                 .directory(folder.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(folder.resolve(name).toFile());

@@ -41,6 +41,10 @@ final class LanguagesIT {
 
     private static final HttpClient HTTP = HttpClient.newHttpClient();
 
+    /** For all tests, because each locale takes seconds to make. */
+    @TempDir
+    static Path languages;
+
     @TempDir
     Path folder;
 
@@ -77,7 +81,7 @@ final class LanguagesIT {
 
     private void start(NodeProcesses nodes, Path place, List<ProcessLocale> processLocales) throws Exception {
         for (int i = 0; i < processLocales.size(); i++) {
-            nodes.runFrom(place.resolve("balsa"), processLocales.get(i).environment(folder.resolve("languages")));
+            nodes.runFrom(place.resolve("balsa"), processLocales.get(i).environment(languages));
             nodes.jvm(processLocales.get(i).jvm());
             nodes.start(nodes.ids().get(i));
         }
@@ -93,7 +97,7 @@ final class LanguagesIT {
                 NodeProcesses nodes = new NodeProcesses(
                         folder, 1, "storage { segment-size = 64 KiB, full-retry-interval = 200 ms }")) {
             nodes.set("node-1", "raft.data-dir = \"" + disk.folder() + "\"");
-            nodes.runFrom(Shell.HOME, german.environment(folder.resolve("languages")));
+            nodes.runFrom(Shell.HOME, german.environment(languages));
             nodes.startAll();
             nodes.awaitLeader();
             List<Path> files = takeInodes(disk.folder());
@@ -141,7 +145,7 @@ final class LanguagesIT {
     }
 
     private String client(Path place, ProcessLocale processLocale, Path conf) throws Exception {
-        Map<String, String> variables = new HashMap<>(processLocale.environment(folder.resolve("languages")));
+        Map<String, String> variables = new HashMap<>(processLocale.environment(languages));
         variables.put("JAVA_OPTS", processLocale.jvm());
         String script = place.resolve("balsa/bin/client.sh").toString();
         Shell.Result status = Shell.run(variables, script, "--config", conf.toString(), "-o", "json", "status");

@@ -87,7 +87,7 @@ public final class HostileHost {
         startWorkers();
         played.run();
         long end = System.nanoTime() + time.toNanos();
-        for (int round = 0; end - System.nanoTime() > 0; round++) {
+        for (int round = 0; round < Fault.values().length || end - System.nanoTime() > 0; round++) {
             block(Duration.ofMillis(random.nextInt(3000, 6000)));
             Fault fault = Fault.values()[round < Fault.values().length ? round : random.nextInt(Fault.values().length)];
             ledger.announceFault(true);

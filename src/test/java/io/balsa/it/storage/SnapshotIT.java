@@ -27,9 +27,9 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 final class SnapshotIT {
     private static final int KEYS = 100;
-    private static final int WRITES = 30_000;
-    private static final int AT_A_TIME = 500;
-    private static final int VALUE = 200;
+    private static final int WRITES = 10_000;
+    private static final int AT_A_TIME = 200;
+    private static final int VALUE = 750;
 
     /** The log without compaction would be about twice as large. */
     private static final long MOST_LOG_BYTES = 4 << 20;
@@ -94,7 +94,7 @@ final class SnapshotIT {
     }
 
     private static void triggerAndInspect(NodeProcesses nodes) throws Exception {
-        Shell.Result triggered = nodes.client("-o", "json", "snapshot", "trigger");
+        Shell.Result triggered = nodes.verb("-o", "json", "snapshot", "trigger");
         assertThat(triggered.code()).as(triggered.err()).isZero();
         Shell.Result listed = nodes.verb("-o", "text", "snapshot", "list");
         String table = new String(listed.out(), StandardCharsets.UTF_8);
