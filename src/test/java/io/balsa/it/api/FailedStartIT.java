@@ -30,12 +30,14 @@ import org.apache.pekko.actor.ExtensionId;
 import org.apache.pekko.actor.ExtensionIdProvider;
 import org.apache.pekko.remote.RemoteTransportException;
 import org.apache.pekko.serialization.JSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A failed start leaves no thread or port behind that would keep the process from ending or from starting again. */
+@Tag("long")
 final class FailedStartIT {
     private static final Target TARGET = new Target("lonely", "main");
 

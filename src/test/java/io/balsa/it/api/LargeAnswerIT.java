@@ -25,10 +25,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Replies near and above {@code maximum-large-frame-size}, which is 4 MiB, to a client in another actor system. */
+@Tag("long")
 final class LargeAnswerIT {
     private static final int TOO_LARGE = 5 << 20;
     private static final int LARGE = 3 << 20;

@@ -19,10 +19,12 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Many client actors in one actor system, each with a session of its own. */
+@Tag("long")
 final class ManyClientsIT {
     private static final int CLIENTS = 50;
     private static final int ROUNDS = 10;

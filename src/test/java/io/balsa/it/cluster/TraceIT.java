@@ -14,10 +14,12 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The traces of real servers, read as a program would read them. */
+@Tag("long")
 final class TraceIT {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final int COMMANDS = 50;

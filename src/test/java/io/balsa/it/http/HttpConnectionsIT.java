@@ -15,10 +15,12 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Clients that keep connections open, and others that must still be able to connect. */
+@Tag("long")
 final class HttpConnectionsIT {
     private static final int LIMIT = 12;
     private static final int MANY = 60;

@@ -15,10 +15,12 @@ import java.util.Map;
 import java.util.Scanner;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a write over HTTP costs a node, in figures that do not depend on the speed of the machine. */
+@Tag("long")
 final class HttpCostIT {
     private static final int WRITES = 500;
 

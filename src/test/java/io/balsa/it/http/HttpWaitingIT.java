@@ -14,10 +14,12 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The connections of requests that wait: how many there may be, and what ends them. */
+@Tag("long")
 final class HttpWaitingIT {
     private static final String HOST = "Host: localhost";
 
