@@ -54,7 +54,10 @@ final class RunRecorderTest {
 
     private static boolean isRich(RunPlan plan) {
         return plan.runConditions().slowestSync().toMillis() >= 8
-                && plan.plannedFaults().stream().map(RunPlan.PlannedFault::fault).toList().containsAll(List.of(FaultKind.CRASH, FaultKind.PARTITION));
+                && plan.plannedFaults().stream()
+                        .map(RunPlan.PlannedFault::fault)
+                        .toList()
+                        .containsAll(List.of(FaultKind.CRASH, FaultKind.PARTITION));
     }
 
     @Test

@@ -52,7 +52,7 @@ final class EmbeddedClusterIT {
 
     @BeforeEach
     void start() throws IOException {
-        cluster = EmbeddedCluster.start(folder, 3);
+        cluster = EmbeddedCluster.start(folder, 3, Map.of("raft.verify.interval", 0));
     }
 
     @AfterEach
