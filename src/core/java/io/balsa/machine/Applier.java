@@ -152,7 +152,9 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
         /** A failed snapshot may be tried again. */
         SNAPSHOT,
         /** The digests in progress are done. */
-        DIGESTED
+        DIGESTED,
+        /** Time to try a command again that the machine has failed on. */
+        POISON
     }
 
     /**
@@ -162,6 +164,7 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
      * @param raft receives {@link Local.Applied} and the messages about snapshots
      * @param applied publishes the applied index to other threads
      * @param queries counts the queries that are not answered yet
+     * @param recovered the last entry of the log at the server's start
      */
     public record Parts(
             StateMachine machine,
@@ -170,7 +173,8 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
             AppliedIndex applied,
             UnansweredQueries queries,
             Settings.Subscriptions subscriptions,
-            SnapshotParts snapshots) {}
+            SnapshotParts snapshots,
+            EntryId recovered) {}
 
     /**
      * The dependencies of an applier for snapshots.
@@ -201,8 +205,8 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
                 timers,
                 context.messageAdapter(Subscription.Processed.class, Confirmed::new));
         this.digester = new Digester(parts, sessions, context.getSelf(), context.getLog());
-        this.poison = new PoisonCommands(parts, sessions, context.getLog());
-        this.snapshots = new MachineSnapshots(parts, sessions, poison::allowsSnapshot);
+        this.poison = new PoisonCommands(parts, sessions, timers, context.getLog());
+        this.snapshots = new MachineSnapshots(parts, sessions, poison, digester);
         this.timers = timers;
         useFormats(FormatLevel.FIRST, 0);
         parts.snapshots().newest().ifPresent(this::restore);
@@ -231,8 +235,9 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
                 .onMessage(SnapshotEnded.class, this::onSnapshotEnded)
                 .onMessageEquals(Tick.SNAPSHOT, this::onSnapshotTick)
                 .onMessageEquals(Tick.WAITING_QUERIES, this::onWaitingTick)
-                .onMessageEquals(Tick.DIGESTED, () -> run(digester::startNext))
-                .onMessage(Skip.class, this::onSkip)
+                .onMessageEquals(Tick.DIGESTED, this::onDigested)
+                .onMessageEquals(Tick.POISON, () -> advanceAfter(poison::allowRetry))
+                .onMessage(Skip.class, skip -> advanceAfter(() -> poison.announce(skip.indexes(), lastApplied)))
                 .onMessage(Suspended.class, replica -> run(() -> queries.setSuspended(replica.suspended())))
                 .onMessage(
                         GetHash.class,
@@ -282,10 +287,15 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
         subscriptions.skipTo(lastApplied);
     }
 
-    private Behavior<Command> onSkip(Skip skip) {
-        poison.announce(skip.indexes(), lastApplied);
+    private Behavior<Command> advanceAfter(Runnable action) {
+        action.run();
         advance();
         return this;
+    }
+
+    private Behavior<Command> onDigested() {
+        digester.ended();
+        return run(snapshots::takeIfDue);
     }
 
     private Behavior<Command> onSnapshotEnded(SnapshotEnded ended) {
@@ -410,8 +420,8 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
     private void applyOrStop(LogEntry entry, Entries block) {
         try {
             apply(entry);
-            if (entry.payload() instanceof Payload.Verify && !block.hasVerifyAfter(entry.index())) {
-                digester.digest(entry.index()); // only the newest: a long log has thousands
+            if (entry.payload() instanceof Payload.Verify) {
+                digester.digest(entry.id(), block, snapshots.isInProgress());
             }
         } catch (Error fatal) {
             throw new IllegalStateException("the state machine has failed at index " + entry.index(), fatal);
@@ -437,7 +447,7 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
         } else if (payload instanceof Payload.Reconfigure change) {
             useFormats(change.configuration().formatLevel(), entry.index());
             sessions.use(change.configuration());
-            poison.applied(entry, change.configuration());
+            poison.applied(entry, change.configuration(), () -> queries.setSuspended(true));
             replies.passed(entry.id());
         } else {
             replies.passed(entry.id());

@@ -1,6 +1,9 @@
 package io.balsa.machine;
 
 import io.balsa.machine.snapshot.SnapshotWriter;
+import io.balsa.model.Entries;
+import io.balsa.model.EntryId;
+import io.balsa.model.Payload;
 import io.balsa.protocol.Local;
 import io.balsa.protocol.reply.Digests;
 import io.balsa.storage.SnapshotPart;
@@ -23,6 +26,9 @@ import org.slf4j.Logger;
  * <p>The applier's thread only captures the state, and the actor that writes snapshots hashes it. A machine that is
  * neither {@link Freezable} nor {@link Digestible} is hashed here, and commands wait. A machine that fails is left out:
  * a comparison must never end a server.
+ *
+ * <p>A user's {@link Freezable} may support only one frozen view at a time. So it is left out while a snapshot or a
+ * digest is in progress, and a snapshot waits for a digest that has such a view.
  */
 final class Digester {
     private final Applier.Parts parts;
@@ -30,6 +36,7 @@ final class Digester {
     private final ActorRef<Applier.Command> applier;
     private final Logger log;
     private boolean inProgress;
+    private boolean holdsUsersView;
 
     /** The newest capture that waits for the one in progress. It replaces an older one, which limits memory. */
     private Optional<Capture> next = Optional.empty();
@@ -50,16 +57,36 @@ final class Digester {
         this.log = log;
     }
 
-    /** Digests the current state, which is that after the entry at {@code index}. The raft actor gets the result. */
-    void digest(long index) {
-        next = Optional.of(capture(index));
+    /**
+     * Digests the current state, which is that after this {@link Payload.Verify}. The raft actor gets the result.
+     *
+     * <p>Does nothing for an entry from before this server's start, because its machine may be of another version than
+     * the one that the others have digested then. Of the entries in one block, only the newest counts.
+     */
+    void digest(EntryId entry, Entries block, boolean snapshotInProgress) {
+        EntryId recovered = parts.recovered();
+        if ((entry.index() <= recovered.index() && entry.term() <= recovered.term())
+                || block.hasVerifyAfter(entry.index())) {
+            return;
+        }
+        next = Optional.of(capture(entry.index(), !snapshotInProgress && !inProgress));
         if (!inProgress) {
             startNext();
         }
     }
 
+    /** Returns whether a snapshot must wait. */
+    boolean holdsUsersView() {
+        return holdsUsersView;
+    }
+
     /** The digests in progress are done; starts those that wait. */
-    void startNext() {
+    void ended() {
+        holdsUsersView = false;
+        startNext();
+    }
+
+    private void startNext() {
         inProgress = next.isPresent();
         next.ifPresent(capture -> parts.snapshots().writer().tell(new SnapshotWriter.Digest(pace -> {
             parts.raft().tell(new Local.Digested(hash(capture, pace), capture.blockingBytes()));
@@ -81,12 +108,17 @@ final class Digester {
     }
 
     /** The sessions keep the replies of all machines, so their digest is exact only if those of all machines are. */
-    private Capture capture(long index) {
+    private Capture capture(long index, boolean mayFreeze) {
         List<Part> captured = new ArrayList<>();
         long blockingBytes = 0;
         Map<String, StateMachine> machines = NamedMachines.of(parts.machine()).sections();
         for (Map.Entry<String, StateMachine> machine : machines.entrySet()) {
             String name = machine.getKey().isEmpty() ? Digests.MAIN : machine.getKey();
+            boolean freezes = machine.getValue() instanceof Freezable && !isExact(machine.getValue());
+            if (freezes && !mayFreeze) {
+                continue;
+            }
+            holdsUsersView |= freezes;
             StateHash now = new StateHash();
             attempt(name, () -> new Part(name, isExact(machine.getValue()), capture(machine.getValue(), now)))
                     .ifPresent(captured::add);
@@ -138,7 +170,9 @@ final class Digester {
     private <T> Optional<T> attempt(String machine, UserCode<T> code) {
         try {
             return Optional.of(code.call());
-        } catch (IOException | RuntimeException | StackOverflowError | LinkageError | AssertionError e) {
+        } catch (OutOfMemoryError fatal) {
+            throw fatal;
+        } catch (Throwable e) {
             log.warn("The state machine {} failed to give a digest or a snapshot, so it is not compared", machine, e);
             return Optional.empty();
         }

@@ -13,8 +13,8 @@ public interface Freezable {
      * Captures the current state, in a time that does not depend on its size.
      *
      * @return a function that writes that state in the format of {@link StateMachine#snapshot}. It may be called later
-     *     and on any thread, and throws {@link UncheckedIOException} when the stream fails. The state may be captured
-     *     again before that, to compare the replicas
+     *     and on any thread, and throws {@link UncheckedIOException} when the stream fails. It is called
+     *     once, before the state is captured again
      */
     Consumer<OutputStream> freeze();
 }

@@ -13,7 +13,6 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 
@@ -30,12 +29,15 @@ final class MachineSnapshots {
     private final Applier.SnapshotParts parts;
     private final ActorRef<? super Local> raft;
     private final SnapshotPolicy policy;
-    private final BooleanSupplier allowed;
+    private final PoisonCommands poison;
+    private final Digester digester;
+    private boolean postponed;
     private boolean inProgress;
     private boolean waitsAfterFailure;
 
-    MachineSnapshots(Applier.Parts applier, Sessions sessions, BooleanSupplier allowed) {
-        this.allowed = allowed;
+    MachineSnapshots(Applier.Parts applier, Sessions sessions, PoisonCommands poison, Digester digester) {
+        this.poison = poison;
+        this.digester = digester;
         this.machine = applier.machine();
         this.sessions = sessions;
         this.parts = applier.snapshots();
@@ -55,7 +57,12 @@ final class MachineSnapshots {
 
     /** Returns whether enough was applied since the last snapshot, and the next one may begin. */
     boolean isDue() {
-        return policy.isDue() && !inProgress && !waitsAfterFailure && allowed.getAsBoolean();
+        boolean wanted = postponed || (policy.isDue() && !waitsAfterFailure && poison.allowsSnapshot());
+        return wanted && !inProgress && !digester.holdsUsersView();
+    }
+
+    boolean isInProgress() {
+        return inProgress;
     }
 
     void takeIfDue() {
@@ -67,10 +74,11 @@ final class MachineSnapshots {
     /** Takes a snapshot now, unless one is in progress. Tells the raft actor when there is nothing new. */
     void take() {
         Optional<Snapshot> next = policy.next();
-        if (inProgress) {
+        postponed = !inProgress && digester.holdsUsersView();
+        if (inProgress || postponed) {
             return; // the request is answered when that snapshot ends
         }
-        if (next.isEmpty() || !allowed.getAsBoolean()) {
+        if (next.isEmpty() || !poison.allowsSnapshot()) {
             raft.tell(new Local.SnapshotRefused("there is nothing that a snapshot could include"));
             return;
         }

@@ -9,11 +9,12 @@ import io.balsa.protocol.reply.Digests;
 import io.balsa.storage.ReplicaFiles;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
-import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.slf4j.Logger;
 
 /**
@@ -24,7 +25,8 @@ import org.slf4j.Logger;
  *       index.
  *   <li>After the restart the server copies its state to disk and tries the command again: the code may be mended.
  *   <li>If it fails again, the server restores the copy and is <em>held</em>: it applies nothing, but takes part in
- *       Raft. So the leader can commit a configuration that names the index as skipped.
+ *       Raft. So the leader can commit a configuration that names the index as skipped. It also tries the command again
+ *       after pauses of up to a minute, because the cause may pass.
  *   <li>The raft actor announces that configuration when it is committed, before it is applied. The command is then
  *       refused in its session, as a quota would refuse it.
  * </ol>
@@ -34,7 +36,11 @@ import org.slf4j.Logger;
  * snapshot between the command and the configuration.
  */
 final class PoisonCommands {
+    private static final Duration FIRST_PAUSE = Duration.ofSeconds(4);
+    private static final int MOST_DOUBLINGS = 4;
+
     private final Applier.Parts parts;
+    private final TimerScheduler<Applier.Command> timers;
     private final ReplicaFiles files;
     private final Sessions sessions;
     private final Logger log;
@@ -52,8 +58,10 @@ final class PoisonCommands {
     private long suspect;
 
     private boolean held;
+    private int failedRetries;
 
-    PoisonCommands(Applier.Parts parts, Sessions sessions, Logger log) {
+    PoisonCommands(Applier.Parts parts, Sessions sessions, TimerScheduler<Applier.Command> timers, Logger log) {
+        this.timers = timers;
         this.parts = parts;
         this.files = parts.snapshots().replicaFiles();
         this.sessions = sessions;
@@ -138,10 +146,17 @@ final class PoisonCommands {
                 sessions.write(new DataOutputStream(out));
                 parts.machine().snapshot(out);
             }));
-        } catch (IOException | RuntimeException e) {
+        } catch (OutOfMemoryError fatal) {
+            throw fatal;
+        } catch (Throwable e) {
             log.warn("The state cannot be copied, so the command at index {} is tried at the next start", suspect, e);
             return OptionalLong.empty();
         }
+    }
+
+    /** The pause after a failure is over. */
+    void allowRetry() {
+        held = false;
     }
 
     /** A committed configuration names these commands as skipped. */
@@ -150,10 +165,14 @@ final class PoisonCommands {
         held = held && !announced.contains(suspect);
     }
 
-    /** Checks that this server has skipped the commands that an applied entry names for the first time. */
-    void applied(LogEntry entry, Configuration configuration) {
+    /**
+     * Checks that this server has skipped the commands that an applied entry names for the first time. If not, calls
+     * {@code suspend} at once, because reads may wait for this entry.
+     */
+    void applied(LogEntry entry, Configuration configuration, Runnable suspend) {
         for (long index : configuration.decisions().skipped()) {
             if (!recorded.contains(index) && !skippedAhead.remove(index)) {
+                suspend.run();
                 parts.raft().tell(new Local.SkippedCommandApplied(index, entry.index()));
             }
         }
@@ -172,12 +191,16 @@ final class PoisonCommands {
 
     private void hold(String problem) {
         held = true;
+        timers.startSingleTimer(
+                Applier.Tick.POISON, FIRST_PAUSE.multipliedBy(1L << Math.min(failedRetries++, MOST_DOUBLINGS)));
         parts.raft().tell(new Local.Held(suspect, problem));
     }
 
     private void release() {
         held = false;
         suspect = 0;
+        failedRetries = 0;
+        timers.cancel(Applier.Tick.POISON);
         files.deletePoisonIndex();
         parts.raft().tell(Local.Held.NO_MORE);
     }

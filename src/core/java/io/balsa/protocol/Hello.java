@@ -3,6 +3,7 @@ package io.balsa.protocol;
 import io.balsa.model.FormatLevel;
 import io.balsa.model.Sender;
 import io.balsa.protocol.reply.Digests;
+import java.util.List;
 import java.util.Optional;
 import org.apache.pekko.annotation.InternalApi;
 
@@ -39,6 +40,7 @@ public record Hello(
      * @param appliedIndex the last entry that it has applied
      * @param poisonIndex the index of the command that its machine fails on; 0 for none
      * @param refillAfter if it wants the leader's state, the index that the snapshot must exceed; otherwise -1
+     * @param skipped the commands that its committed configuration names as skipped
      */
     public record Replica(
             long quotaBytes,
@@ -46,7 +48,8 @@ public record Hello(
             boolean suspended,
             long appliedIndex,
             long poisonIndex,
-            long refillAfter) {}
+            long refillAfter,
+            List<Long> skipped) {}
 
     /**
      * Two {@link FormatLevel}s of a server.

@@ -152,6 +152,7 @@ final class Follower extends Role {
         if (leader.isEmpty()) {
             leader = Optional.of(from);
             node.reportLeader(from);
+            node.replica().follow(from);
         } else if (node.clock().isWithin(node.clock().timing().lateAfter(), leaderHeard)) {
             perhapsUnheard = false;
         } else if (!perhapsUnheard) {
@@ -419,7 +420,7 @@ final class Follower extends Role {
      * that the other can become leader.
      */
     private boolean isAnotherPreferred() {
-        int own = node.settings().membership().priority();
+        int own = node.replica().priority();
         return node.peers()
                 .isAnyPreferred(
                         own, peer -> node.log().configuration().isVoter(peer) && !leader.equals(Optional.of(peer)));

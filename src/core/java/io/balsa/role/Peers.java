@@ -224,6 +224,15 @@ final class Peers {
                 && link(peer).replica().filter(Hello.Replica::suspended).isPresent();
     }
 
+    /** Whether the peer has said that its state machine fails on a command. */
+    boolean isHeld(NodeId peer) {
+        return knows(peer)
+                && link(peer)
+                        .replica()
+                        .filter(replica -> replica.poisonIndex() != 0)
+                        .isPresent();
+    }
+
     /** Whether the peer is up and its priority allows it to lead. */
     boolean mayLead(NodeId peer) {
         return !isQuiet(peer) && links.get(peer).priority() > 0;

@@ -5,7 +5,6 @@ import io.balsa.config.Settings;
 import io.balsa.journal.Journal;
 import io.balsa.journal.LogReader;
 import io.balsa.journal.SnapshotReceiver;
-import io.balsa.machine.AppliedIndex;
 import io.balsa.machine.Applier;
 import io.balsa.machine.UnansweredQueries;
 import io.balsa.machine.snapshot.SnapshotWriter;
@@ -123,11 +122,8 @@ public final class RaftNode {
         ActorRef<SnapshotWriter.Command> writer = archive.narrow();
         UnansweredQueries queries = new UnansweredQueries(
                 settings.limits().maxPendingReads(), settings.limits().maxPendingBytes());
-        Applier.SnapshotParts ofApplier = snapshotParts(environment, storage, writer);
-        AppliedIndex applied = environment.view().applied();
         ActorRef<Applier.Command> applier = context.spawn(
-                Applier.create(new Applier.Parts(
-                        environment.machine(), archive, self, applied, queries, settings.subscriptions(), ofApplier)),
+                Applier.create(applierParts(environment, storage, self, archive, queries)),
                 "applier",
                 DispatcherSelector.fromConfig("raft.applier-dispatcher"));
         context.watch(applier);
@@ -136,14 +132,28 @@ public final class RaftNode {
                 storage, journal, archive.narrow(), applier, writer, archive.narrow(), queries, stopwatch);
     }
 
-    private static Applier.SnapshotParts snapshotParts(
-            Environment environment, Storage storage, ActorRef<SnapshotWriter.Command> writer) {
-        return new Applier.SnapshotParts(
+    private static Applier.Parts applierParts(
+            Environment environment,
+            Storage storage,
+            ActorRef<RaftMessage> raft,
+            ActorRef<Object> archive,
+            UnansweredQueries queries) {
+        Settings settings = environment.settings();
+        Applier.SnapshotParts snapshots = new Applier.SnapshotParts(
                 storage.snapshots(),
                 storage.snapshot().map(SnapshotFile::snapshot),
-                writer,
-                environment.settings().snapshots(),
+                archive.narrow(),
+                settings.snapshots(),
                 new ReplicaFiles(environment.disk()));
+        return new Applier.Parts(
+                environment.machine(),
+                archive,
+                raft,
+                environment.view().applied(),
+                queries,
+                settings.subscriptions(),
+                snapshots,
+                storage.log().last());
     }
 
     /**

@@ -175,7 +175,9 @@ final class Reconfiguration {
         } else if (node.isStorageFull() || node.log().isBacklogged()) {
             return Optional.of(Refusal.NO_ROOM);
         }
+        boolean noLeaderLeft = change.votersAfter(node.configuration()).stream().allMatch(node.peers()::isSuspended);
         return change.refusal(node.log().configuration())
+                .or(() -> noLeaderLeft ? Optional.of(Refusal.SENSELESS) : Optional.empty())
                 .or(() -> tooOld(change).map(peer -> Refusal.NOT_CAUGHT_UP));
     }
 

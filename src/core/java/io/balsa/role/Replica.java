@@ -3,6 +3,7 @@ package io.balsa.role;
 import io.balsa.Consistency;
 import io.balsa.machine.Applier;
 import io.balsa.machine.Usage;
+import io.balsa.model.Decisions;
 import io.balsa.model.FormatLevel;
 import io.balsa.model.NodeId;
 import io.balsa.protocol.AdminRequest;
@@ -44,8 +45,8 @@ final class Replica {
     private Optional<String> suspension;
     private boolean suspensionSaved = true;
 
-    /** The index of the last refill. Late findings about the state before it do not count. */
-    private long refilledAt;
+    /** The index of the last snapshot from a leader. Late findings about the state before it do not count. */
+    private long replacedAt;
 
     Replica(Node node, ReplicaFiles files) {
         this.node = node;
@@ -108,12 +109,12 @@ final class Replica {
     }
 
     void onFinding(Local.Finding finding) {
-        if (finding instanceof Local.Digested newest && newest.digests().index() > refilledAt) {
+        if (finding instanceof Local.Digested newest && newest.digests().index() > replacedAt) {
             digested = newest;
             compare();
         } else if (finding instanceof Local.Held now) {
             held = now;
-        } else if (finding instanceof Local.SkippedCommandApplied applied && applied.foundAt() > refilledAt) {
+        } else if (finding instanceof Local.SkippedCommandApplied applied && applied.foundAt() > replacedAt) {
             suspend("it has applied the command at index " + applied.index() + ", which the others skip");
         }
         node.admission().greet();
@@ -164,14 +165,27 @@ final class Replica {
 
     /** The leader's snapshot up to this index is durable and replaces the state. */
     void installed(long index) {
+        replacedAt = index;
+        digested = new Local.Digested(Digests.NONE, 0);
         if (isRefilling()) {
             node.logger().info("{} is refilled with the leader's state at index {}", node.id(), index);
-            refilledAt = index;
-            digested = new Local.Digested(Digests.NONE, 0);
             differences.clear();
             node.commitQueue().resume();
             endSuspension();
+        } else {
+            tellApplier();
         }
+    }
+
+    /**
+     * Tells the applier at once which commands the leader skips. The log of a server that was away may end between such
+     * a command and the entry that says so.
+     */
+    void follow(NodeId leader) {
+        Optional.ofNullable(node.peers().replicas().get(leader))
+                .map(Hello.Replica::skipped)
+                .filter(skipped -> !skipped.isEmpty())
+                .ifPresent(skipped -> node.commitQueue().applier().tell(new Applier.Skip(skipped)));
     }
 
     private void endSuspension() {
@@ -257,14 +271,15 @@ final class Replica {
                 isSuspended(),
                 node.appliedIndex(),
                 held.index(),
-                isRefilling() ? node.commitQueue().sentIndex() : -1);
+                isRefilling() ? node.commitQueue().sentIndex() : -1,
+                committedDecisions().skipped());
     }
 
     /** What operators see. */
     AdminReply.Replica status() {
         Usage usage = node.usage();
         return new AdminReply.Replica(
-                node.log().configurationAt(node.commitIndex()).decisions().generation(),
+                committedDecisions().generation(),
                 usage.usedBytes(),
                 usage.quotaBytes(),
                 usage.sessions(),
@@ -273,5 +288,9 @@ final class Replica {
                 held.index(),
                 isRefilling(),
                 alarms());
+    }
+
+    private Decisions committedDecisions() {
+        return node.log().configurationAt(node.commitIndex()).decisions();
     }
 }

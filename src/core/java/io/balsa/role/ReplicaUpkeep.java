@@ -63,7 +63,7 @@ final class ReplicaUpkeep {
     void tick() {
         Configuration next = reconfiguration.withQuota(node.configuration());
         if (!next.equals(node.configuration()) && reconfiguration.isIdle()) {
-            entries.append(new Payload.Reconfigure(next));
+            changeQuota(next);
         }
         SortedMap<NodeId, Hello.Replica> others = node.peers().replicas();
         others.keySet().removeIf(node.peers()::isQuiet);
@@ -80,6 +80,16 @@ final class ReplicaUpkeep {
             provideSnapshotAfter(wanted);
         } else if (isComparisonDue(others) && mayCompare()) {
             compare();
+        }
+    }
+
+    private void changeQuota(Configuration next) {
+        if (entries.append(new Payload.Reconfigure(next))) {
+            node.logger()
+                    .info(
+                            "{} changes the quota to {} bytes",
+                            node.id(),
+                            next.decisions().quotaBytes());
         }
     }
 
@@ -101,7 +111,8 @@ final class ReplicaUpkeep {
         Duration interval = node.settings().replica().verifyInterval();
         Duration pause = interval.plusSeconds(node.replica().digested().blockingBytes() / BLOCKING_BYTES_PER_SECOND);
         if (others.isEmpty()
-                || (!anyRefilled && (interval.isZero() || node.clock().isWithin(pause, verifiedAt)))) {
+                || interval.isZero()
+                || (!anyRefilled && node.clock().isWithin(pause, verifiedAt))) {
             return false;
         }
         return node.log().last().index() > verifyIndex
@@ -167,6 +178,7 @@ final class ReplicaUpkeep {
         SortedMap<NodeId, Hello.Replica> members = node.peers().replicas();
         members.put(node.id(), node.replica().greeting());
         Set<NodeId> held = having(members, member -> member.poisonIndex() == index && index > 0);
+        held.removeIf(member -> !member.equals(node.id()) && node.peers().isQuiet(member));
         Set<NodeId> past = having(members, member -> member.appliedIndex() >= index && !member.suspended());
         if (held.isEmpty()) {
             return Optional.of(

@@ -296,15 +296,18 @@ final class Replication {
         return reachable;
     }
 
-    /** The voter that should lead next: reachable, not suspended, and with the highest match index. */
+    /**
+     * The voter that should lead next: reachable, not suspended, if possible not held, and with the highest match
+     * index.
+     */
     Optional<NodeId> successor() {
         Configuration configuration = node.log().configuration();
         return followers.keySet().stream()
                 .filter(follower -> configuration.voters().contains(follower))
                 .filter(follower -> isTrusted(follower) && !node.peers().isQuiet(follower))
                 .filter(follower -> !node.peers().isSuspended(follower))
-                .max(Comparator.comparingLong(
-                        (NodeId follower) -> followers.get(follower).matchIndex()));
+                .max(Comparator.comparing((NodeId follower) -> !node.peers().isHeld(follower))
+                        .thenComparingLong(follower -> followers.get(follower).matchIndex()));
     }
 
     private void reportIfUnanswered(NodeId follower, Progress progress) {

@@ -26,6 +26,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
@@ -41,6 +42,7 @@ final class ApplierHarness {
     static final Target TARGET = new Target("test", "main");
 
     final RecordingMachine machine;
+    final StateMachine hosted;
     final AppliedIndex applied = new AppliedIndex();
     final SnapshotStore store;
     final TestProbe<LogRead.Read> reader;
@@ -56,7 +58,7 @@ final class ApplierHarness {
 
     private ApplierHarness(
             ActorTestKit kit, SnapshotStore store, RecordingMachine machine, UnaryOperator<StateMachine> host) {
-        this(kit, store, machine, host, new ReplicaFiles(new SimDisk()));
+        this(kit, store, machine, host, new ReplicaFiles(new SimDisk()), EntryId.NONE);
     }
 
     ApplierHarness(
@@ -64,8 +66,10 @@ final class ApplierHarness {
             SnapshotStore store,
             RecordingMachine machine,
             UnaryOperator<StateMachine> host,
-            ReplicaFiles files) {
+            ReplicaFiles files,
+            EntryId recovered) {
         this.machine = machine;
+        this.hosted = host.apply(machine);
         this.store = store;
         this.time = ManualTime.get(kit.system());
         this.reader = kit.createTestProbe();
@@ -80,7 +84,7 @@ final class ApplierHarness {
         Applier.SnapshotParts snapshots =
                 new Applier.SnapshotParts(store, Optional.empty(), writer.getRef(), rare, files);
         this.applier = kit.spawn(Applier.create(new Applier.Parts(
-                host.apply(machine), reader.getRef(), raft.getRef(), applied, queries, limits, snapshots)));
+                hosted, reader.getRef(), raft.getRef(), applied, queries, limits, snapshots, recovered)));
     }
 
     static ApplierHarness of(ActorTestKit kit) {
@@ -105,17 +109,18 @@ final class ApplierHarness {
     /** Creates one with a freezable machine. */
     static ApplierHarness freezing(ActorTestKit kit) {
         RecordingMachine machine = new RecordingMachine();
-        return new ApplierHarness(kit, emptyStore(), machine, recording -> new Freezing(machine));
+        return new ApplierHarness(kit, emptyStore(), machine, recording -> new Freezing(machine, new AtomicInteger()));
     }
 
     static SnapshotStore emptyStore() {
         return new SnapshotStore(new SimDisk(), "test", "main");
     }
 
-    /** A freezable recording machine. */
-    private record Freezing(RecordingMachine machine) implements StateMachine, Freezable {
+    /** A freezable recording machine that counts its frozen views. */
+    record Freezing(RecordingMachine machine, AtomicInteger views) implements StateMachine, Freezable {
         @Override
         public Consumer<OutputStream> freeze() {
+            views.incrementAndGet();
             return out -> {
                 throw new IllegalStateException("nobody writes in this test");
             };

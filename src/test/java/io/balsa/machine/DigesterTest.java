@@ -8,7 +8,10 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import io.balsa.kv.KeyValueMachine;
 import io.balsa.machine.snapshot.SnapshotWriter;
+import io.balsa.model.Configuration;
 import io.balsa.model.Entries;
+import io.balsa.model.EntryId;
+import io.balsa.model.NodeId;
 import io.balsa.model.Payload;
 import io.balsa.protocol.Local;
 import io.balsa.protocol.reply.Digests;
@@ -17,6 +20,7 @@ import io.balsa.sim.SimDisk;
 import io.balsa.storage.ReplicaFiles;
 import java.io.OutputStream;
 import java.time.Duration;
+import java.util.Map;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
@@ -79,7 +83,7 @@ final class DigesterTest {
         RecordingMachine machine = new RecordingMachine() {
             @Override
             public void snapshot(OutputStream out) {
-                throw new UnsupportedOperationException();
+                throw new Error("not implemented, as Scala and Kotlin say it");
             }
         };
         ApplierHarness server = start(machine, UnaryOperator.identity());
@@ -105,12 +109,53 @@ final class DigesterTest {
         server.writer.expectNoMessage(Duration.ZERO);
     }
 
+    @Test
+    void anEntryFromBeforeTheStartIsNotDigested() {
+        ApplierHarness server = new ApplierHarness(
+                KIT,
+                ApplierHarness.emptyStore(),
+                new RecordingMachine(),
+                UnaryOperator.identity(),
+                new ReplicaFiles(new SimDisk()),
+                new EntryId(2, 1));
+
+        server.commit(1, Entries.of(entry(1, 1, VERIFY)));
+        server.commit(2, Entries.of(entry(2, 2, VERIFY)));
+        server.raft.receiveSeveralMessages(2);
+
+        assertThat(finish(server).digests().index())
+                .as("a later leader has replaced this entry")
+                .isEqualTo(2);
+    }
+
+    @Test
+    void aUsersMachineHasOneFrozenViewAtATime() {
+        ApplierHarness server = ApplierHarness.freezing(KIT);
+        Payload members = new Payload.Reconfigure(Configuration.of(Map.of(NodeId.of("n1"), "a")));
+        server.commit(2, Entries.of(entry(1, 1, members), entry(2, 1, VERIFY)));
+        server.applier.tell(new Applier.TakeSnapshot());
+        server.expectApplied(2);
+        server.settled();
+        SnapshotWriter.Digest digest = server.writer.expectMessageClass(SnapshotWriter.Digest.class);
+        server.writer.expectNoMessage(Duration.ZERO);
+
+        digest.task().accept(UnaryOperator.identity());
+        server.writer.expectMessageClass(SnapshotWriter.Write.class);
+        server.commit(3, Entries.of(entry(3, 1, VERIFY)));
+        server.settled();
+
+        assertThat(((ApplierHarness.Freezing) server.hosted).views().get())
+                .as("for the first digest, then the snapshot")
+                .isEqualTo(2);
+    }
+
     private static Local.Digested finish(ApplierHarness server) {
         server.writer.expectMessageClass(SnapshotWriter.Digest.class).task().accept(UnaryOperator.identity());
         return server.raft.expectMessageClass(Local.Digested.class);
     }
 
     private static ApplierHarness start(RecordingMachine machine, UnaryOperator<StateMachine> host) {
-        return new ApplierHarness(KIT, ApplierHarness.emptyStore(), machine, host, new ReplicaFiles(new SimDisk()));
+        return new ApplierHarness(
+                KIT, ApplierHarness.emptyStore(), machine, host, new ReplicaFiles(new SimDisk()), EntryId.NONE);
     }
 }

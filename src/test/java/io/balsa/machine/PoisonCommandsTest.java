@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.model.Configuration;
 import io.balsa.model.Decisions;
 import io.balsa.model.Entries;
+import io.balsa.model.EntryId;
 import io.balsa.model.FormatLevel;
 import io.balsa.model.LogEntry;
 import io.balsa.model.NodeId;
@@ -18,8 +19,10 @@ import io.balsa.protocol.reply.RefusedCommand;
 import io.balsa.sim.SimDisk;
 import io.balsa.storage.ReplicaFiles;
 import java.io.OutputStream;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.junit.jupiter.api.AfterAll;
@@ -84,6 +87,26 @@ final class PoisonCommandsTest {
     }
 
     @Test
+    void aHeldServerGoesOnWhenTheCauseHasPassed() {
+        failOnce();
+        AtomicBoolean passed = new AtomicBoolean();
+        ApplierHarness server = start(new RecordingMachine() {
+            @Override
+            public byte[] apply(long index, byte[] command) {
+                return super.apply(index, index == 4 && !passed.get() ? "throw".getBytes(UTF_8) : command);
+            }
+        });
+        server.commit(5, LOG);
+        assertThat(server.settled().appliedIndex()).isEqualTo(3);
+
+        passed.set(true);
+        server.time.timePasses(Duration.ofSeconds(5));
+
+        assertThat(server.settled().appliedIndex()).isEqualTo(5);
+        assertThat(server.machine.told()).containsExactly("3:a", "4:poison", "5:b");
+    }
+
+    @Test
     void aSkippedCommandIsRefusedAlsoWhenItsClientRepeatsIt() {
         ApplierHarness held = held();
 
@@ -119,9 +142,11 @@ final class PoisonCommandsTest {
         mended.expectApplied(5);
 
         mended.applier.tell(new Applier.Skip(List.of(4L)));
+        mended.ask(6, 1, "a read that waits for the entry");
         mended.commit(6, Entries.of(SKIP));
 
         mended.raft.expectMessage(new Local.SkippedCommandApplied(4, 6));
+        mended.expectReply(ClientReply.Rejected.class);
     }
 
     @Test
@@ -173,6 +198,7 @@ final class PoisonCommandsTest {
     }
 
     private ApplierHarness start(RecordingMachine machine) {
-        return new ApplierHarness(KIT, ApplierHarness.emptyStore(), machine, UnaryOperator.identity(), files);
+        return new ApplierHarness(
+                KIT, ApplierHarness.emptyStore(), machine, UnaryOperator.identity(), files, EntryId.NONE);
     }
 }

@@ -99,7 +99,7 @@ final class SampleMessages {
     }
 
     private List<Object> replicas() {
-        Hello.Replica replica = new Hello.Replica(1L << 40, DIGESTS, true, 9, 10, -1);
+        Hello.Replica replica = new Hello.Replica(1L << 40, DIGESTS, true, 9, 10, -1, List.of());
         return List.of(
                 new Hello(SENDER, 42, false, "h:1", 1, 0, Optional.empty(), Optional.of(replica)),
                 new AdminRequest.Verify(TARGET, 1, probe()),

@@ -68,7 +68,8 @@ final class RestoredStore {
                         beginning,
                         writer.getRef(),
                         SETTINGS.snapshots(),
-                        new ReplicaFiles(new SimDisk())))));
+                        new ReplicaFiles(new SimDisk())),
+                EntryId.NONE)));
         long end = storage.log().last().index();
         last = storage.log().read(end, end, 1).entry(end);
         commit(List.of(), List.of());

@@ -105,7 +105,7 @@ final class ReplicaUpkeepTest {
         assertThat(skip(2).reason()).contains("no member waits");
         server.tell(new Local.Held(2, "it has failed"));
         server.announceReplica(N2, held(2));
-        server.announceReplica(N3, new Hello.Replica(32 * MIB, Digests.NONE, false, 2, 0, -1));
+        server.announceReplica(N3, new Hello.Replica(32 * MIB, Digests.NONE, false, 2, 0, -1, List.of()));
         assertThat(skip(2).reason()).contains("n3] applied the command");
         server.tell(new Local.Held(9, "it has failed"));
         assertThat(skip(9).reason()).contains("only [n1] failed");
@@ -169,14 +169,14 @@ final class ReplicaUpkeepTest {
     }
 
     private static Hello.Replica withDigests(long value) {
-        return new Hello.Replica(32 * MIB, digests(value), false, 0, 0, -1);
+        return new Hello.Replica(32 * MIB, digests(value), false, 0, 0, -1, List.of());
     }
 
     private static Hello.Replica withQuota(long bytes) {
-        return new Hello.Replica(bytes, Digests.NONE, false, 0, 0, -1);
+        return new Hello.Replica(bytes, Digests.NONE, false, 0, 0, -1, List.of());
     }
 
     private static Hello.Replica held(long index) {
-        return new Hello.Replica(32 * MIB, Digests.NONE, false, index - 1, index, -1);
+        return new Hello.Replica(32 * MIB, Digests.NONE, false, index - 1, index, -1, List.of());
     }
 }

@@ -276,7 +276,7 @@ public sealed interface AdminReply {
              * A server to be added is a member with another address already, or its address belongs to another member.
              */
             TAKEN,
-            /** The change would leave no voter, or names a server for two different roles. */
+            /** The change would leave no voter that can lead, or names a server for two different roles. */
             SENSELESS,
             /** The leader does not hear a majority of the future voters. */
             NO_QUORUM,

@@ -109,7 +109,8 @@ public record MembershipChange(
                 && now.members().keySet().containsAll(add.keySet());
     }
 
-    private SortedSet<NodeId> votersAfter(Configuration now) {
+    /** The voters when the change is complete. */
+    public SortedSet<NodeId> votersAfter(Configuration now) {
         SortedSet<NodeId> voters = new TreeSet<>(now.voters());
         voters.addAll(promote);
         List.of(demote, remove, renew).forEach(nodes -> voters.removeAll(nodes));
