@@ -42,7 +42,11 @@ public final class KeyValueMachine
                 Freezable,
                 CanonicalSnapshot,
                 FormatLevelAware,
-                NewestIndexAware, GenerationAware, Sized, QuotaAware, Holdings {
+                NewestIndexAware,
+                GenerationAware,
+                Sized,
+                QuotaAware,
+                Holdings {
     private KvState state = new KvState(new Store(), new Expiries(), 0);
     private int formatLevel = FormatLevel.FIRST;
     private long generation;

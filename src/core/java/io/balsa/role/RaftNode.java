@@ -5,7 +5,6 @@ import io.balsa.config.Settings;
 import io.balsa.journal.Journal;
 import io.balsa.journal.LogReader;
 import io.balsa.journal.SnapshotReceiver;
-import io.balsa.machine.AppliedIndex;
 import io.balsa.machine.Applier;
 import io.balsa.machine.UnansweredQueries;
 import io.balsa.machine.snapshot.SnapshotWriter;
@@ -111,7 +110,6 @@ public final class RaftNode {
     private static Node.Parts parts(ActorContext<RaftMessage> context, Environment environment, Storage storage) {
         Settings settings = environment.settings();
         ActorRef<RaftMessage> self = context.getSelf();
-        SnapshotStore snapshots = storage.snapshots();
         Stopwatch stopwatch =
                 new Stopwatch(environment.nanos(), environment.view().measures());
         ActorRef<Journal.Command> journal = context.spawn(
@@ -124,22 +122,38 @@ public final class RaftNode {
         ActorRef<SnapshotWriter.Command> writer = archive.narrow();
         UnansweredQueries queries = new UnansweredQueries(
                 settings.limits().maxPendingReads(), settings.limits().maxPendingBytes());
-        Applier.SnapshotParts ofApplier = new Applier.SnapshotParts(
-                snapshots,
-                storage.snapshot().map(SnapshotFile::snapshot),
-                writer,
-                settings.snapshots(),
-                new ReplicaFiles(environment.disk()));
-        AppliedIndex applied = environment.view().applied();
         ActorRef<Applier.Command> applier = context.spawn(
-                Applier.create(new Applier.Parts(
-                        environment.machine(), archive, self, applied, queries, settings.subscriptions(), ofApplier)),
+                Applier.create(applierParts(environment, storage, self, archive, queries)),
                 "applier",
                 DispatcherSelector.fromConfig("raft.applier-dispatcher"));
         context.watch(applier);
         context.watch(largeMessageReceiver(context));
         return new Node.Parts(
                 storage, journal, archive.narrow(), applier, writer, archive.narrow(), queries, stopwatch);
+    }
+
+    private static Applier.Parts applierParts(
+            Environment environment,
+            Storage storage,
+            ActorRef<RaftMessage> raft,
+            ActorRef<Object> archive,
+            UnansweredQueries queries) {
+        Settings settings = environment.settings();
+        Applier.SnapshotParts snapshots = new Applier.SnapshotParts(
+                storage.snapshots(),
+                storage.snapshot().map(SnapshotFile::snapshot),
+                archive.narrow(),
+                settings.snapshots(),
+                new ReplicaFiles(environment.disk()));
+        return new Applier.Parts(
+                environment.machine(),
+                archive,
+                raft,
+                environment.view().applied(),
+                queries,
+                settings.subscriptions(),
+                snapshots,
+                storage.log().last());
     }
 
     /**

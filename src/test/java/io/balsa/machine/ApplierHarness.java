@@ -26,6 +26,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
@@ -41,6 +42,7 @@ final class ApplierHarness {
     static final Target TARGET = new Target("test", "main");
 
     final RecordingMachine machine;
+    final StateMachine hosted;
     final AppliedIndex applied = new AppliedIndex();
     final SnapshotStore store;
     final TestProbe<LogRead.Read> reader;
@@ -56,7 +58,18 @@ final class ApplierHarness {
 
     private ApplierHarness(
             ActorTestKit kit, SnapshotStore store, RecordingMachine machine, UnaryOperator<StateMachine> host) {
+        this(kit, store, machine, host, new ReplicaFiles(new SimDisk()), EntryId.NONE);
+    }
+
+    ApplierHarness(
+            ActorTestKit kit,
+            SnapshotStore store,
+            RecordingMachine machine,
+            UnaryOperator<StateMachine> host,
+            ReplicaFiles files,
+            EntryId recovered) {
         this.machine = machine;
+        this.hosted = host.apply(machine);
         this.store = store;
         this.time = ManualTime.get(kit.system());
         this.reader = kit.createTestProbe();
@@ -68,10 +81,10 @@ final class ApplierHarness {
         Settings.Subscriptions limits = new Settings.Subscriptions(2, WINDOW, TIMEOUT);
         Settings.Snapshots rare =
                 new Settings.Snapshots(1000, 2, 4000, 1000, 0, 0, 2, 1000, 1, TIMEOUT, Long.MAX_VALUE);
-        Applier.SnapshotParts snapshots = new Applier.SnapshotParts(
-                store, Optional.empty(), writer.getRef(), rare, new ReplicaFiles(new SimDisk()));
+        Applier.SnapshotParts snapshots =
+                new Applier.SnapshotParts(store, Optional.empty(), writer.getRef(), rare, files);
         this.applier = kit.spawn(Applier.create(new Applier.Parts(
-                host.apply(machine), reader.getRef(), raft.getRef(), applied, queries, limits, snapshots)));
+                hosted, reader.getRef(), raft.getRef(), applied, queries, limits, snapshots, recovered)));
     }
 
     static ApplierHarness of(ActorTestKit kit) {
@@ -96,17 +109,18 @@ final class ApplierHarness {
     /** Creates one with a freezable machine. */
     static ApplierHarness freezing(ActorTestKit kit) {
         RecordingMachine machine = new RecordingMachine();
-        return new ApplierHarness(kit, emptyStore(), machine, recording -> new Freezing(machine));
+        return new ApplierHarness(kit, emptyStore(), machine, recording -> new Freezing(machine, new AtomicInteger()));
     }
 
     static SnapshotStore emptyStore() {
         return new SnapshotStore(new SimDisk(), "test", "main");
     }
 
-    /** A freezable recording machine. */
-    private record Freezing(RecordingMachine machine) implements StateMachine, Freezable {
+    /** A freezable recording machine that counts its frozen views. */
+    record Freezing(RecordingMachine machine, AtomicInteger views) implements StateMachine, Freezable {
         @Override
         public Consumer<OutputStream> freeze() {
+            views.incrementAndGet();
             return out -> {
                 throw new IllegalStateException("nobody writes in this test");
             };
