@@ -1,5 +1,7 @@
 package io.balsa.client;
 
+import org.apache.pekko.annotation.InternalApi;
+import java.util.concurrent.CompletableFuture;
 import io.balsa.LowLevel;
 import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.reply.AdminReply;
@@ -47,7 +49,10 @@ public interface NodeAdmin {
     CompletionStage<AdminReply.Snapshots> snapshots(String address);
 
     /** Returns a piece of a backup, as {@link AdminRequest.GetBackup} describes. */
-    CompletionStage<AdminReply.BackupPiece> backup(String address, long backup, long piece);
+    @InternalApi
+    default CompletionStage<AdminReply.BackupPiece> backup(String address, long backup, long piece) {
+        return CompletableFuture.completedFuture(AdminReply.BackupPiece.refused(0, "this client fetches no backups"));
+    }
 
     /**
      * Asks the leader to change the members of the cluster (§6).

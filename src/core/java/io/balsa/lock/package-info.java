@@ -10,8 +10,9 @@
  *   <li><b>Who waits:</b> owners that found the permits taken, in the order of arrival. The first one in the queue gets
  *       its permits first, even if there are already enough for a later one that wants fewer.
  *   <li><b>Fences:</b> each grant has a number that is larger than those of all grants before it, also after a restart
- *       or a restored snapshot. The holder sends its fence with each write to another system, and that system refuses a
- *       fence that is smaller than one it has seen. This stops a holder that was paused and has lost its lock.
+ *       or a restored snapshot; after a restored backup they continue above the new generation. The holder sends its
+ *       fence with each write to another system, and that system refuses a fence that is smaller than one it has seen.
+ *       This stops a holder that was paused and has lost its lock.
  *   <li><b>What ends a hold:</b> the owner releases it as often as it has acquired it, or the session ends: the client
  *       closes it, or has not used it for too long. The next owners in the queue get the permits at the same log entry.
  * </ul>

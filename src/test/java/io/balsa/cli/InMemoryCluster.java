@@ -16,7 +16,6 @@ import io.balsa.model.FormatLevel;
 import io.balsa.model.LogEntry;
 import io.balsa.model.Payload;
 import io.balsa.protocol.AdminRequest.Members;
-import io.balsa.protocol.reply.AdminReply.BackupPiece;
 import io.balsa.protocol.reply.AdminReply.Condition;
 import io.balsa.protocol.reply.AdminReply.LogPage;
 import io.balsa.protocol.reply.AdminReply.MembersChanged;
@@ -329,11 +328,6 @@ final class InMemoryCluster implements Cluster, NodeAdmin {
     @Override
     public int maxCommandBytes() {
         return 1000;
-    }
-
-    @Override
-    public CompletionStage<BackupPiece> backup(String address, long backup, long piece) {
-        return CompletableFuture.completedFuture(BackupPiece.refused(0, "this cluster has no disk"));
     }
 
     @Override

@@ -166,9 +166,10 @@ final class BackupRunbookIT {
     private Answer assertGapAfter(Answer position) throws Exception {
         long index = Long.parseLong(position.header("Raft-Index"));
         long generation = Long.parseLong(position.header("Raft-Generation"));
-        Waiting.await(
-                "the log has passed the position",
-                () -> Long.parseLong(nodes.put(1, KEYS + "/other", "v").header("Raft-Index")) > index);
+        Waiting.await("the log has passed the position", () -> {
+            nodes.put(1, KEYS + "/other", "v");
+            return Long.parseLong(nodes.get(1, KEYS + "/other").header("Raft-Index")) > index;
+        });
 
         assertThat(nodes.get(1, KEYS + "?after=" + index + "&generation=" + generation)
                         .status())

@@ -100,6 +100,7 @@ final class HttpAccessIT {
         assertThat(nodes.post(1, "/api/v1/leader/transfer", "{}", bearer(WRITER))
                         .status())
                 .isEqualTo(403);
+        assertThat(nodes.get(1, "/api/v1/backup", bearer(WRITER)).status()).isEqualTo(403);
 
         LoggingTestKit.info("admin alice: POST /api/v1/snapshot: ok")
                 .withLoggerName("io.balsa.audit")
