@@ -70,8 +70,8 @@ public final class BackupDownload {
     }
 
     /**
-     * Returns the next piece, which may be empty. Call it again only after its stage has completed. The stage fails with
-     * an {@link UnavailableException} when the backup cannot be completed.
+     * Returns the next piece, which may be empty. Call it again only after its stage has completed. The stage fails
+     * with an {@link UnavailableException} when the backup cannot be completed.
      */
     public CompletionStage<byte[]> next() {
         return TimerThread.pause(Duration.ofNanos(pause)).thenCompose(later -> {

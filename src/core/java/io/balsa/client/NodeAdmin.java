@@ -1,12 +1,12 @@
 package io.balsa.client;
 
-import org.apache.pekko.annotation.InternalApi;
-import java.util.concurrent.CompletableFuture;
 import io.balsa.LowLevel;
 import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.reply.AdminReply;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * The requests behind {@link Admin}: each goes to the node at one address, and returns that node's whole answer. A

@@ -90,7 +90,7 @@ public record KvReply(Status status, byte[] body) {
      *     entry has changed more keys than fit into a reply
      * @param more whether not all fitted into this reply. The following query returns the other changes; after a gap, a
      *     {@link KvQuery.Scan} after the last key returns the other pairs
-     * @param generation that {@code next} belongs to, in the reply to a {@link KvQuery.ChangesInGeneration}; otherwise 0
+     * @param generation of {@code next}, in the reply to a {@link KvQuery.ChangesInGeneration}; otherwise 0
      */
     public record Changes(List<Change> changes, long next, boolean gap, boolean more, long generation) {
         private static final int GAP = 1;

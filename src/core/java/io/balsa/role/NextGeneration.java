@@ -23,7 +23,7 @@ final class NextGeneration {
     private static final long LATEST_MILLIS =
             Instant.parse("2220-01-01T00:00:00Z").toEpochMilli();
 
-    /** The step when the clock is wrong: room for four billion lost grants, which a right clock passes in 72 minutes. */
+    /** The step with a wrong clock: room for four billion lost grants. A right clock passes it in 72 minutes. */
     static final long STEP_WITHOUT_CLOCK = 1L << 32;
 
     private NextGeneration() {}
@@ -45,7 +45,8 @@ final class NextGeneration {
         if (!isPlausible(before, millis)) {
             node.logger()
                     .warn(
-                            "{}: the clock says {}, which is wrong or before generation {}, so fences may repeat; set the clocks, and restore or recover again",
+                            "{}: the clock says {}, which is wrong or before generation {}, so fences may repeat;"
+                                    + " set the clocks, and restore or recover again",
                             node.id(),
                             Instant.ofEpochMilli(millis),
                             before);

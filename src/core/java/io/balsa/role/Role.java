@@ -89,20 +89,13 @@ abstract class Role extends AbstractBehavior<RaftMessage> {
 
     /** The defaults for all roles. A role's own rule for the same message comes first and replaces them. */
     private ReceiveBuilder<RaftMessage> commonRules(ReceiveBuilder<RaftMessage> table) {
-        return table.onMessage(RequestVote.Request.class, this::onRequestVote) // §5.2, §5.4.1
+        return operatorRules(table)
+                .onMessage(RequestVote.Request.class, this::onRequestVote) // §5.2, §5.4.1
                 .onMessage(PreVote.Request.class, this::onPreVote) // thesis §9.6
                 .onMessage(Rpc.ReadIndex.Request.class, this::refuse) // thesis §6.4: this is no leader
                 .onMessage(ClientRequest.Query.class, query -> query.consistency() == Consistency.STALE, this::onStale)
                 .onMessage(ClientRequest.Subscribe.class, this::onSubscribe)
                 .onMessage(ClientRequest.class, this::redirect) // §8
-                .onMessage(AdminRequest.GetStatus.class, this::onGetStatus)
-                .onMessage(AdminRequest.GetCondition.class, this::onGetCondition)
-                .onMessage(AdminRequest.GetLog.class, this::onGetLog)
-                .onMessage(AdminRequest.Transfer.class, this::onTransfer)
-                .onMessage(AdminRequest.TriggerSnapshot.class, this::onTriggerSnapshot)
-                .onMessage(AdminRequest.ListSnapshots.class, this::onListSnapshots)
-                .onMessage(AdminRequest.GetBackup.class, this::onGetBackup)
-                .onMessage(AdminRequest.ChangeMembers.class, this::onChangeMembers)
                 .onMessage(Local.Persisted.class, this::onPersisted)
                 .onMessage(Local.Applied.class, this::onApplied)
                 .onMessage(Local.StorageFull.class, this::onStorageFull)
@@ -118,6 +111,17 @@ abstract class Role extends AbstractBehavior<RaftMessage> {
                 .onMessageEquals(Local.Tick.HELLO, this::onHelloTick)
                 .onSignal(ChildFailed.class, this::onChildFailed)
                 .onSignal(PostStop.class, stop -> onStop());
+    }
+
+    private ReceiveBuilder<RaftMessage> operatorRules(ReceiveBuilder<RaftMessage> table) {
+        return table.onMessage(AdminRequest.GetStatus.class, this::onGetStatus)
+                .onMessage(AdminRequest.GetCondition.class, this::onGetCondition)
+                .onMessage(AdminRequest.GetLog.class, this::onGetLog)
+                .onMessage(AdminRequest.Transfer.class, this::onTransfer)
+                .onMessage(AdminRequest.TriggerSnapshot.class, this::onTriggerSnapshot)
+                .onMessage(AdminRequest.ListSnapshots.class, this::onListSnapshots)
+                .onMessage(AdminRequest.GetBackup.class, this::onGetBackup)
+                .onMessage(AdminRequest.ChangeMembers.class, this::onChangeMembers);
     }
 
     /** The defaults for what concerns the soundness of the replicas; see {@link Replica}. */

@@ -75,8 +75,8 @@ final class Router {
     }
 
     /**
-     * Names the generation of the indexes in an answer. This node may lag behind the leader that has answered. A watcher
-     * that sends the older generation back is told of a gap, which is safe.
+     * Names the generation of the indexes in an answer. This node may lag behind the leader that has answered. A
+     * watcher that sends the older generation back is told of a gap, which is safe.
      */
     private HttpResponse withGeneration(HttpResponse answer) {
         return Responses.with(

@@ -77,14 +77,13 @@ public final class Recover extends OfflineVerb {
         }
     }
 
-    /** Returns the level that a forced configuration has at least: that of generations, unless the settings forbid it. */
+    /** Returns the least level of a forced configuration: that of generations, unless the settings forbid it. */
     static int formatLevel(Settings settings, Console console) {
         if (settings.membership().formatLevel() >= FormatLevel.FOURTH) {
             return FormatLevel.FOURTH;
         }
         console.output()
-                .remark(
-                        "raft.format-level is below 4, so older data begins no new generation, and its fences may repeat");
+                .remark("raft.format-level is below 4, so older data begins no generation, and fences may repeat");
         return FormatLevel.FIRST;
     }
 
