@@ -107,9 +107,8 @@ final class FirstWordsTest {
     void aMissingParameterIsShownInTheUsage() {
         assertThat(clientProcess.run("put").err())
                 .startsWith("error: Missing required parameter: 'KEY'\nhint: client.sh put KEY [VALUE]; ");
-        assertThat(clientProcess.run("backup", "save", "file").err())
-                .startsWith(
-                        "error: Missing required option: '--data=DIR'\nhint: client.sh backup save --data DIR FILE; ");
+        assertThat(clientProcess.run("log", "verify").err())
+                .startsWith("error: Missing required option: '--data=DIR'\nhint: client.sh log verify --data DIR; ");
     }
 
     @ParameterizedTest

@@ -7,6 +7,7 @@ import io.balsa.cli.InProcessClient;
 import io.balsa.client.Connection;
 import io.balsa.client.LogGapException;
 import io.balsa.client.LogSubscription;
+import io.balsa.client.RefusedException;
 import io.balsa.coordination.Coordination;
 import io.balsa.it.fixture.HttpNodes;
 import io.balsa.it.fixture.HttpNodes.Answer;
@@ -67,6 +68,22 @@ final class BackupRunbookIT {
         long fence = holdLock();
         Answer position = nodes.get(1, KEYS + "/count");
 
+        try (Connection running = Connection.open(nodes.address(1))) {
+            LogSubscription log = running.subscribe(1);
+            Waiting.join(log.next(LIMIT));
+            restoreEach(saved, fence, position);
+            assertFails(log, RefusedException.class);
+        }
+    }
+
+    private static void assertFails(LogSubscription log, Class<? extends Exception> failure) {
+        assertThatThrownBy(() -> Waiting.await("the subscription fails", () -> Waiting.join(log.next(LIMIT)) == null))
+                .hasStackTraceContaining(failure.getName());
+    }
+
+    private void restoreEach(long saved, long lostFence, Answer lostPosition) throws Exception {
+        long fence = lostFence;
+        Answer position = lostPosition;
         for (String file : List.of("shop.backup", "shop.backup", "download.tmp")) {
             restore(file, "shop-" + fence);
 
@@ -96,9 +113,7 @@ final class BackupRunbookIT {
 
             assertThat(holdLock()).isGreaterThan(fence).isGreaterThan(1L << 50);
             Waiting.await("the watch learns of the loss", () -> seen.get("lost").isEmpty());
-            assertThatThrownBy(
-                            () -> Waiting.await("the subscription fails", () -> Waiting.join(log.next(LIMIT)) == null))
-                    .hasStackTraceContaining("LogGapException");
+            assertFails(log, LogGapException.class);
         }
     }
 
