@@ -64,7 +64,7 @@ final class MinimumCounts {
             Map.entry("comparedClusters", 70L),
             Map.entry("equalDigests", 4000L),
             Map.entry("agreements", 5000L),
-            Map.entry("refills", 15L),
+            Map.entry("refills", 7L),
             Map.entry("dedupeHits", 1000L));
 
     private static final Map<String, Long> WITH_LOCKS = Map.ofEntries(

@@ -24,6 +24,7 @@
  * programs        LockProgram and KeyWatcher use locks, expiring keys and watches, if the profile is LOCKS
  * faults          FaultInjector; TriggeredFaults has those that wait for a certain moment
  * members         MembershipFaults changes the members, and takes disks away
+ * replicas        ReplicaOperator has them compared, upgrades the servers one by one, and refills some
  * </pre>
  *
  * <p><b>What is checked.</b> A check that fails ends the run with a {@link Violation} that names the property.
@@ -35,6 +36,7 @@
  *   ReferenceLog        one leader in a term, one vote of each server, equal logs, equal commands (Figure 3)
  *   MembershipChecks    any majority of one configuration shares a server with any majority of the next (§6)
  *   LeaderChecks        elected by a majority, true match indexes, one change of members at a time, bounded memory
+ *   ReplicaChecks       digests at one index are equal, and no server raises a false alarm or is suspended
  * For every message, when it is sent:
  *   MessageChecks       a power cut would not break what a vote or an acknowledgement promises
  *   ReadChecks          reads are confirmed and new enough (thesis §6.4)
@@ -69,6 +71,7 @@
  * one more message or a new kind of fault. Of the work of a server only syncs and state machines take virtual time.
  *
  * <p>Tests of a certain situation need no seed: they control a {@link Cluster} step by step, or send messages to a
- * {@link SingleServer}.
+ * {@link SingleServer}. The class {@code Incident} of the tests plays wrong replicas, poison commands, quotas and
+ * restores under the faults of a seed.
  */
 package io.balsa.sim;
