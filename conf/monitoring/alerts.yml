@@ -45,6 +45,43 @@ groups:
         annotations:
           summary: "The disk of {{ $labels.instance }} has no room for more of the log"
           description: "Free space in its raft.data-dir. The node continues by itself."
+      - alert: BalsaQuotaNearlyFull
+        expr: max by (job, cluster, group) (raft_alarm{alarm="quota-warning"}) == 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The state of group {{ $labels.group }} of cluster {{ $labels.cluster }} has reached 80 % of its quota"
+          description: "Delete what is not needed, or raise the quota, before writes are refused."
+      - alert: BalsaQuotaExceeded
+        expr: max by (job, cluster, group) (raft_alarm{alarm="quota-exceeded"}) == 1
+        labels: {severity: critical}
+        annotations:
+          summary: "The state of group {{ $labels.group }} of cluster {{ $labels.cluster }} has reached its quota"
+          description: "Writes that add data are refused; reads and deletes work. Run: client.sh diagnose."
+      - alert: BalsaSessionsFull
+        expr: max by (job, cluster, group) (raft_alarm{alarm="sessions-full"}) == 1
+        labels: {severity: critical}
+        annotations:
+          summary: "Too many sessions hold something in group {{ $labels.group }} of cluster {{ $labels.cluster }}"
+          description: "No other session can take a lock. Run: client.sh diagnose."
+      - alert: BalsaReplicasDiffer
+        expr: max by (job, cluster, group) (raft_alarm{alarm="replicas-differ"}) == 1
+        labels: {severity: critical}
+        annotations:
+          summary: "The replicas of group {{ $labels.group }} of cluster {{ $labels.cluster }} differ"
+          description: "Nodes may give different answers. Run: client.sh verify."
+      - alert: BalsaReplicaSuspended
+        expr: raft_alarm{alarm="replica-suspended"} == 1
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} is suspended, because its state differs from that of the majority"
+          description: "It answers no reads and does not lead. Run: client.sh refill ID."
+      - alert: BalsaPoisonCommand
+        expr: raft_alarm{alarm="poison-command"} == 1
+        labels: {severity: critical}
+        annotations:
+          summary: "The state machine of {{ $labels.instance }} fails on a committed command"
+          description: "It applies nothing until the code is mended or the command is skipped. Run: client.sh diagnose."
       - alert: BalsaSlowDisk
         expr: >-
           sum by (job, instance, cluster, group) (rate(raft_sync_seconds_sum[5m]))

@@ -82,6 +82,7 @@
             <sourceFileInclude>io/balsa/client/RefusedException.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/client/SessionLostException.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/client/UnavailableException.java</sourceFileInclude>
+            <sourceFileInclude>io/balsa/client/Verification.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/client/delivery/Freshness.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/client/delivery/Outcome.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/config/BadConfigException.java</sourceFileInclude>

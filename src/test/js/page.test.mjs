@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { raised } from '../../server/resources/io/balsa/http/browser/alarms.mjs';
 import { Clock, Stream, requests, translated } from '../../server/resources/io/balsa/http/browser/live.mjs';
 import { texts } from '../../server/resources/io/balsa/http/browser/locks.mjs';
 import { cut, termAt } from '../../server/resources/io/balsa/http/browser/log.mjs';
@@ -241,6 +242,19 @@ test('a lock is shown with its holders, its fence and the queue, as it was at ea
     { event: 'locks', locks: { list: [], more: false }, t: 6 },
   ]);
   assert.deepEqual([0, 1, 2].map((index) => tape.at(index).locks.list.length), [0, 1, 0]);
+});
+
+test('alarms are listed once with their nodes, the critical ones first, until they end', () => {
+  const near = { name: 'quota-warning', critical: false, problem: '81 %', nextStep: 'delete' };
+  const out = { name: 'of-a-later-version', critical: true, problem: '<b>', nextStep: 'refill' };
+  const status = (t, ...alarms) => ({ event: 'status', asked: t, t, status: { nodes: [
+    member('n1', { role: 'leader', state: 'leading', alarms: alarms[0] }), member('n2', { alarms: alarms[1] })] } });
+  const picture = reduced([status(1, [near], [near, out])]);
+  assert.equal(sentence(picture), 'n1 leads in term 7. Alarms: quota-warning and of-a-later-version.');
+  assert.deepEqual(raised(picture), [{ ...out, nodes: ['n2'] }, { ...near, nodes: ['n1', 'n2'] }]);
+  picture.apply(status(2, [], undefined));
+  assert.equal(sentence(picture), 'n1 leads in term 7. All 2 nodes keep up.');
+  assert.deepEqual(raised(picture), []);
 });
 
 test('a node that its peers refuse says why', () => {

@@ -83,3 +83,68 @@ tests:
       - expr: sum(rate(raft_entries_committed_total{cluster="a",group="main"}[1m]))
         eval_time: 9m
         exp_samples: [{labels: '{}', value: 10}]
+
+  - name: each alarm fires its own alert while it lasts, once for the cluster or for the node that has it
+    interval: 1m
+    input_series:
+      - {series: 'raft_alarm{job="balsa",instance="a1",cluster="a",group="main",alarm="quota-warning"}', values: '0x4 1x4 0x70'}
+      - {series: 'raft_alarm{job="balsa",instance="a2",cluster="a",group="main",alarm="quota-warning"}', values: '0x4 1x4 0x70'}
+      - {series: 'raft_alarm{job="balsa",instance="a1",cluster="a",group="main",alarm="quota-exceeded"}', values: '0x14 1x4 0x70'}
+      - {series: 'raft_alarm{job="balsa",instance="a2",cluster="a",group="main",alarm="quota-exceeded"}', values: '0x14 1x4 0x70'}
+      - {series: 'raft_alarm{job="balsa",instance="a1",cluster="a",group="main",alarm="sessions-full"}', values: '0x24 1x4 0x70'}
+      - {series: 'raft_alarm{job="balsa",instance="a2",cluster="a",group="main",alarm="sessions-full"}', values: '0x24 1x4 0x70'}
+      - {series: 'raft_alarm{job="balsa",instance="a1",cluster="a",group="main",alarm="replicas-differ"}', values: '0x34 1x4 0x70'}
+      - {series: 'raft_alarm{job="balsa",instance="a2",cluster="a",group="main",alarm="replicas-differ"}', values: '0x34 1x4 0x70'}
+      - {series: 'raft_alarm{job="balsa",instance="a1",cluster="a",group="main",alarm="replica-suspended"}', values: '0x70'}
+      - {series: 'raft_alarm{job="balsa",instance="a2",cluster="a",group="main",alarm="replica-suspended"}', values: '0x44 1x4 0x70'}
+      - {series: 'raft_alarm{job="balsa",instance="a1",cluster="a",group="main",alarm="poison-command"}', values: '0x70'}
+      - {series: 'raft_alarm{job="balsa",instance="a2",cluster="a",group="main",alarm="poison-command"}', values: '0x54 1x4 0x70'}
+    alert_rule_test:
+      - eval_time: 8m
+        alertname: BalsaQuotaNearlyFull
+        exp_alerts:
+          - exp_labels: {severity: warning, job: balsa, cluster: a, group: main}
+            exp_annotations:
+              summary: 'The state of group main of cluster a has reached 80 % of its quota'
+              description: 'Delete what is not needed, or raise the quota, before writes are refused.'
+      - {eval_time: 18m, alertname: BalsaQuotaNearlyFull, exp_alerts: []}
+      - eval_time: 18m
+        alertname: BalsaQuotaExceeded
+        exp_alerts:
+          - exp_labels: {severity: critical, job: balsa, cluster: a, group: main}
+            exp_annotations:
+              summary: 'The state of group main of cluster a has reached its quota'
+              description: 'Writes that add data are refused; reads and deletes work. Run: client.sh diagnose.'
+      - {eval_time: 28m, alertname: BalsaQuotaExceeded, exp_alerts: []}
+      - eval_time: 28m
+        alertname: BalsaSessionsFull
+        exp_alerts:
+          - exp_labels: {severity: critical, job: balsa, cluster: a, group: main}
+            exp_annotations:
+              summary: 'Too many sessions hold something in group main of cluster a'
+              description: 'No other session can take a lock. Run: client.sh diagnose.'
+      - {eval_time: 38m, alertname: BalsaSessionsFull, exp_alerts: []}
+      - eval_time: 38m
+        alertname: BalsaReplicasDiffer
+        exp_alerts:
+          - exp_labels: {severity: critical, job: balsa, cluster: a, group: main}
+            exp_annotations:
+              summary: 'The replicas of group main of cluster a differ'
+              description: 'Nodes may give different answers. Run: client.sh verify.'
+      - {eval_time: 48m, alertname: BalsaReplicasDiffer, exp_alerts: []}
+      - eval_time: 48m
+        alertname: BalsaReplicaSuspended
+        exp_alerts:
+          - exp_labels: {severity: critical, job: balsa, cluster: a, group: main, instance: a2, alarm: replica-suspended}
+            exp_annotations:
+              summary: 'a2 is suspended, because its state differs from that of the majority'
+              description: 'It answers no reads and does not lead. Run: client.sh refill ID.'
+      - {eval_time: 58m, alertname: BalsaReplicaSuspended, exp_alerts: []}
+      - eval_time: 58m
+        alertname: BalsaPoisonCommand
+        exp_alerts:
+          - exp_labels: {severity: critical, job: balsa, cluster: a, group: main, instance: a2, alarm: poison-command}
+            exp_annotations:
+              summary: 'The state machine of a2 fails on a committed command'
+              description: 'It applies nothing until the code is mended or the command is skipped. Run: client.sh diagnose.'
+      - {eval_time: 68m, alertname: BalsaPoisonCommand, exp_alerts: []}

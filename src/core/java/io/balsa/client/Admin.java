@@ -5,10 +5,14 @@ import io.balsa.client.ClusterStatus.Member;
 import io.balsa.client.delivery.Outcome;
 import io.balsa.model.PeerAddress;
 import io.balsa.protocol.AdminRequest.Members;
+import io.balsa.protocol.reply.AdminReply;
+import io.balsa.protocol.reply.AdminReply.Begun;
 import io.balsa.protocol.reply.AdminReply.MembersChanged;
+import io.balsa.protocol.reply.AdminReply.Status;
 import io.balsa.protocol.reply.AdminReply.Transferred;
 import io.balsa.threads.TimerThread;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -16,6 +20,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * The administration of a cluster, from {@link BalsaClient#admin}. Nodes are named by their ids, and each request finds
@@ -97,6 +102,58 @@ public final class Admin {
                     taken.refusal().map(UnavailableException::new).ifPresent(Admin::raise);
                     return taken.last().index();
                 }));
+    }
+
+    /**
+     * Makes all members digest their state at one index, and compares the digests. Members that do not answer are left
+     * out. Fails when fewer than two of several members could be compared.
+     *
+     * @param wait how long the members may take; the result names those that took longer
+     */
+    public CompletionStage<Verification> verify(Duration wait) {
+        return connection.request(() -> replicas().verify(wait));
+    }
+
+    /**
+     * Replaces the state of a follower by the leader's, and ends its suspension. A leader refuses: {@link
+     * #transferLeadership} first.
+     *
+     * @param wait how long to wait for the end. After that the outcome is unknown, and the member goes on
+     * @return the last entry that the member has applied to its new state
+     */
+    public CompletionStage<Long> refill(String id, Duration wait) {
+        return connection.request(() -> replicas().refill(id, wait));
+    }
+
+    /**
+     * Makes all members skip the command that their state machine fails on. This cannot be undone. It is refused unless
+     * a majority of the voters is held at this index and no member has applied it, and so also once it is skipped.
+     *
+     * @param wait how long the members may take to get past the command. After that the outcome is unknown
+     * @return the index of the entry that records the decision
+     */
+    public CompletionStage<Long> skip(long index, Duration wait) {
+        return connection.request(() -> replicas().skip(index, wait));
+    }
+
+    /** Returns these three requests for Balsa's own code. Their stages complete on Balsa's threads. */
+    @InternalApi
+    public ReplicaAdmin replicas() {
+        return new ReplicaAdmin(new ReplicaRequests(connection.direct()), connection.timeout());
+    }
+
+    private record ReplicaRequests(Connection connection) implements ReplicaAdmin.Members {
+        @Override
+        public CompletionStage<Collection<Status>> survey() {
+            return connection.survey(TIMEOUTS);
+        }
+
+        @Override
+        public CompletionStage<Begun> ask(String address, RaftClient.AskServer.Question request) {
+            return connection
+                    .<AdminReply>change(answer -> new RaftClient.AskServer(address, request, answer))
+                    .thenApply(Begun.class::cast);
+        }
     }
 
     /** Returns the requests to single nodes, with their whole answers. */
@@ -203,7 +260,7 @@ public final class Admin {
     }
 
     /** A node that does not answer may have received the request. */
-    private static <T> CompletionStage<T> unknownIfUnanswered(CompletionStage<T> sent) {
+    static <T> CompletionStage<T> unknownIfUnanswered(CompletionStage<T> sent) {
         return unknownIfUnanswered(sent, UnaryOperator.identity());
     }
 
@@ -215,11 +272,11 @@ public final class Admin {
         });
     }
 
-    private static RuntimeException unknown(String reason) {
+    static RuntimeException unknown(String reason) {
         return new OutcomeUnknownException(reason + ". The request may still take effect; repeating it is safe");
     }
 
-    private static RuntimeException refused(String reason) {
+    static RuntimeException refused(String reason) {
         return new RefusedException(Outcome.Refusal.UNSUPPORTED, reason);
     }
 

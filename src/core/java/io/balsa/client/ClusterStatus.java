@@ -2,6 +2,7 @@ package io.balsa.client;
 
 import io.balsa.protocol.reply.AdminReply.Peer;
 import io.balsa.protocol.reply.AdminReply.Status;
+import io.balsa.protocol.reply.Alarm;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -27,26 +28,30 @@ public record ClusterStatus(long term, Optional<String> leader, List<Member> mem
      *
      * @param voter false for a learner, which receives the log but has no vote
      * @param appliedIndex the last entry that it has applied; empty when it does not answer
+     * @param alarms what needs an operator; none when it does not answer
      */
-    public record Member(String id, String address, boolean voter, OptionalLong appliedIndex) {
+    public record Member(String id, String address, boolean voter, OptionalLong appliedIndex, List<Alarm> alarms) {
         @InternalApi
-        public Member {}
+        public Member {
+            alarms = List.copyOf(alarms);
+        }
     }
 
     static ClusterStatus of(Collection<Status> answers) {
         Status newest = Survey.newest(answers);
         List<Member> members = newest.peers().stream()
                 .sorted(Comparator.comparing(Peer::node))
-                .map(peer -> new Member(peer.node(), peer.address(), peer.voter(), applied(peer.node(), answers)))
+                .map(peer -> member(peer, answers))
                 .toList();
         return new ClusterStatus(newest.term(), newest.leader().filter(leader -> newest.quorum()), members);
     }
 
-    private static OptionalLong applied(String id, Collection<Status> answers) {
-        return answers.stream()
-                .filter(status -> status.node().equals(id))
-                .mapToLong(Status::applied)
-                .max();
+    private static Member member(Peer peer, Collection<Status> answers) {
+        Optional<Status> own = answers.stream()
+                .filter(status -> status.node().equals(peer.node()))
+                .max(Comparator.comparingLong(Status::applied));
+        OptionalLong applied = own.stream().mapToLong(Status::applied).findFirst();
+        return new Member(peer.node(), peer.address(), peer.voter(), applied, own.map(Status::alarms).orElse(List.of()));
     }
 
     /** Returns the member with this id, if there is one. */

@@ -15,7 +15,7 @@ public enum ClientExitCode {
     /** Refused for safety: the request could have harmed the cluster, or another cluster answered. */
     UNSAFE(7),
     STORAGE_FAILED(8),
-    /** The verb {@code diagnose} found a problem in the cluster. */
+    /** The verb {@code diagnose} or {@code verify} found a problem in the cluster. */
     FOUND(9),
     /** The verb {@code lock} has lost its lock before its program had ended. */
     LOCK_LOST(10),

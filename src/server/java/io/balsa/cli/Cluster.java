@@ -3,6 +3,7 @@ package io.balsa.cli;
 import io.balsa.Applied;
 import io.balsa.client.Delivered;
 import io.balsa.client.NodeAdmin;
+import io.balsa.client.ReplicaAdmin;
 import io.balsa.client.delivery.Freshness;
 import io.balsa.coordination.Coordination;
 import io.balsa.show.ClusterView;
@@ -51,6 +52,9 @@ interface Cluster extends AutoCloseable {
 
     /** Returns the requests to single members. */
     NodeAdmin nodes();
+
+    /** Returns the requests that verify and repair replicas. They also wait as long as their caller says. */
+    ReplicaAdmin replicas();
 
     /** Passes committed entries to the subscriber as they arrive; completes when this cluster is closed. */
     CompletionStage<Void> subscribe(long from, Consumer<Delivered> subscriber);

@@ -15,6 +15,7 @@ import io.balsa.protocol.reply.AdminReply.SnapshotTaken;
 import io.balsa.protocol.reply.AdminReply.Snapshots;
 import io.balsa.show.Answer;
 import io.balsa.show.ClusterView;
+import io.balsa.show.EntryDetails;
 import io.balsa.show.EntryLine;
 import io.balsa.show.LogListing;
 import io.balsa.show.Output;
@@ -28,6 +29,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -40,6 +42,7 @@ import picocli.CommandLine.Parameters;
         subcommands = {
             LogVerbs.Append.class,
             LogVerbs.Show.class,
+            ReplicaVerbs.Skip.class,
             LogTools.Dump.class,
             LogTools.Verify.class,
             LogTools.Repair.class
@@ -85,10 +88,35 @@ final class LogVerbs {
         @Option(names = "--node", paramLabel = "ID", description = "Shows the log of this member.")
         private Optional<String> node = Optional.empty();
 
+        @Option(
+                names = "--entry",
+                paramLabel = "I",
+                description = "Shows only this entry, with every byte of its command; -o text prints just the bytes.")
+        private Optional<Long> entry = Optional.empty();
+
         @Override
         void run(ClientMain client) {
-            show(client, Range.of(from, to, first, last), node);
+            if (entry.isEmpty()) {
+                show(client, Range.of(from, to, first, last), node);
+            } else if (Stream.of(from, to, first, last).allMatch(Optional::isEmpty)) {
+                showEntry(client, Range.of(entry, entry, first, last), node);
+            } else {
+                throw Failure.usage("--entry excludes --from, --to, --first and --last", "give --entry alone");
+            }
         }
+    }
+
+    private static void showEntry(ClientMain client, Range wanted, Optional<String> node) {
+        ClusterView.Node source = source(client.cluster().view(), node);
+        LogPage page = Verb.await(client.cluster().nodes().log(source.address(), wanted.from(), wanted.to()));
+        requireKept(source.id(), wanted, page.firstIndex());
+        EntryLine line = EntryLine.of(page.entries(), page.commitIndex()).stream()
+                .findFirst()
+                .orElseThrow(() -> new Failure(
+                        ClientExitCode.REFUSED,
+                        "the log of " + source.id() + " ends at index " + page.lastIndex(),
+                        "client.sh log show --last 10"));
+        Verb.print(client, EntryDetails.of(line));
     }
 
     @Command(name = "subscribe", description = "Prints committed entries as they arrive, until interrupted.")

@@ -6,6 +6,7 @@ import io.balsa.client.Connection;
 import io.balsa.client.Delivered;
 import io.balsa.client.NodeAdmin;
 import io.balsa.client.RefusedException;
+import io.balsa.client.ReplicaAdmin;
 import io.balsa.client.Survey;
 import io.balsa.client.delivery.Freshness;
 import io.balsa.config.HttpSettings;
@@ -85,6 +86,11 @@ final class RemoteCluster implements Cluster {
     @Override
     public NodeAdmin nodes() {
         return connection().admin().nodes();
+    }
+
+    @Override
+    public ReplicaAdmin replicas() {
+        return connection().admin().replicas();
     }
 
     @Override

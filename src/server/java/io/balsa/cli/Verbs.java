@@ -33,6 +33,8 @@ final class Verbs {
             LogVerbs.Snapshot.class,
             ClusterVerbs.ShowStatus.class,
             ClusterVerbs.Diagnose.class,
+            ReplicaVerbs.Verify.class,
+            ReplicaVerbs.Refill.class,
             MemberVerbs.Member.class,
             ClusterVerbs.Leader.class,
             ClusterVerbs.Replication.class,

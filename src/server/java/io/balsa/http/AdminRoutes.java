@@ -21,7 +21,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
-/** Routes that change the cluster itself: its members, its leader, its snapshots. */
+/** Routes that change the cluster itself: its members, its leader, its snapshots, its replicas. */
 final class AdminRoutes {
     private static final Duration SHORT_DELAY = Duration.ofMillis(50);
 
@@ -37,11 +37,12 @@ final class AdminRoutes {
     }
 
     List<Route> routes() {
-        return Stream.of(
+        Stream<Route> own = Stream.of(
                         Route.post("/api/v1/members", this::changeMembers).withBody(),
                         Route.delete("/api/v1/members/{id}", this::removeMember).withParameters("withoutQuorum"),
                         Route.post("/api/v1/leader/transfer", this::transfer).withBody(),
-                        Route.post("/api/v1/snapshot", this::snapshot).withParameters("node"))
+                        Route.post("/api/v1/snapshot", this::snapshot).withParameters("node"));
+        return Stream.concat(own, new ReplicaRoutes(gateway).routes())
                 .map(Route::forAdministrators)
                 .toList();
     }

@@ -5,6 +5,7 @@ import io.balsa.Consistency;
 import io.balsa.client.Connection;
 import io.balsa.client.MachineClient;
 import io.balsa.client.NodeAdmin;
+import io.balsa.client.ReplicaAdmin;
 import io.balsa.client.Survey;
 import io.balsa.client.delivery.Freshness;
 import io.balsa.config.ClientSettings;
@@ -155,6 +156,11 @@ final class Gateway {
     /** Sends a request to a single node. */
     <T> CompletionStage<T> ask(Function<NodeAdmin, CompletionStage<T>> request) {
         return offClientThread(request.apply(connection.admin().nodes()));
+    }
+
+    /** Verifies or repairs replicas. */
+    <T> CompletionStage<T> replicas(Function<ReplicaAdmin, CompletionStage<T>> request) {
+        return offClientThread(request.apply(connection.admin().replicas()));
     }
 
     private static <T> CompletionStage<T> repeatable(CompletionStage<T> stage) {

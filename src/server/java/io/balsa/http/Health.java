@@ -2,13 +2,21 @@ package io.balsa.http;
 
 import io.balsa.protocol.reply.AdminReply.Peer;
 import io.balsa.protocol.reply.AdminReply.Status;
+import io.balsa.protocol.reply.Alarm;
 import io.balsa.trace.RaftEvent;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
-/** Decides whether a node is ready, from its status and its events. */
+/** Decides whether a node is ready, and whether all is well with it, from its status and its events. */
 final class Health {
+    /**
+     * The alarms with which a node answers no reads. The others reach all nodes at once while reads and deletes still
+     * work, so they must not make a load balancer drop the node.
+     */
+    private static final Set<String> NOT_SERVING = Set.of(Alarm.REPLICA_SUSPENDED, Alarm.POISON_COMMAND);
+
     private final Duration maxSilence;
     private final long maxLag;
     private volatile boolean full;
@@ -23,9 +31,9 @@ final class Health {
     }
 
     /**
-     * One condition for readiness.
+     * One condition for readiness or health.
      *
-     * @param name leader, applied or storage
+     * @param name leader, applied, storage, replica or admitted for readiness; alarms or cluster
      * @param detail the reason for the result
      */
     record Check(String name, boolean ok, String detail) {}
@@ -42,9 +50,27 @@ final class Health {
         return full;
     }
 
-    /** Returns the result of each condition. */
+    /** Returns the result of each condition for readiness. */
     List<Check> checks(Status status) {
-        return List.of(leader(status), applied(status), storage());
+        return List.of(leader(status), applied(status), storage(), replica(status));
+    }
+
+    /** Returns the check that fails with any critical alarm, although the node may be ready. */
+    static Check alarms(Status status) {
+        List<String> critical =
+                status.alarms().stream().filter(Alarm::critical).map(Alarm::name).toList();
+        return new Check(
+                "alarms",
+                critical.isEmpty(),
+                critical.isEmpty() ? "no critical alarm is raised" : "raised: " + String.join(", ", critical));
+    }
+
+    private static Check replica(Status status) {
+        return status.alarms().stream()
+                .filter(alarm -> NOT_SERVING.contains(alarm.name()))
+                .findFirst()
+                .map(alarm -> new Check("replica", false, alarm.problem()))
+                .orElse(new Check("replica", true, "its state machine is neither suspended nor held"));
     }
 
     private Check leader(Status status) {

@@ -1,8 +1,10 @@
 package io.balsa.http;
 
 import io.balsa.protocol.reply.AdminReply.Status;
+import io.balsa.protocol.reply.Alarm;
 import io.balsa.role.NodeView;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -12,7 +14,7 @@ import org.apache.pekko.http.javadsl.model.ContentType;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
-/** Routes for load balancers, supervisors and Prometheus. They answer for this node only. */
+/** Routes for load balancers, supervisors and Prometheus. Only {@code /health} asks other nodes too. */
 final class HealthRoutes {
     private static final ContentType EXPOSITION = ContentTypes.parse("text/plain; version=0.0.4; charset=utf-8");
 
@@ -24,7 +26,7 @@ final class HealthRoutes {
     private record Readiness(boolean ready, List<String> reasons) {}
 
     private record Report(
-            String node, String role, long term, Optional<String> leader, boolean ready, List<Health.Check> checks) {}
+            String node, String role, long term, Optional<String> leader, boolean ready, boolean healthy, List<Health.Check> checks, List<Alarm> alarms) {}
 
     HealthRoutes(Gateway gateway, Health health, NodeMeters meters, NodeView view) {
         this.gateway = gateway;
@@ -67,13 +69,21 @@ final class HealthRoutes {
         });
     }
 
+    /** Also fails while the node is ready but writes are refused, or the replicas differ. */
     private CompletionStage<HttpResponse> healthOf(RoutedRequest routed) {
-        return gateway.self().thenApply(status -> {
-            List<Health.Check> checks = checks(status);
-            boolean ready = status(checks) == Responses.OK;
-            Report report = new Report(status.node(), status.role(), status.term(), status.leader(), ready, checks);
-            return Responses.json(status(checks), report);
-        });
+        return gateway.self().thenCompose(status -> gateway.ask(nodes -> WriteCheck.ask(status, nodes))
+                .thenApply(cluster -> report(status, cluster)));
+    }
+
+    private HttpResponse report(Status own, Health.Check cluster) {
+        List<Health.Check> checks = new ArrayList<>(checks(own));
+        boolean ready = status(checks) == Responses.OK;
+        checks.add(Health.alarms(own));
+        checks.add(cluster);
+        boolean healthy = status(checks) == Responses.OK;
+        return Responses.json(
+                status(checks),
+                new Report(own.node(), own.role(), own.term(), own.leader(), ready, healthy, checks, own.alarms()));
     }
 
     private List<Health.Check> checks(Status status) {

@@ -2,7 +2,9 @@ package io.balsa.http;
 
 import io.balsa.measure.Measures;
 import io.balsa.protocol.Target;
+import io.balsa.protocol.reply.AdminReply.Replica;
 import io.balsa.protocol.reply.AdminReply.Status;
+import io.balsa.protocol.reply.Alarm;
 import io.balsa.trace.RaftEvent;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
@@ -63,6 +65,7 @@ final class NodeMeters {
         gauges();
         backlogs();
         roles();
+        replica();
         eventCounters();
         gauge(
                 "raft.storage.full",
@@ -123,6 +126,30 @@ final class NodeMeters {
                     .tag("role", role.toLowerCase(Locale.ROOT))
                     .register(registry);
         }
+    }
+
+    private void replica() {
+        replicaGauge("raft.state.used.bytes", "Size of the state, as the quota counts it", Replica::usedBytes);
+        replicaGauge("raft.state.quota.bytes", "The quota of the cluster; 0 for none", Replica::quotaBytes);
+        replicaGauge("raft.sessions", "Open sessions", Replica::sessions);
+        replicaGauge(
+                "raft.agreed.index",
+                "The last index at which the node found the replicas equal; 0 for none since its start",
+                Replica::agreedIndex);
+        for (String name : Alarm.NAMES) {
+            Gauge.builder("raft.alarm", () -> read(now -> isRaised(name, now) ? 1 : 0))
+                    .description("1 while the node raises this alarm")
+                    .tag("alarm", name)
+                    .register(registry);
+        }
+    }
+
+    private static boolean isRaised(String name, Status now) {
+        return now.alarms().stream().anyMatch(alarm -> alarm.name().equals(name));
+    }
+
+    private void replicaGauge(String name, String what, ToDoubleFunction<Replica> value) {
+        statusGauge(name, what, now -> now.replica().map(value::applyAsDouble).orElse(0.0));
     }
 
     /**

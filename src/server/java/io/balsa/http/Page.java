@@ -26,6 +26,7 @@ final class Page {
             "tape.mjs",
             "live.mjs",
             "locks.mjs",
+            "alarms.mjs",
             "trace.mjs",
             "ring.mjs",
             "strips.mjs",

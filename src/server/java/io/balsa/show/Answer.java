@@ -46,6 +46,11 @@ public final class Answer {
         return new Answer(json, () -> value, () -> line(value));
     }
 
+    /** Returns an answer whose bytes go to scripts as they are. People get whole lines that describe them. */
+    static Answer of(Object json, byte[] value, Supplier<String> people) {
+        return new Answer(json, () -> value, () -> utf8(people.get()));
+    }
+
     /** Returns an answer with one line for scripts and another for people. */
     public static Answer of(Object json, String text, String people) {
         return new Answer(json, () -> utf8(text + "\n"), () -> utf8(people + "\n"));
@@ -58,6 +63,11 @@ public final class Answer {
     /** Returns a table below a title, which scripts do not get. */
     public static Answer of(Object json, String title, Table table) {
         return new Answer(json, () -> utf8(table.tabbed()), () -> utf8(title + "\n" + table.aligned()));
+    }
+
+    /** Returns the same answer with more whole lines for people. */
+    Answer followedBy(String lines) {
+        return new Answer(json, text, () -> utf8(new String(table.get(), StandardCharsets.UTF_8) + lines));
     }
 
     /** Returns the answer as a map or a record for {@link Json}. Field names are in camelCase. */

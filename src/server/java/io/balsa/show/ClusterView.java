@@ -4,6 +4,7 @@ import io.balsa.client.Survey;
 import io.balsa.model.FormatLevel;
 import io.balsa.protocol.reply.AdminReply.FormatLevels;
 import io.balsa.protocol.reply.AdminReply.Peer;
+import io.balsa.protocol.reply.AdminReply.Replica;
 import io.balsa.protocol.reply.AdminReply.Status;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -36,6 +37,7 @@ public record ClusterView(
         NavigableMap<String, Node> nodes) {
 
     private static final String LEADER = "leader";
+    private static final double MEBIBYTE = 1 << 20;
     private static final String[] HEADINGS = {
         "NODE", "ROLE", "VOTER", "TERM", "VOTED", "LAST", "COMMIT", "APPLIED", "SNAPSHOT", "TRAILS", "CONTACT", "STATE"
     };
@@ -186,7 +188,21 @@ public record ClusterView(
         String title = "cluster " + cluster + "  group " + group + "  term " + term + "  leader "
                 + leader.orElse("none") + "  quorum " + quorumWord() + " (" + quorumSize() + " of " + voters() + ")"
                 + "  format level " + formatLevel();
-        return Answer.of(json, title, table);
+        return Answer.of(json, title + usage(), table).followedBy(RaisedAlarm.table(RaisedAlarm.in(this)));
+    }
+
+    /** Returns how much of its quota the state uses, for the title; nothing when there is no quota. */
+    private String usage() {
+        return logSource()
+                .flatMap(Node::status)
+                .flatMap(Status::replica)
+                .filter(replica -> replica.quotaBytes() > 0)
+                .map(replica -> String.format(
+                        Locale.ROOT,
+                        "  state %.1f of %.1f MiB",
+                        replica.usedBytes() / MEBIBYTE,
+                        replica.quotaBytes() / MEBIBYTE))
+                .orElse("");
     }
 
     /** Returns the format level of the cluster, as far as the members that answered know it. */
@@ -236,7 +252,17 @@ public record ClusterView(
         fields.put("storageId", status.map(Status::storage).orElse(null));
         fields.put("leaderContact", node.leaderContact());
         fields.put("formatLevel", status.map(s -> formats(s).agreed()).orElse(null));
+        putReplica(status.flatMap(Status::replica), fields);
         return fields;
+    }
+
+    private static void putReplica(Optional<Replica> replica, Map<String, Object> fields) {
+        fields.put("generation", replica.map(Replica::generation).orElse(null));
+        fields.put("usedBytes", replica.map(Replica::usedBytes).orElse(null));
+        fields.put("quotaBytes", replica.map(Replica::quotaBytes).orElse(null));
+        fields.put("sessions", replica.map(Replica::sessions).orElse(null));
+        fields.put("agreedIndex", replica.map(Replica::agreedIndex).orElse(null));
+        fields.put("alarms", replica.map(Replica::alarms).orElse(List.of()));
     }
 
     private static Object[] cells(Node node) {

@@ -1,6 +1,7 @@
 package io.balsa.show;
 
 import io.balsa.model.Configuration;
+import io.balsa.model.Decisions;
 import io.balsa.model.Entries;
 import io.balsa.model.FormatLevel;
 import io.balsa.model.LogEntry;
@@ -10,12 +11,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
 /**
  * An entry of the log, prepared for output.
  *
- * @param kind no-op, command, session-open, session-close, configuration or unknown
+ * @param kind no-op, command, session-open, session-close, configuration, verify or unknown
  * @param operation the operation of a command for keys or locks; null for other entries, and for commands of other
  *     state machines
  * @param command the content of the entry: an appended text as it is, otherwise words
@@ -65,12 +67,19 @@ public record EntryLine(
         } else if (payload instanceof Payload.Reconfigure change) {
             return new EntryLine(entry, "configuration", null, words(change.configuration()), false, committed);
         }
-        return new EntryLine(entry, "no-op", null, "", false, committed);
+        return new EntryLine(entry, payload instanceof Payload.Verify ? "verify" : "no-op", null, "", false, committed);
     }
 
     private static String words(Configuration configuration) {
         int level = configuration.formatLevel();
-        return "voters " + configuration.voters() + (level > FormatLevel.FIRST ? ", format level " + level : "");
+        Decisions decisions = configuration.decisions();
+        String skipped = decisions.skipped().stream().map(String::valueOf).collect(Collectors.joining(" "));
+        return "voters " + configuration.voters()
+                + (level > FormatLevel.FIRST ? ", format level " + level : "")
+                + (decisions.quotaBytes() > 0 ? ", quota " + decisions.quotaBytes() + " bytes" : "")
+                + (decisions.generation() > 0 ? ", generation " + decisions.generation() : "")
+                + (decisions.restored() ? ", restored" : "")
+                + (skipped.isEmpty() ? "" : ", skips " + skipped);
     }
 
     /** Adds this entry to a table with the columns of a {@link LogListing}. */

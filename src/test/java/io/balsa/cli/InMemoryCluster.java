@@ -3,6 +3,8 @@ package io.balsa.cli;
 import io.balsa.Applied;
 import io.balsa.client.Delivered;
 import io.balsa.client.NodeAdmin;
+import io.balsa.client.ReplicaAdmin;
+import io.balsa.client.ScriptedMembers;
 import io.balsa.client.UnavailableException;
 import io.balsa.client.delivery.Freshness;
 import io.balsa.coordination.Coordination;
@@ -53,6 +55,7 @@ final class InMemoryCluster implements Cluster, NodeAdmin {
     private final List<LogEntry> log = new ArrayList<>();
     private final Map<String, Applied> answered = new HashMap<>();
     private final Queue<Runnable> events = new ArrayDeque<>();
+    private final ScriptedMembers scripted = new ScriptedMembers();
     private Optional<RuntimeException> disturbance = Optional.empty();
     private RuntimeException failure;
     private Optional<String> obstacle = Optional.empty();
@@ -219,6 +222,16 @@ final class InMemoryCluster implements Cluster, NodeAdmin {
     @Override
     public NodeAdmin nodes() {
         return this;
+    }
+
+    /** The members that answer the requests of {@link #replicas}. */
+    ScriptedMembers scripted() {
+        return scripted;
+    }
+
+    @Override
+    public ReplicaAdmin replicas() {
+        return new ReplicaAdmin(scripted, Duration.ZERO);
     }
 
     @Override

@@ -2,15 +2,20 @@ package io.balsa.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.client.ScriptedMembers;
 import io.balsa.model.EntryId;
 import io.balsa.model.NodeId;
 import io.balsa.protocol.reply.AdminReply.Peer;
 import io.balsa.protocol.reply.AdminReply.Status;
+import io.balsa.protocol.reply.Alarm;
 import io.balsa.trace.RaftEvent;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A node is ready while it hears its leader, has applied nearly all committed entries, and has room on its disk. */
 final class HealthTest {
@@ -50,6 +55,41 @@ final class HealthTest {
 
         health.hear(new RaftEvent.StorageFull(NodeId.of("n1"), 7, false));
         assertThat(failing(status)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "quota-warning, false, true",
+        "quota-exceeded, true, true",
+        "sessions-full, true, true",
+        "replicas-differ, true, true",
+        "of-a-later-version, true, true",
+        "replica-suspended, true, false",
+        "poison-command, true, false"
+    })
+    void everyCriticalAlarmIsUnhealthyButOnlyANodeWithoutReadsIsNotReady(String name, boolean critical, boolean ready) {
+        Status status = ScriptedMembers.status("n1", new Alarm(name, critical, "what", "next"));
+
+        assertThat(failing(status).isEmpty()).isEqualTo(ready);
+        assertThat(Health.alarms(status).ok()).isEqualTo(!critical);
+        assertThat(WriteCheck.of(ScriptedMembers.status("n2"), Map.of(), status.alarms())
+                        .ok())
+                .isEqualTo(!critical);
+    }
+
+    @Test
+    void fullDisksOfOthersAreUnhealthyWhenTheyStopWrites() {
+        assertThat(isWritable(Map.of("n1", false, "n2", false, "n3", true))).isTrue();
+        assertThat(isWritable(Map.of("n2", false))).as("slow answers").isTrue();
+        assertThat(isWritable(Map.of("n1", true, "n2", false, "n3", false)))
+                .as("the leader's")
+                .isFalse();
+        assertThat(isWritable(Map.of("n1", false, "n2", true, "n3", true))).isFalse();
+        assertThat(isWritable(Map.of("n1", false, "n3", true))).as("n2 is down").isFalse();
+    }
+
+    private static boolean isWritable(Map<String, Boolean> full) {
+        return WriteCheck.of(ScriptedMembers.status("n2"), full, List.of()).ok();
     }
 
     private List<String> failing(Status status) {

@@ -2,6 +2,7 @@ package io.balsa.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.client.ScriptedMembers;
 import io.balsa.measure.Measures;
 import io.balsa.model.EntryId;
 import io.balsa.model.NodeId;
@@ -152,6 +153,20 @@ final class MetricsTest {
                 .contains("raft_role{cluster=\"c\",group=\"main\",role=\"leader\"} 0.0")
                 .contains("raft_peer_last_contact_seconds{cluster=\"c\",group=\"main\",peer=\"n2\"} 0.25")
                 .doesNotContain("raft_peer_lag_entries{");
+    }
+
+    @Test
+    void anAlarmIsOneWhileItIsRaised() {
+        String suspended = "raft_alarm{alarm=\"replica-suspended\",cluster=\"c\",group=\"main\"} ";
+
+        assertThat(meters.scrape(ScriptedMembers.status("n1", ScriptedMembers.SUSPENDED)))
+                .contains(suspended + "1.0")
+                .contains("raft_alarm{alarm=\"poison-command\",cluster=\"c\",group=\"main\"} 0.0")
+                .contains("raft_state_used_bytes{cluster=\"c\",group=\"main\"} 1572864.0")
+                .contains("raft_state_quota_bytes{cluster=\"c\",group=\"main\"} 8388608.0")
+                .contains("raft_sessions{cluster=\"c\",group=\"main\"} 4.0")
+                .contains("raft_agreed_index{cluster=\"c\",group=\"main\"} 5.0");
+        assertThat(meters.scrape(ScriptedMembers.status("n1"))).contains(suspended + "0.0");
     }
 
     /** After a failover the new leader must first hear from each follower. */

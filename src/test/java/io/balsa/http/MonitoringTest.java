@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.balsa.protocol.reply.Alarm;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,6 +41,11 @@ final class MonitoringTest {
         assertThat(matches(ROW, Files.readString(Path.of("src/site/markdown/metrics.md"))))
                 .isNotEmpty()
                 .isEqualTo(found(ALERT, "alerts.yml"));
+    }
+
+    @Test
+    void everyAlarmHasAnAlert() throws IOException {
+        assertThat(found(Pattern.compile("alarm=\"([a-z-]+)\""), "alerts.yml")).hasSameElementsAs(Alarm.NAMES);
     }
 
     @Test

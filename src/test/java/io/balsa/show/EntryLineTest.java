@@ -6,6 +6,7 @@ import io.balsa.coordination.CoordinationMachines;
 import io.balsa.kv.KvCommand;
 import io.balsa.lock.LockCommand;
 import io.balsa.model.Configuration;
+import io.balsa.model.Decisions;
 import io.balsa.model.Entries;
 import io.balsa.model.EntryId;
 import io.balsa.model.LogEntry;
@@ -29,6 +30,17 @@ final class EntryLineTest {
         assertThat(kind(new Payload.OpenSession(1, 1))).isEqualTo("session-open:session 0007");
         assertThat(kind(new Payload.CloseSession(3))).isEqualTo("session-close:session 0003");
         assertThat(kind(new Payload.Reconfigure(members))).isEqualTo("configuration:voters [n1]");
+        assertThat(kind(new Payload.Verify())).isEqualTo("verify:");
+    }
+
+    @Test
+    void showsTheDecisionsOfAConfiguration() {
+        Configuration members = Configuration.of(Map.of(NodeId.of("n1"), "a1")).atFormatLevel(4);
+        Decisions decisions = new Decisions(4096, 2, true, List.of(5L, 6L));
+
+        assertThat(kind(new Payload.Reconfigure(members))).isEqualTo("configuration:voters [n1], format level 4");
+        assertThat(kind(new Payload.Reconfigure(members.with(decisions))))
+                .endsWith("format level 4, quota 4096 bytes, generation 2, restored, skips 5 6");
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.balsa.show.diagnosis;
 import io.balsa.protocol.reply.AdminReply.Status;
 import io.balsa.show.Answer;
 import io.balsa.show.ClusterView;
+import io.balsa.show.RaisedAlarm;
 import io.balsa.show.Table;
 import io.balsa.show.diagnosis.Finding.Kind;
 import java.util.ArrayList;
@@ -33,6 +34,7 @@ public record Diagnosis(Optional<ClusterView> view, List<Finding> findings) {
         } else {
             ClusterView seen = ClusterView.of(asked, answers);
             findings.addAll(new MemberChecks(seen, probeResults, thresholds).check());
+            RaisedAlarm.in(seen).forEach(alarm -> findings.add(Finding.of(alarm)));
             view = Optional.of(seen);
         }
         findings.addAll(new MachineChecks(probeResults.values(), thresholds).check());

@@ -1,8 +1,11 @@
 package io.balsa.show.diagnosis;
 
+import io.balsa.protocol.reply.Alarm;
+import io.balsa.show.RaisedAlarm;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * One problem.
@@ -17,11 +20,19 @@ public record Finding(Kind kind, String where, Optional<Duration> since, String 
     public enum Kind {
         NO_QUORUM,
         NO_LEADER,
+        POISON_COMMAND,
+        REPLICA_SUSPENDED,
+        REPLICAS_DIFFER,
+        QUOTA_EXCEEDED,
+        SESSIONS_FULL,
+        /** An alarm that only a later version knows by its name. */
+        ALARM,
         NODE_DOWN,
         WRONG_ENTRY,
         REFUSED,
         CUT_OFF,
         DISK_FULL,
+        QUOTA_WARNING,
         SLOW_DISK,
         LAGGING,
         APPLY_LAG,
@@ -39,6 +50,17 @@ public record Finding(Kind kind, String where, Optional<Duration> since, String 
 
     static Finding of(Kind kind, String where, String what, String next) {
         return new Finding(kind, where, Optional.empty(), what, next);
+    }
+
+    /** Returns the finding for an alarm, in the words of the node that has raised it. */
+    static Finding of(RaisedAlarm raised) {
+        Alarm alarm = raised.alarm();
+        return Stream.of(Kind.values())
+                .filter(kind -> kind.toString().equals(alarm.name()))
+                .findFirst()
+                .map(kind -> of(kind, raised.where(), alarm.problem(), alarm.nextStep()))
+                .orElseGet(() ->
+                        of(Kind.ALARM, raised.where(), alarm.name() + ": " + alarm.problem(), alarm.nextStep()));
     }
 
     /** Returns the same finding with its age. */

@@ -1,5 +1,6 @@
 // The entry point of the dashboard: connects the sources of events, a cluster or a trace, with what the page draws.
 
+import { AlarmList, raised } from './alarms.mjs';
 import { byId, say } from './dom.mjs';
 import { Live } from './live.mjs';
 import { LockTable } from './locks.mjs';
@@ -22,6 +23,7 @@ const COUNTED = /[\d,]+(?= (?:entr|s\b))/g;
 
 const table = new NodeTable(byId('nodes'));
 const lockTable = new LockTable(byId('locks'), byId('held'), byId('unlisted'));
+const alarmList = new AlarmList(byId('alarms'), byId('raised'));
 const timeline = new Timeline(soon);
 let live = null;
 let trace = null;
@@ -45,12 +47,14 @@ function draw() {
   const words = said(picture);
   say(byId('sentence'), words);
   say(byId('spoken'), words.replace(COUNTED, 'some'));
-  document.body.dataset.mood = picture.violation || !picture.leader() ? 'bad'
-    : /behind|answer|down|full|refused/.test(words) ? 'uneasy' : 'good';
+  const alarms = raised(picture);
+  document.body.dataset.mood = picture.violation || !picture.leader() || alarms[0]?.critical ? 'bad'
+    : alarms.length || /behind|answer|down|full|refused/.test(words) ? 'uneasy' : 'good';
   drawRing(byId('ring'), picture, now, trace ? TRACE_TIMEOUT_MS : live.timeout);
   byId('ring').setAttribute('aria-label', `The nodes on a ring. ${words}`);
   table.draw(picture, now);
   lockTable.draw(picture);
+  alarmList.draw(alarms);
   strips.draw(picture);
   say(byId('rates'), rates(picture));
   say(byId('world'), picture.world ? `Last event around the nodes:  ${picture.world}` : '');

@@ -22,6 +22,7 @@ function newServer(id) {
     id, role: 'Unknown', term: 0, vote: null, leader: null, up: null, why: '',
     last: 0, durable: 0, commit: 0, applied: 0, snapshot: 0, log: [], heard: null, behindSince: null, full: false,
     voter: true, state: null, told: false, answered: false, refusal: null, roleAt: -Infinity, silent: [],
+    alarms: [],
   };
 }
 
@@ -359,6 +360,7 @@ const CHANGES = {
 function see(picture, server, node, asked) {
   server.voter = node.voter;
   server.state = node.state;
+  server.alarms = node.alarms ?? [];
   if (!node.reachable) {
     if (server.roleAt < asked) {
       Object.assign(server, { role: 'Unknown', up: false, heard: null });

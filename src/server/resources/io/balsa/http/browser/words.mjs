@@ -74,8 +74,12 @@ export function sentence(picture) {
   if (full.length) {
     said.push(`The disk of ${list(full)} is full.`);
   }
+  const alarms = [...new Set(servers.flatMap((server) => server.alarms.map(({ name }) => name)))];
+  if (alarms.length) {
+    said.push(`${alarms.length === 1 ? 'Alarm' : 'Alarms'}: ${list(alarms)}.`);
+  }
   const known = servers.every((server) => !server.refusal && (server.told || server.state !== null));
-  if (leader && down.length + behind.length + full.length === 0 && servers.length > 1 && known) {
+  if (leader && down.length + behind.length + full.length + alarms.length === 0 && servers.length > 1 && known) {
     said.push(`All ${servers.length} nodes keep up.`);
   }
   return said.join(' ');

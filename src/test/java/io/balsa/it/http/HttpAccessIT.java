@@ -25,6 +25,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import javax.net.ssl.SSLContext;
 import org.apache.pekko.actor.testkit.typed.javadsl.LoggingTestKit;
@@ -97,6 +98,9 @@ final class HttpAccessIT {
                 .isEqualTo(403);
         assertThat(nodes.delete(1, "/api/v1/members/node-9", bearer(WRITER)).status())
                 .isEqualTo(403);
+        for (String path : List.of("verify", "members/node-1/refill", "log/1/skip")) {
+            assertThat(nodes.post(1, "/api/v1/" + path, "", bearer(WRITER)).status()).isEqualTo(403);
+        }
         assertThat(nodes.post(1, "/api/v1/leader/transfer", "{}", bearer(WRITER))
                         .status())
                 .isEqualTo(403);

@@ -1,0 +1,201 @@
+package io.balsa.client;
+
+import io.balsa.client.RaftClient.AskServer.Question;
+import io.balsa.protocol.AdminRequest;
+import io.balsa.protocol.reply.AdminReply.Begun;
+import io.balsa.protocol.reply.AdminReply.Replica;
+import io.balsa.protocol.reply.AdminReply.Status;
+import io.balsa.threads.TimerThread;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.apache.pekko.annotation.InternalApi;
+
+/**
+ * Verifies replicas, refills one, and skips a command, for {@link Admin}, the command line and HTTP. A node answers
+ * these requests when the work has begun. The status of the members then shows when it is done.
+ *
+ * <p>No step needs a session or a query, so all of them work while the state machine is held.
+ */
+@InternalApi
+public final class ReplicaAdmin {
+    private static final Duration PAUSE = Duration.ofMillis(100);
+
+    private final Members members;
+    private final Duration timeout;
+
+    /** The way to the members. Its stages fail within a bounded time when there is no answer. */
+    public interface Members {
+        /** Returns the status of each node that answers; at least one. */
+        CompletionStage<Collection<Status>> survey();
+
+        CompletionStage<Begun> ask(String address, Question request);
+    }
+
+    /**
+     * @param timeout how long to look for a node that accepts a request
+     */
+    public ReplicaAdmin(Members members, Duration timeout) {
+        this.members = members;
+        this.timeout = timeout;
+    }
+
+    /** A request that a node has accepted in this term, with {@link Begun#index}. */
+    private record Accepted(long term, long index) {}
+
+    private record Deadline(long start, long nanos) {
+        static Deadline after(Duration time) {
+            return new Deadline(System.nanoTime(), TimeUnit.NANOSECONDS.convert(time));
+        }
+
+        boolean hasPassed() {
+            return System.nanoTime() - start >= nanos;
+        }
+    }
+
+    /** See {@link Admin#verify}. */
+    public CompletionStage<Verification> verify(Duration wait) {
+        return verify(Deadline.after(wait));
+    }
+
+    /** A new leader may have removed the entry of the old one, so it is asked again. */
+    private CompletionStage<Verification> verify(Deadline end) {
+        return toLeader(AdminRequest.Verify::new).thenCompose(accepted -> {
+            Predicate<Collection<Status>> complete = answers ->
+                    !Verification.of(answers, accepted.index()).omitted().containsValue(Verification.Omission.LATE);
+            return poll(complete.or(answers -> Survey.newest(answers).term() > accepted.term()), end)
+                    .thenCompose(answers -> complete.test(answers) || end.hasPassed()
+                            ? CompletableFuture.completedFuture(meaningful(Verification.of(answers, accepted.index())))
+                            : verify(end));
+        });
+    }
+
+    /** One replica agrees with itself, which says nothing about a cluster that has more. */
+    private static Verification meaningful(Verification result) {
+        if (result.isSound() && result.digests().size() < 2 && !result.omitted().isEmpty()) {
+            throw new UnavailableException(
+                    "nothing was compared: " + String.join(", ", result.omitted().keySet())
+                            + " reported no digests for index " + result.index() + " in time");
+        }
+        return result;
+    }
+
+    /** See {@link Admin#refill}. */
+    public CompletionStage<Long> refill(String id, Duration wait) {
+        Deadline end = Deadline.after(wait);
+        return send(answers -> member(answers, id), id + " does not answer", AdminRequest.Refill::new)
+                .thenCompose(accepted -> poll(answers -> afterRefill(answers, id).isPresent(), end)
+                        .thenApply(answers -> refilled(
+                                afterRefill(answers, id)
+                                        .orElseThrow(() -> Admin.unknown(id + " has not been refilled in time")),
+                                accepted.index())));
+    }
+
+    private static Optional<Status> afterRefill(Collection<Status> answers, String id) {
+        return status(answers, id)
+                .filter(status ->
+                        status.replica().filter(replica -> !replica.refilling()).isPresent());
+    }
+
+    private static long refilled(Status status, long before) {
+        if (Verification.isSuspended(status.replica().orElseThrow()) || status.applied() <= before) {
+            throw new UnavailableException(
+                    status.node() + " has given up the refill, because it lost its leader or was restarted; repeat it");
+        }
+        return status.applied();
+    }
+
+    /** See {@link Admin#skip}. */
+    public CompletionStage<Long> skip(long index, Duration wait) {
+        Deadline end = Deadline.after(wait);
+        return toLeader((target, request, replyTo) -> new AdminRequest.Skip(target, request, replyTo, index))
+                .thenCompose(accepted -> poll(answers -> heldAt(index, answers).isEmpty(), end)
+                        .thenApply(answers -> {
+                            List<String> held = heldAt(index, answers);
+                            if (!held.isEmpty()) {
+                                throw Admin.unknown("command " + index + " still holds " + String.join(", ", held));
+                            }
+                            return accepted.index();
+                        }));
+    }
+
+    private static List<String> heldAt(long index, Collection<Status> answers) {
+        ClusterStatus cluster = ClusterStatus.of(answers);
+        return answers.stream()
+                .filter(status -> status.replica().map(Replica::poisonIndex).equals(Optional.of(index)))
+                .map(Status::node)
+                .filter(id -> cluster.member(id).isPresent())
+                .sorted()
+                .toList();
+    }
+
+    private CompletionStage<Accepted> toLeader(Question request) {
+        return send(
+                answers -> ClusterStatus.of(answers).leader().flatMap(leader -> status(answers, leader)),
+                "no leader answers; start a majority of the voters",
+                request);
+    }
+
+    private CompletionStage<Accepted> send(
+            Function<Collection<Status>, Optional<Status>> receiver, String silence, Question request) {
+        return send(receiver, silence, request, Deadline.after(timeout));
+    }
+
+    private CompletionStage<Accepted> send(
+            Function<Collection<Status>, Optional<Status>> receiver, String silence, Question request, Deadline end) {
+        Function<String, CompletionStage<Accepted>> again = reason -> end.hasPassed()
+                ? CompletableFuture.failedFuture(new UnavailableException(reason))
+                : TimerThread.pause(PAUSE).thenCompose(later -> send(receiver, silence, request, end));
+        return members.survey().thenCompose(answers -> receiver.apply(answers)
+                .map(node -> ask(node, answers, request).thenCompose(answer -> answer.refusal()
+                                .isEmpty()
+                        ? CompletableFuture.completedFuture(new Accepted(node.term(), answer.index()))
+                        : again.apply(passingReason(node, answer))))
+                .orElseGet(() -> again.apply(silence)));
+    }
+
+    private CompletionStage<Begun> ask(Status node, Collection<Status> answers, Question request) {
+        if (node.replica().isEmpty()) {
+            throw Admin.refused(node.node() + " runs a version that is too old for this request; upgrade all nodes");
+        }
+        String address = ClusterStatus.of(answers)
+                .member(node.node())
+                .orElseThrow(() -> new UnavailableException(node.node() + " is leaving the cluster"))
+                .address();
+        return Admin.unknownIfUnanswered(members.ask(address, request));
+    }
+
+    /** Returns the reason of a refusal that may pass, and throws any other. */
+    private static String passingReason(Status node, Begun answer) {
+        return switch (answer.refusal().orElseThrow()) {
+            case REFUSED -> throw Admin.refused(answer.reason());
+            case NOT_LEADER -> node.node() + " has just stepped down";
+            case NOT_READY -> answer.reason().isEmpty() ? node.node() + " is not ready for it yet" : answer.reason();
+        };
+    }
+
+    /** Returns the first answers that meet the condition, or the last ones before the deadline. */
+    private CompletionStage<Collection<Status>> poll(Predicate<Collection<Status>> done, Deadline end) {
+        return Admin.unknownIfUnanswered(members.survey())
+                .thenCompose(answers -> done.test(answers) || end.hasPassed()
+                        ? CompletableFuture.completedFuture(answers)
+                        : TimerThread.pause(PAUSE).thenCompose(later -> poll(done, end)));
+    }
+
+    private static Optional<Status> member(Collection<Status> answers, String id) {
+        if (ClusterStatus.of(answers).member(id).isEmpty()) {
+            throw Admin.refused(id + " is not a member");
+        }
+        return status(answers, id);
+    }
+
+    private static Optional<Status> status(Collection<Status> answers, String id) {
+        return answers.stream().filter(status -> status.node().equals(id)).findFirst();
+    }
+}

@@ -1,0 +1,125 @@
+package io.balsa.cli;
+
+import io.balsa.client.OutcomeUnknownException;
+import io.balsa.client.RefusedException;
+import io.balsa.client.Verification;
+import io.balsa.client.delivery.Outcome;
+import io.balsa.show.Answer;
+import io.balsa.show.ReplicaAnswers;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Verbs that compare the replicas, refill one, and skip a command that the state machine fails on. */
+final class ReplicaVerbs {
+    private ReplicaVerbs() {}
+
+    @Command(
+            name = "verify",
+            description = "Compares the states of all members at one index.",
+            footer = {
+                "",
+                "Exit code 0 if all that were compared agree, 9 if they differ or a member is suspended.",
+                "The answer names the members that were not compared."
+            })
+    static final class Verify extends Verb {
+        @Option(
+                names = "--wait",
+                paramLabel = "TIME",
+                converter = Durations.class,
+                description = "How long the members may take to digest their states; default: 1m.")
+        private Duration wait = Duration.ofMinutes(1);
+
+        @Override
+        void run(ClientMain client) {
+            Verification result = awaitWork(client.cluster().replicas().verify(wait));
+            print(client, ReplicaAnswers.verified(result));
+            if (client.format() == Answer.Format.TEXT) {
+                ReplicaAnswers.notCompared(result).ifPresent(client.output()::remark);
+            }
+            if (!result.isSound()) {
+                throw found(result);
+            }
+        }
+
+        private static Failure found(Verification result) {
+            String problem = result.differing().isEmpty()
+                    ? "a member is suspended"
+                    : "the replicas differ in " + String.join(", ", result.differing());
+            String next = result.suspended().isEmpty()
+                    ? "client.sh diagnose says what to do; operations.md has the steps under \"Replicas differ\""
+                    : "client.sh refill " + result.suspended().get(0) + " replaces its state by the leader's";
+            return new Failure(ClientExitCode.FOUND, problem, next);
+        }
+    }
+
+    @Command(
+            name = "refill",
+            description = "Replaces the state of a follower by the leader's, and ends its suspension.")
+    static final class Refill extends Verb {
+        @Parameters(paramLabel = "ID", description = "The member. If it leads, transfer the leadership first.")
+        private String id;
+
+        @Option(
+                names = "--wait",
+                paramLabel = "TIME",
+                converter = Durations.class,
+                description = "How long to wait for the end; the member goes on afterwards. Default: 10m.")
+        private Duration wait = Duration.ofMinutes(10);
+
+        @Override
+        void run(ClientMain client) {
+            String member =
+                    LogVerbs.source(client.cluster().view(), Optional.of(id)).id();
+            long applied = awaitWork(client.cluster().replicas().refill(member, wait));
+            print(client, ReplicaAnswers.refilled(member, applied));
+        }
+    }
+
+    @Command(
+            name = "skip",
+            description = "Makes all members skip the command that their state machine fails on.",
+            footer = {"", "This cannot be undone. Look at the command first: client.sh log show --entry INDEX"})
+    static final class Skip extends Verb {
+        @Parameters(paramLabel = "INDEX", description = "The index that the alarm poison-command names.")
+        private long index;
+
+        @Option(
+                names = "--wait",
+                paramLabel = "TIME",
+                converter = Durations.class,
+                description = "How long the members may take to get past the command; default: 1m.")
+        private Duration wait = Duration.ofMinutes(1);
+
+        @Override
+        void run(ClientMain client) {
+            if (index < 1) {
+                throw Failure.usage("INDEX must be 1 or more", "client.sh diagnose names the index of the command");
+            }
+            long recorded = awaitWork(client.cluster().replicas().skip(index, wait));
+            print(client, ReplicaAnswers.skipped(index, recorded));
+        }
+    }
+
+    private static <T> T awaitWork(CompletionStage<T> work) {
+        return Verb.await(work.exceptionally(failure -> {
+            throw failure(failure instanceof CompletionException ? failure.getCause() : failure);
+        }));
+    }
+
+    private static Failure failure(Throwable cause) {
+        if (cause instanceof RefusedException refused && refused.refusal() == Outcome.Refusal.UNSUPPORTED) {
+            return new Failure(
+                    ClientExitCode.UNSAFE,
+                    cause.getMessage(),
+                    "nothing was changed; client.sh diagnose shows the state of each member");
+        }
+        return cause instanceof OutcomeUnknownException
+                ? Failure.of(cause).withHint("client.sh diagnose shows whether it was done; --wait waits longer")
+                : Failure.of(cause);
+    }
+}

@@ -1,0 +1,69 @@
+package io.balsa.http;
+
+import io.balsa.client.ReplicaAdmin;
+import io.balsa.show.Answer;
+import io.balsa.show.ReplicaAnswers;
+import java.time.Duration;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+
+/** Those of the {@link AdminRoutes} that compare the replicas, refill one, and skip a command. */
+final class ReplicaRoutes {
+    private static final String WAIT = "wait";
+    private static final Duration DEFAULT_WAIT = Duration.ofMinutes(1);
+
+    private final Gateway gateway;
+
+    ReplicaRoutes(Gateway gateway) {
+        this.gateway = gateway;
+    }
+
+    Stream<Route> routes() {
+        return Stream.of(
+                        Route.post("/api/v1/verify", this::verify),
+                        Route.post("/api/v1/members/{id}/refill", this::refill),
+                        Route.post("/api/v1/log/{index}/skip", this::skip))
+                .map(route -> route.withParameters(WAIT));
+    }
+
+    private CompletionStage<HttpResponse> verify(RoutedRequest routed) {
+        Duration wait = wait(routed);
+        return answer(replicas -> replicas.verify(wait), ReplicaAnswers::verified);
+    }
+
+    private CompletionStage<HttpResponse> refill(RoutedRequest routed) {
+        String id = routed.word("id");
+        Duration wait = wait(routed);
+        return gateway.view()
+                .thenApply(view -> ClusterRoutes.answering(view, id))
+                .thenCompose(member ->
+                        answer(replicas -> replicas.refill(id, wait), applied -> ReplicaAnswers.refilled(id, applied)));
+    }
+
+    private CompletionStage<HttpResponse> skip(RoutedRequest routed) {
+        long index = RoutedRequest.number("the index", routed.word("index"), 1);
+        Duration wait = wait(routed);
+        return answer(replicas -> replicas.skip(index, wait), recorded -> ReplicaAnswers.skipped(index, recorded));
+    }
+
+    private static Duration wait(RoutedRequest routed) {
+        return routed.query(WAIT).isPresent() ? WaitingRequests.wait(routed) : DEFAULT_WAIT;
+    }
+
+    /** A node refuses these requests because of the state of the cluster, not because of its kind of machine. */
+    private <T> CompletionStage<HttpResponse> answer(
+            Function<ReplicaAdmin, CompletionStage<T>> request, Function<T, Answer> shown) {
+        return gateway.replicas(request)
+                .thenApply(result -> Responses.json(shown.apply(result).json()))
+                .exceptionally(failure -> {
+                    HttpProblem problem = HttpProblem.of(failure);
+                    throw switch (problem.type()) {
+                        case OTHER_MACHINE -> HttpProblem.of(ProblemType.CONFLICT, problem.getMessage());
+                        case OUTCOME_UNKNOWN -> problem.repeatable();
+                        default -> problem;
+                    };
+                });
+    }
+}

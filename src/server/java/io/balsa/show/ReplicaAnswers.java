@@ -1,0 +1,123 @@
+package io.balsa.show;
+
+import io.balsa.client.Verification;
+import io.balsa.protocol.reply.Digests;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** The answers to {@code verify}, {@code refill} and {@code log skip}. */
+public final class ReplicaAnswers {
+    private ReplicaAnswers() {}
+
+    /**
+     * @param exact whether a difference proves that the states differ
+     * @param digests by member, in hexadecimal digits: not every reader of JSON keeps 64 bits of a number
+     */
+    private record Machine(String name, boolean same, boolean exact, SortedMap<String, String> digests) {
+        String result() {
+            return same ? "same" : exact ? "differs" : "snapshots-differ";
+        }
+    }
+
+    public static Answer verified(Verification result) {
+        record Report(
+                boolean ok,
+                long index,
+                Optional<Long> agreedIndex,
+                List<Machine> machines,
+                List<String> suspended,
+                Map<String, String> notCompared) {}
+        List<Machine> machines = result.digests().values().stream()
+                .flatMap(digests -> digests.parts().stream())
+                .map(Digests.Part::name)
+                .distinct()
+                .sorted()
+                .map(name -> machine(name, result))
+                .toList();
+        Optional<Long> agreed = Optional.of(result.agreedIndex()).filter(index -> index > 0);
+        Report json =
+                new Report(result.isSound(), result.index(), agreed, machines, result.suspended(), omitted(result));
+        return Answer.of(json, title(result, agreed), table(machines, result)).followedBy(remarks(result));
+    }
+
+    private static Machine machine(String name, Verification result) {
+        SortedMap<String, Digests.Part> parts = new TreeMap<>();
+        result.digests().forEach((id, digests) -> digests.parts().stream()
+                .filter(part -> part.name().equals(name))
+                .forEach(part -> parts.put(id, part)));
+        SortedMap<String, String> digests = new TreeMap<>();
+        parts.forEach((id, part) -> digests.put(id, HexFormat.of().toHexDigits(part.value())));
+        boolean exact = parts.values().stream().allMatch(Digests.Part::exact);
+        return new Machine(name, !result.differing().contains(name), exact, digests);
+    }
+
+    private static String title(Verification result, Optional<Long> agreed) {
+        int compared = result.digests().size();
+        String verdict = compared + " of " + (compared + result.omitted().size()) + " replicas compared at index "
+                + result.index() + ": they " + (result.differing().isEmpty() ? "agree" : "differ");
+        return result.isSound()
+                ? verdict
+                : verdict + agreed.map(index -> "; all last agreed at index " + index)
+                        .orElse("; no index is known at which all agreed");
+    }
+
+    private static Table table(List<Machine> machines, Verification result) {
+        List<String> headings = new ArrayList<>(List.of("MACHINE", "RESULT"));
+        headings.addAll(result.digests().keySet());
+        Table table = new Table(headings.toArray(String[]::new));
+        for (Machine machine : machines) {
+            List<String> cells = new ArrayList<>(List.of(machine.name(), machine.result()));
+            result.digests().keySet().forEach(id -> cells.add(machine.digests().get(id)));
+            table.row(cells.toArray());
+        }
+        return table;
+    }
+
+    private static String remarks(Verification result) {
+        return result.suspended().stream().map(id -> "suspended: " + id + "\n").collect(Collectors.joining())
+                + notCompared(result).map(line -> line + "\n").orElse("");
+    }
+
+    /** Returns a line that names the members that were not compared, if there are any. */
+    public static Optional<String> notCompared(Verification result) {
+        return omitted(result).entrySet().stream()
+                .map(member -> member.getKey() + " (" + member.getValue() + ")")
+                .reduce((first, next) -> first + ", " + next)
+                .map(members -> "not compared: " + members);
+    }
+
+    private static Map<String, String> omitted(Verification result) {
+        Map<String, String> reasons = new TreeMap<>();
+        result.omitted().forEach((id, why) -> reasons.put(id, why.name().toLowerCase(Locale.ROOT)));
+        return reasons;
+    }
+
+    /**
+     * @param applied the last entry that the member has applied to its new state
+     */
+    public static Answer refilled(String node, long applied) {
+        record Refilled(String node, long applied) {}
+        return Answer.of(
+                new Refilled(node, applied),
+                Long.toString(applied),
+                "OK  " + node + " has the leader's state, and has applied index " + applied);
+    }
+
+    /**
+     * @param index of the entry that records the decision
+     */
+    public static Answer skipped(long skipped, long index) {
+        record Skipped(long skipped, long index) {}
+        return Answer.of(
+                new Skipped(skipped, index),
+                Long.toString(index),
+                "OK  command " + skipped + " is skipped; entry " + index + " records it");
+    }
+}
