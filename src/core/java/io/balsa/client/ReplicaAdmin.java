@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.apache.pekko.annotation.InternalApi;
@@ -49,7 +50,15 @@ public final class ReplicaAdmin {
     /** A request that a node has accepted in this term, with {@link Begun#index}. */
     private record Accepted(long term, long index) {}
 
+    /**
+     * @param among finds the node for a request
+     * @param silence what to say when it finds none
+     */
+    private record Receiver(Function<Collection<Status>, Optional<Status>> among, String silence) {}
+
     private record Deadline(long start, long nanos) {
+        static final Deadline NOW = after(Duration.ZERO);
+
         static Deadline after(Duration time) {
             return new Deadline(System.nanoTime(), TimeUnit.NANOSECONDS.convert(time));
         }
@@ -64,9 +73,12 @@ public final class ReplicaAdmin {
         return verify(Deadline.after(wait));
     }
 
-    /** A new leader may have removed the entry of the old one, so it is asked again. */
+    /**
+     * A leader is not ready while it digests its state for an earlier comparison. A new leader may have removed the
+     * entry of the old one, so it is asked again.
+     */
     private CompletionStage<Verification> verify(Deadline end) {
-        return toLeader(AdminRequest.Verify::new).thenCompose(accepted -> {
+        return toLeader(AdminRequest.Verify::new, end).thenCompose(accepted -> {
             Predicate<Collection<Status>> complete = answers ->
                     !Verification.of(answers, accepted.index()).omitted().containsValue(Verification.Omission.LATE);
             return poll(complete.or(answers -> Survey.newest(answers).term() > accepted.term()), end)
@@ -89,32 +101,35 @@ public final class ReplicaAdmin {
     /** See {@link Admin#refill}. */
     public CompletionStage<Long> refill(String id, Duration wait) {
         Deadline end = Deadline.after(wait);
-        return send(answers -> member(answers, id), id + " does not answer", AdminRequest.Refill::new)
-                .thenCompose(accepted -> poll(answers -> afterRefill(answers, id).isPresent(), end)
-                        .thenApply(answers -> refilled(
-                                afterRefill(answers, id)
-                                        .orElseThrow(() -> Admin.unknown(id + " has not been refilled in time")),
-                                accepted.index())));
+        Receiver member = new Receiver(answers -> member(answers, id), id + " does not answer");
+        return send(member, AdminRequest.Refill::new, Deadline.after(timeout), Deadline.NOW)
+                .thenCompose(accepted -> awaitRefill(id, accepted.index(), end));
     }
 
-    private static Optional<Status> afterRefill(Collection<Status> answers, String id) {
-        return status(answers, id)
-                .filter(status ->
-                        status.replica().filter(replica -> !replica.refilling()).isPresent());
+    /** A member stops refilling when it has the leader's snapshot on disk. Its machine reads the snapshot after that. */
+    private CompletionStage<Long> awaitRefill(String id, long before, Deadline end) {
+        Function<Collection<Status>, Optional<Status>> ended = answers -> status(answers, id)
+                .filter(status -> !status.replica().map(Replica::refilling).orElse(true))
+                .filter(status -> status.applied() > before || hasGivenUp(status, before));
+        return poll(answers -> ended.apply(answers).isPresent(), end).thenApply(answers -> {
+            Status status = ended.apply(answers).orElseThrow(() -> Admin.unknown(id + " has not been refilled in time"));
+            if (hasGivenUp(status, before)) {
+                throw new UnavailableException(
+                        id + " has given up the refill, because it lost its leader or was restarted; repeat it");
+            }
+            return status.applied();
+        });
     }
 
-    private static long refilled(Status status, long before) {
-        if (Verification.isSuspended(status.replica().orElseThrow()) || status.applied() <= before) {
-            throw new UnavailableException(
-                    status.node() + " has given up the refill, because it lost its leader or was restarted; repeat it");
-        }
-        return status.applied();
+    private static boolean hasGivenUp(Status status, long before) {
+        return status.snapshotIndex() <= before
+                || Verification.isSuspended(status.replica().orElseThrow());
     }
 
     /** See {@link Admin#skip}. */
     public CompletionStage<Long> skip(long index, Duration wait) {
         Deadline end = Deadline.after(wait);
-        return toLeader((target, request, replyTo) -> new AdminRequest.Skip(target, request, replyTo, index))
+        return toLeader((target, request, replyTo) -> new AdminRequest.Skip(target, request, replyTo, index), Deadline.NOW)
                 .thenCompose(accepted -> poll(answers -> heldAt(index, answers).isEmpty(), end)
                         .thenApply(answers -> {
                             List<String> held = heldAt(index, answers);
@@ -135,29 +150,32 @@ public final class ReplicaAdmin {
                 .toList();
     }
 
-    private CompletionStage<Accepted> toLeader(Question request) {
-        return send(
-                answers -> ClusterStatus.of(answers).leader().flatMap(leader -> status(answers, leader)),
-                "no leader answers; start a majority of the voters",
-                request);
+    private CompletionStage<Accepted> toLeader(Question request, Deadline ready) {
+        Receiver leader = new Receiver(
+                answers -> ClusterStatus.of(answers).leader().flatMap(id -> status(answers, id)),
+                "no leader answers; start a majority of the voters");
+        return send(leader, request, Deadline.after(timeout), ready);
     }
 
-    private CompletionStage<Accepted> send(
-            Function<Collection<Status>, Optional<Status>> receiver, String silence, Question request) {
-        return send(receiver, silence, request, Deadline.after(timeout));
-    }
-
-    private CompletionStage<Accepted> send(
-            Function<Collection<Status>, Optional<Status>> receiver, String silence, Question request, Deadline end) {
-        Function<String, CompletionStage<Accepted>> again = reason -> end.hasPassed()
+    /**
+     * Repeats a request until a node accepts it or refuses it for good.
+     *
+     * @param ready until when to go on, even after {@code end}, while the receiver answers
+     */
+    private CompletionStage<Accepted> send(Receiver receiver, Question request, Deadline end, Deadline ready) {
+        BiFunction<Boolean, String, CompletionStage<Accepted>> again = (late, reason) -> late
                 ? CompletableFuture.failedFuture(new UnavailableException(reason))
-                : TimerThread.pause(PAUSE).thenCompose(later -> send(receiver, silence, request, end));
-        return members.survey().thenCompose(answers -> receiver.apply(answers)
-                .map(node -> ask(node, answers, request).thenCompose(answer -> answer.refusal()
-                                .isEmpty()
-                        ? CompletableFuture.completedFuture(new Accepted(node.term(), answer.index()))
-                        : again.apply(passingReason(node, answer))))
-                .orElseGet(() -> again.apply(silence)));
+                : TimerThread.pause(PAUSE).thenCompose(later -> send(receiver, request, end, ready));
+        return members.survey().thenCompose(answers -> {
+            Optional<Status> found = receiver.among().apply(answers);
+            if (found.isEmpty()) {
+                return again.apply(end.hasPassed(), receiver.silence());
+            }
+            Status node = found.get();
+            return ask(node, answers, request).thenCompose(answer -> answer.refusal().isEmpty()
+                    ? CompletableFuture.completedFuture(new Accepted(node.term(), answer.index()))
+                    : again.apply(end.hasPassed() && ready.hasPassed(), passingReason(node, answer)));
+        });
     }
 
     private CompletionStage<Begun> ask(Status node, Collection<Status> answers, Question request) {

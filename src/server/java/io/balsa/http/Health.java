@@ -1,6 +1,7 @@
 package io.balsa.http;
 
 import io.balsa.protocol.reply.AdminReply.Peer;
+import io.balsa.protocol.reply.AdminReply.Replica;
 import io.balsa.protocol.reply.AdminReply.Status;
 import io.balsa.protocol.reply.Alarm;
 import io.balsa.trace.RaftEvent;
@@ -65,11 +66,22 @@ final class Health {
                 critical.isEmpty() ? "no critical alarm is raised" : "raised: " + String.join(", ", critical));
     }
 
+    /** Returns the alarms for readers without a token. The exception of a state machine may quote a command. */
+    static List<Alarm> forAnybody(Status status) {
+        String held = "the state machine fails at index "
+                + status.replica().map(Replica::poisonIndex).orElse(0L) + "; client.sh diagnose shows the exception";
+        return status.alarms().stream()
+                .map(alarm -> alarm.name().equals(Alarm.POISON_COMMAND)
+                        ? new Alarm(alarm.name(), alarm.critical(), held, alarm.nextStep())
+                        : alarm)
+                .toList();
+    }
+
     private static Check replica(Status status) {
         return status.alarms().stream()
                 .filter(alarm -> NOT_SERVING.contains(alarm.name()))
                 .findFirst()
-                .map(alarm -> new Check("replica", false, alarm.problem()))
+                .map(alarm -> new Check("replica", false, "it has the alarm " + alarm.name()))
                 .orElse(new Check("replica", true, "its state machine is neither suspended nor held"));
     }
 

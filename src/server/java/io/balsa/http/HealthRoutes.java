@@ -83,7 +83,7 @@ final class HealthRoutes {
         boolean healthy = status(checks) == Responses.OK;
         return Responses.json(
                 status(checks),
-                new Report(own.node(), own.role(), own.term(), own.leader(), ready, healthy, checks, own.alarms()));
+                new Report(own.node(), own.role(), own.term(), own.leader(), ready, healthy, checks, Health.forAnybody(own)));
     }
 
     private List<Health.Check> checks(Status status) {

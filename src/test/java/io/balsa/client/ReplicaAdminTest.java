@@ -110,6 +110,13 @@ final class ReplicaAdminTest {
     }
 
     @Test
+    void aLeaderThatStillDigestsGetsTheWholeWait() {
+        members.refuse(Refusal.NOT_READY, "").accept(5);
+
+        assertThat(new ReplicaAdmin(members, Duration.ZERO).verify(LIMIT)).succeedsWithin(LIMIT);
+    }
+
+    @Test
     void passingRefusalsAreRepeatedAndOthersAreNot() {
         members.refuse(Refusal.NOT_LEADER, "").refuse(Refusal.NOT_READY, "").refuse(Refusal.REFUSED, "n2 applied it");
 
@@ -144,6 +151,13 @@ final class ReplicaAdminTest {
 
         assertThat(admin.refill("n2", FOR_EVER)).succeedsWithin(LIMIT).isEqualTo(20L);
         assertThat(members.asked()).containsExactly("a2 Refill");
+    }
+
+    @Test
+    void aRefillEndsOnlyWhenTheMachineHasReadTheSnapshot() {
+        members.accept(19).report(List.of(status("n2", 1, 19, Optional.of(raising())))).report(raising(), raising());
+
+        assertThat(admin.refill("n2", FOR_EVER)).succeedsWithin(LIMIT).isEqualTo(20L);
     }
 
     @Test

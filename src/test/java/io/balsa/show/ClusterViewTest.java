@@ -56,7 +56,7 @@ final class ClusterViewTest {
                         + "\"voter\":true,\"term\":3,\"votedFor\":\"n1\",\"last\":10,\"durable\":10,"
                         + "\"commit\":10,\"applied\":10,"
                         + "\"snapshotIndex\":0,\"trails\":0,\"lastContact\":0,\"state\":\"leading\","
-                        + "\"storageId\":\"5f\",\"leaderContact\":0,\"formatLevel\":1}")
+                        + "\"storageId\":\"5f\",\"leaderContact\":0,\"formatLevel\":1,")
                 .contains("{\"id\":\"n3\",\"address\":\"a3\",\"reachable\":false,\"role\":\"unknown\",\"voter\":true,"
                         + "\"term\":null,\"votedFor\":null,\"last\":null");
     }
