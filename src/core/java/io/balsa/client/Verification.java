@@ -64,17 +64,12 @@ public record Verification(
         return differing(digests.values());
     }
 
-    /** A machine's own digest says nothing about the hash of a snapshot, which another version of it may report. */
     private static List<String> differing(Collection<Digests> all) {
-        record Kind(String name, boolean exact) {}
-        Map<Kind, Long> values = all.stream()
-                .flatMap(one -> one.parts().stream())
-                .distinct()
-                .collect(Collectors.groupingBy(
-                        part -> new Kind(part.name(), part.exact()), Collectors.counting()));
-        return values.entrySet().stream()
-                .filter(part -> part.getValue() > 1)
-                .map(part -> part.getKey().name())
+        List<Digests.Part> parts =
+                all.stream().flatMap(one -> one.parts().stream()).toList();
+        return parts.stream()
+                .filter(part -> parts.stream().anyMatch(part::contradicts))
+                .map(Digests.Part::name)
                 .distinct()
                 .sorted()
                 .toList();

@@ -1,5 +1,6 @@
 package io.balsa.launcher;
 
+import io.balsa.machine.PoisonCommandException;
 import io.balsa.model.UnknownEntryException;
 import io.balsa.storage.CorruptionException;
 import io.balsa.storage.StorageException;
@@ -7,7 +8,7 @@ import io.balsa.storage.StorageFullException;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** What an operator can do when a problem with the data folder has ended a node. */
+/** What an operator can do when a problem with the data folder, or a poison command, has ended a node. */
 final class FailureHint {
     private FailureHint() {}
 
@@ -30,11 +31,20 @@ final class FailureHint {
         return Optional.empty();
     }
 
+    /** Returns the failure of a state machine on a command, which names its next step itself. */
+    static Optional<PoisonCommandException> poisonIn(Throwable failure) {
+        return cause(failure, PoisonCommandException.class);
+    }
+
     private static boolean isCausedBy(Throwable failure, Class<? extends Throwable> kind) {
+        return cause(failure, kind).isPresent();
+    }
+
+    private static <T extends Throwable> Optional<T> cause(Throwable failure, Class<T> kind) {
         Throwable cause = failure;
         while (cause != null && !kind.isInstance(cause)) {
             cause = cause.getCause();
         }
-        return cause != null;
+        return Optional.ofNullable(kind.cast(cause));
     }
 }

@@ -1,8 +1,10 @@
 package io.balsa.launcher;
 
 import io.balsa.config.Settings;
+import io.balsa.machine.PoisonCommandException;
 import io.balsa.protocol.RaftMessage;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.Behavior;
@@ -39,9 +41,12 @@ final class FailureReport {
         if (isReported(failure)) {
             return;
         }
+        Optional<PoisonCommandException> poison = FailureHint.poisonIn(failure);
         NodeExitCode exitCode = NodeExitCode.after(failure);
         Path folder = settings.dataDir().toAbsolutePath();
-        if (exitCode == NodeExitCode.INTERNAL) {
+        if (poison.isPresent()) {
+            LOG.error("{} has stopped: {}", settings.nodeId(), poison.get().getMessage(), poison.get().getCause());
+        } else if (exitCode == NodeExitCode.INTERNAL) {
             LOG.error("{} has failed; this is a bug in Balsa or in the state machine", settings.nodeId(), failure);
         } else {
             String next =

@@ -4,6 +4,7 @@ import com.typesafe.config.ConfigException;
 import io.balsa.config.BadConfigException;
 import io.balsa.config.host.MissingAddressException;
 import io.balsa.http.HttpServer;
+import io.balsa.machine.PoisonCommandException;
 import io.balsa.model.UnknownEntryException;
 import io.balsa.storage.CorruptionException;
 import io.balsa.storage.FolderRefusedException;
@@ -39,11 +40,14 @@ enum NodeExitCode {
         return code;
     }
 
-    /** Returns the exit code for this failure, or for the first of its causes that has a code other than INTERNAL. */
+    /**
+     * Returns the exit code for this failure, or for the first of its causes that has a code other than INTERNAL. What
+     * a state machine has thrown does not count: a supervisor must start the node again after a poison command.
+     */
     static NodeExitCode after(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             NodeExitCode exitCode = ofCauseAlone(cause);
-            if (exitCode != INTERNAL) {
+            if (exitCode != INTERNAL || cause instanceof PoisonCommandException) {
                 return exitCode;
             }
         }

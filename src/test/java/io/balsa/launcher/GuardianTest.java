@@ -2,8 +2,10 @@ package io.balsa.launcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import io.balsa.config.NodeConfig;
+import io.balsa.machine.PoisonCommandExamples;
 import io.balsa.node.Guardian;
 import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.Local;
@@ -47,6 +49,19 @@ final class GuardianTest {
             outside.expectTerminated(guard(failing(new IllegalStateException("two leaders in term 7"))));
             return null;
         });
+        assertThat(exitReason.await()).isEqualTo(NodeExitCode.INTERNAL);
+    }
+
+    @Test
+    void aPoisonCommandIsReportedWithItsNextStepWhateverTheMachineHasThrown() {
+        RuntimeException poison = PoisonCommandExamples.at(7, new ConfigException.Missing("of.the.machine"));
+
+        LoggingTestKit.error("node-1 has stopped: the state machine orders has failed at index 7")
+                .withMessageRegex("client.sh log skip 7")
+                .expect(KIT.system(), () -> {
+                    outside.expectTerminated(guard(failing(poison)));
+                    return null;
+                });
         assertThat(exitReason.await()).isEqualTo(NodeExitCode.INTERNAL);
     }
 

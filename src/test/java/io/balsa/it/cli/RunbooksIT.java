@@ -1,0 +1,251 @@
+package io.balsa.it.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.typesafe.config.ConfigFactory;
+import io.balsa.Consistency;
+import io.balsa.Raft;
+import io.balsa.cli.InProcessClient;
+import io.balsa.client.Verification;
+import io.balsa.it.fixture.Ports;
+import io.balsa.it.fixture.Shell;
+import io.balsa.it.fixture.Waiting;
+import io.balsa.machine.Digestible;
+import io.balsa.machine.StateMachine;
+import io.balsa.site.SitePages;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Brings three nodes into the trouble of each runbook in {@code operations.md}, and out of it with the commands that
+ * the page has. A command must exit with 0, unless its comment names another code.
+ */
+@Tag("long")
+final class RunbooksIT {
+    private static final List<String> IDS = List.of("node-1", "node-2", "node-3");
+    private static final Pattern COMMAND = Pattern.compile("(?m)^bin/client\\.sh ([^#\\n]*)(?:# exits with (\\d+))?");
+    private static final byte[] POISON = {(byte) 0xff, 'p'};
+
+    private final List<Integer> ports = Ports.free(2 * IDS.size());
+    private final Map<String, Raft> nodes = new HashMap<>();
+    private final Map<String, Object> settings = new HashMap<>();
+    private final HttpClient http = HttpClient.newHttpClient();
+    private final AtomicLong failedAt = new AtomicLong();
+
+    @TempDir
+    private Path folder;
+
+    @AfterEach
+    void stop() {
+        nodes.values().forEach(Raft::close);
+    }
+
+    @Test
+    void replicasDiffer() throws Exception {
+        start(id -> new Counter(id.equals("node-3") ? 2 : 1));
+        Verification before = Waiting.join(nodes.get("node-1").admin().verify(Waiting.LIMIT));
+        assertThat(before.isSound()).isTrue();
+        Waiting.join(nodes.get("node-1").submit(new byte[] {1}));
+        assertThat(send("node-1", "POST", "/api/v1/verify").body()).startsWith("{\"ok\":false,");
+        awaitStatus("node-3", "/ready", 503);
+        awaitStatus("node-1", "/health", 503);
+        awaitStatus("node-1", "/ready", 200);
+        assertThat(send("node-3", "GET", "/metrics").body()).containsPattern("alarm=\"replica-suspended\".* 1\\.0");
+
+        List<String> said = run("Replicas differ", Map.of());
+
+        assertThat(said.get(0)).containsPattern("replica-suspended +node-3").contains("replicas-differ", "(main)");
+        assertThat(said.get(1)).containsPattern("\\(main\\) +differs|not compared: node-3 \\(suspended\\)");
+        assertThat(said.get(said.size() - 1)).startsWith("3 of 3 replicas compared");
+        assertThat(count("node-3")).isEqualTo("1");
+        awaitHealth();
+    }
+
+    @Test
+    void aPoisonCommand() throws Exception {
+        start(id -> new Counter(1));
+        Waiting.join(nodes.get("node-1").submit(new byte[] {1}));
+        CompletionStage<?> unused = nodes.get("node-1").submit(POISON);
+        restartUntilHeld();
+        assertThat(send("node-1", "GET", "/ready").statusCode()).isEqualTo(503);
+        assertThat(send("node-1", "GET", "/alive").statusCode()).isEqualTo(200);
+        assertThat(send("node-1", "GET", "/health").body()).doesNotContain("a secret");
+        assertThat(send("node-1", "POST", "/api/v1/log/1/skip").statusCode()).isEqualTo(409);
+        assertThat(client("status")).contains("poison-command");
+
+        List<String> said = run("A poison command", Map.of("1234", failedAt.toString()));
+
+        assertThat(said.get(0)).contains("poison-command", "index " + failedAt, "a secret");
+        assertThat(said.get(1)).contains("00000000  ff 70 ");
+        assertThat(client("log", "show")).contains("skips " + failedAt);
+        Waiting.join(nodes.get("node-2").submit(new byte[] {1}));
+        assertThat(count("node-2")).isEqualTo("2");
+        awaitHealth();
+    }
+
+    /** Does what a supervisor does: starts each node again that has stopped. */
+    private void restartUntilHeld() throws Exception {
+        Waiting.await("all nodes are held", () -> {
+            for (String id : IDS) {
+                if (nodes.get(id).whenStopped().toCompletableFuture().isDone()) {
+                    nodes.get(id).close();
+                    start(id, new Counter(1));
+                }
+            }
+            return IDS.stream().allMatch(this::isHeld);
+        });
+    }
+
+    private boolean isHeld(String id) {
+        try {
+            return send(id, "GET", "/ready").body().contains("poison-command");
+        } catch (IOException | InterruptedException stopping) {
+            return false;
+        }
+    }
+
+    /** Runs the commands of a section, with other words for its examples. Returns the output of each. */
+    private List<String> run(String heading, Map<String, String> examples) throws IOException {
+        String section = SitePages.read("operations.md").split("\n### " + heading + "\n")[1].split("\n##")[0];
+        List<String> said = new ArrayList<>();
+        for (Matcher line = COMMAND.matcher(section); line.find(); ) {
+            String[] words = Stream.of(line.group(1).split(" +"))
+                    .map(word -> examples.getOrDefault(word, word))
+                    .toArray(String[]::new);
+            InProcessClient.Ended ended = verb(words);
+            said.add(new String(ended.out(), UTF_8));
+            assertThat(ended.code())
+                    .as("%s%n%s%s", line.group(), said, ended.err())
+                    .isEqualTo(line.group(2) == null ? 0 : Integer.parseInt(line.group(2)));
+        }
+        assertThat(said).hasSizeGreaterThan(1);
+        return said;
+    }
+
+    private String client(String... words) {
+        return new String(verb(words).out(), UTF_8);
+    }
+
+    /** The disk of the machine that runs the test may be slow. */
+    private InProcessClient.Ended verb(String... words) {
+        List<String> line = new ArrayList<>(List.of("--cluster", "runbooks", "--timeout", Waiting.OF_VERBS));
+        line.addAll(List.of("--endpoints", endpoint("node-1") + "," + endpoint("node-2") + "," + endpoint("node-3")));
+        line.addAll(List.of(words));
+        if (words[0].equals("diagnose")) {
+            line.addAll(List.of("--except", "slow-disk"));
+        }
+        return InProcessClient.run(Shell.HOME, line.toArray(String[]::new));
+    }
+
+    private void start(Function<String, StateMachine> machines) throws Exception {
+        IDS.forEach(id -> start(id, machines.apply(id)));
+        awaitHealth();
+        Waiting.await("format level 4", () -> send("node-1", "POST", "/api/v1/verify").statusCode() == 200);
+    }
+
+    private void start(String id, StateMachine machine) {
+        Map<String, Object> own = new HashMap<>(settings);
+        IDS.forEach(peer -> own.put("raft.peers." + peer, "pekko://raft@" + endpoint(peer) + "/user/raft"));
+        own.putAll(Map.of("raft.cluster-id", "runbooks", "raft.node-id", id, "raft.data-dir", folder.toString()));
+        own.putAll(Map.of("raft.http.embedded", "on", "raft.http.port", httpPort(id)));
+        own.putAll(Map.of("raft.warmup", "off", "raft.client.timeout", Waiting.OF_VERBS));
+        own.put("raft.priority", id.equals("node-3") ? 0 : 1); // the page refills it, which a leader refuses
+        nodes.put(id, Raft.start(ConfigFactory.parseMap(own), machine));
+    }
+
+    private String endpoint(String id) {
+        return "127.0.0.1:" + ports.get(IDS.indexOf(id));
+    }
+
+    private int httpPort(String id) {
+        return ports.get(IDS.size() + IDS.indexOf(id));
+    }
+
+    private String count(String id) {
+        return new String(
+                Waiting.join(nodes.get(id).read(new byte[1], Consistency.STALE)).reply(), UTF_8);
+    }
+
+    private void awaitHealth() throws Exception {
+        for (String id : IDS) {
+            awaitStatus(id, "/health", 200);
+        }
+    }
+
+    private void awaitStatus(String id, String path, int status) throws Exception {
+        Waiting.await(path + " of " + id + " is " + status, () -> send(id, "GET", path).statusCode() == status);
+    }
+
+    private HttpResponse<String> send(String id, String method, String path) throws IOException, InterruptedException {
+        HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + httpPort(id) + path))
+                .method(method, HttpRequest.BodyPublishers.noBody())
+                .timeout(Waiting.LIMIT)
+                .build();
+        return http.send(request, HttpResponse.BodyHandlers.ofString());
+    }
+
+    /** Adds its step for each command, and throws in the middle of {@link #POISON}. */
+    private final class Counter implements StateMachine, Digestible {
+        private final int step;
+        private long count;
+
+        Counter(int step) {
+            this.step = step;
+        }
+
+        @Override
+        public byte[] apply(long index, byte[] command) {
+            count += step;
+            if (command[0] == POISON[0]) {
+                failedAt.compareAndSet(0, index);
+                throw new IllegalArgumentException("a secret of a client");
+            }
+            return new byte[0];
+        }
+
+        @Override
+        public byte[] query(byte[] query) {
+            return Long.toString(count).getBytes(UTF_8);
+        }
+
+        @Override
+        public Supplier<byte[]> digest() {
+            byte[] now = query(new byte[0]);
+            return () -> now;
+        }
+
+        @Override
+        public void snapshot(OutputStream out) throws IOException {
+            new DataOutputStream(out).writeLong(count);
+        }
+
+        @Override
+        public void restore(InputStream in) throws IOException {
+            count = new DataInputStream(in).readLong();
+        }
+    }
+}
