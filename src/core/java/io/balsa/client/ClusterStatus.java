@@ -51,7 +51,12 @@ public record ClusterStatus(long term, Optional<String> leader, List<Member> mem
                 .filter(status -> status.node().equals(peer.node()))
                 .max(Comparator.comparingLong(Status::applied));
         OptionalLong applied = own.stream().mapToLong(Status::applied).findFirst();
-        return new Member(peer.node(), peer.address(), peer.voter(), applied, own.map(Status::alarms).orElse(List.of()));
+        return new Member(
+                peer.node(),
+                peer.address(),
+                peer.voter(),
+                applied,
+                own.map(Status::alarms).orElse(List.of()));
     }
 
     /** Returns the member with this id, if there is one. */

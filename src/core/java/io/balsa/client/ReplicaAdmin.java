@@ -91,9 +91,9 @@ public final class ReplicaAdmin {
     /** One replica agrees with itself, which says nothing about a cluster that has more. */
     private static Verification meaningful(Verification result) {
         if (result.isSound() && result.digests().size() < 2 && !result.omitted().isEmpty()) {
-            throw new UnavailableException(
-                    "nothing was compared: " + String.join(", ", result.omitted().keySet())
-                            + " reported no digests for index " + result.index() + " in time");
+            throw new UnavailableException("nothing was compared: "
+                    + String.join(", ", result.omitted().keySet()) + " reported no digests for index " + result.index()
+                    + " in time");
         }
         return result;
     }
@@ -112,7 +112,8 @@ public final class ReplicaAdmin {
                 .filter(status -> !status.replica().map(Replica::refilling).orElse(true))
                 .filter(status -> status.applied() > before || hasGivenUp(status, before));
         return poll(answers -> ended.apply(answers).isPresent(), end).thenApply(answers -> {
-            Status status = ended.apply(answers).orElseThrow(() -> Admin.unknown(id + " has not been refilled in time"));
+            Status status =
+                    ended.apply(answers).orElseThrow(() -> Admin.unknown(id + " has not been refilled in time"));
             if (hasGivenUp(status, before)) {
                 throw new UnavailableException(
                         id + " has given up the refill, because it lost its leader or was restarted; repeat it");
@@ -129,7 +130,9 @@ public final class ReplicaAdmin {
     /** See {@link Admin#skip}. */
     public CompletionStage<Long> skip(long index, Duration wait) {
         Deadline end = Deadline.after(wait);
-        return toLeader((target, request, replyTo) -> new AdminRequest.Skip(target, request, replyTo, index), Deadline.NOW)
+        return toLeader(
+                        (target, request, replyTo) -> new AdminRequest.Skip(target, request, replyTo, index),
+                        Deadline.NOW)
                 .thenCompose(accepted -> poll(answers -> heldAt(index, answers).isEmpty(), end)
                         .thenApply(answers -> {
                             List<String> held = heldAt(index, answers);
@@ -172,9 +175,10 @@ public final class ReplicaAdmin {
                 return again.apply(end.hasPassed(), receiver.silence());
             }
             Status node = found.get();
-            return ask(node, answers, request).thenCompose(answer -> answer.refusal().isEmpty()
-                    ? CompletableFuture.completedFuture(new Accepted(node.term(), answer.index()))
-                    : again.apply(end.hasPassed() && ready.hasPassed(), passingReason(node, answer)));
+            return ask(node, answers, request)
+                    .thenCompose(answer -> answer.refusal().isEmpty()
+                            ? CompletableFuture.completedFuture(new Accepted(node.term(), answer.index()))
+                            : again.apply(end.hasPassed() && ready.hasPassed(), passingReason(node, answer)));
         });
     }
 

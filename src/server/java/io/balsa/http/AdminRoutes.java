@@ -38,10 +38,10 @@ final class AdminRoutes {
 
     List<Route> routes() {
         Stream<Route> own = Stream.of(
-                        Route.post("/api/v1/members", this::changeMembers).withBody(),
-                        Route.delete("/api/v1/members/{id}", this::removeMember).withParameters("withoutQuorum"),
-                        Route.post("/api/v1/leader/transfer", this::transfer).withBody(),
-                        Route.post("/api/v1/snapshot", this::snapshot).withParameters("node"));
+                Route.post("/api/v1/members", this::changeMembers).withBody(),
+                Route.delete("/api/v1/members/{id}", this::removeMember).withParameters("withoutQuorum"),
+                Route.post("/api/v1/leader/transfer", this::transfer).withBody(),
+                Route.post("/api/v1/snapshot", this::snapshot).withParameters("node"));
         return Stream.concat(own, new ReplicaRoutes(gateway).routes())
                 .map(Route::forAdministrators)
                 .toList();

@@ -58,8 +58,10 @@ final class Health {
 
     /** Returns the check that fails with any critical alarm, although the node may be ready. */
     static Check alarms(Status status) {
-        List<String> critical =
-                status.alarms().stream().filter(Alarm::critical).map(Alarm::name).toList();
+        List<String> critical = status.alarms().stream()
+                .filter(Alarm::critical)
+                .map(Alarm::name)
+                .toList();
         return new Check(
                 "alarms",
                 critical.isEmpty(),

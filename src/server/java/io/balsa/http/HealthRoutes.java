@@ -26,7 +26,14 @@ final class HealthRoutes {
     private record Readiness(boolean ready, List<String> reasons) {}
 
     private record Report(
-            String node, String role, long term, Optional<String> leader, boolean ready, boolean healthy, List<Health.Check> checks, List<Alarm> alarms) {}
+            String node,
+            String role,
+            long term,
+            Optional<String> leader,
+            boolean ready,
+            boolean healthy,
+            List<Health.Check> checks,
+            List<Alarm> alarms) {}
 
     HealthRoutes(Gateway gateway, Health health, NodeMeters meters, NodeView view) {
         this.gateway = gateway;
@@ -83,7 +90,15 @@ final class HealthRoutes {
         boolean healthy = status(checks) == Responses.OK;
         return Responses.json(
                 status(checks),
-                new Report(own.node(), own.role(), own.term(), own.leader(), ready, healthy, checks, Health.forAnybody(own)));
+                new Report(
+                        own.node(),
+                        own.role(),
+                        own.term(),
+                        own.leader(),
+                        ready,
+                        healthy,
+                        checks,
+                        Health.forAnybody(own)));
     }
 
     private List<Health.Check> checks(Status status) {

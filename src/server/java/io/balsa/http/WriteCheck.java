@@ -54,7 +54,8 @@ final class WriteCheck {
         long voters = own.peers().stream().filter(Peer::voter).count();
         boolean majorityHasRoom = Collections.frequency(full.values(), false) > voters / 2;
         if (!withoutRoom.isEmpty()
-                && (!majorityHasRoom || own.leader().filter(withoutRoom::contains).isPresent())) {
+                && (!majorityHasRoom
+                        || own.leader().filter(withoutRoom::contains).isPresent())) {
             return new Health.Check(
                     "cluster", false, "nothing is committed: the disk is full on " + String.join(", ", withoutRoom));
         }

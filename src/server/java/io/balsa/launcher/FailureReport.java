@@ -45,7 +45,11 @@ final class FailureReport {
         NodeExitCode exitCode = NodeExitCode.after(failure);
         Path folder = settings.dataDir().toAbsolutePath();
         if (poison.isPresent()) {
-            LOG.error("{} has stopped: {}", settings.nodeId(), poison.get().getMessage(), poison.get().getCause());
+            LOG.error(
+                    "{} has stopped: {}",
+                    settings.nodeId(),
+                    poison.get().getMessage(),
+                    poison.get().getCause());
         } else if (exitCode == NodeExitCode.INTERNAL) {
             LOG.error("{} has failed; this is a bug in Balsa or in the state machine", settings.nodeId(), failure);
         } else {

@@ -64,8 +64,9 @@ public final class ReplicaAnswers {
                 + result.index() + ": they " + (result.differing().isEmpty() ? "agree" : "differ");
         return result.isSound()
                 ? verdict
-                : verdict + agreed.map(index -> "; all last agreed at index " + index)
-                        .orElse("; no index is known at which all agreed");
+                : verdict
+                        + agreed.map(index -> "; all last agreed at index " + index)
+                                .orElse("; no index is known at which all agreed");
     }
 
     private static Table table(List<Machine> machines, Verification result) {

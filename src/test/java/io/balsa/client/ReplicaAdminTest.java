@@ -155,7 +155,9 @@ final class ReplicaAdminTest {
 
     @Test
     void aRefillEndsOnlyWhenTheMachineHasReadTheSnapshot() {
-        members.accept(19).report(List.of(status("n2", 1, 19, Optional.of(raising())))).report(raising(), raising());
+        members.accept(19)
+                .report(List.of(status("n2", 1, 19, Optional.of(raising()))))
+                .report(raising(), raising());
 
         assertThat(admin.refill("n2", FOR_EVER)).succeedsWithin(LIMIT).isEqualTo(20L);
     }

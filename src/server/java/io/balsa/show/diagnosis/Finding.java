@@ -59,8 +59,8 @@ public record Finding(Kind kind, String where, Optional<Duration> since, String 
                 .filter(kind -> kind.toString().equals(alarm.name()))
                 .findFirst()
                 .map(kind -> of(kind, raised.where(), alarm.problem(), alarm.nextStep()))
-                .orElseGet(() ->
-                        of(Kind.ALARM, raised.where(), alarm.name() + ": " + alarm.problem(), alarm.nextStep()));
+                .orElseGet(
+                        () -> of(Kind.ALARM, raised.where(), alarm.name() + ": " + alarm.problem(), alarm.nextStep()));
     }
 
     /** Returns the same finding with its age. */

@@ -130,7 +130,9 @@ final class RunbooksIT {
 
     /** Runs the commands of a section, with other words for its examples. Returns the output of each. */
     private List<String> run(String heading, Map<String, String> examples) throws IOException {
-        String section = SitePages.read("operations.md").split("\n### " + heading + "\n")[1].split("\n##")[0];
+        String section = SitePages.read("operations.md")
+                .split("\n### " + heading + "\n")[1]
+                .split("\n##")[0];
         List<String> said = new ArrayList<>();
         for (Matcher line = COMMAND.matcher(section); line.find(); ) {
             String[] words = Stream.of(line.group(1).split(" +"))
@@ -164,7 +166,8 @@ final class RunbooksIT {
     private void start(Function<String, StateMachine> machines) throws Exception {
         IDS.forEach(id -> start(id, machines.apply(id)));
         awaitHealth();
-        Waiting.await("format level 4", () -> send("node-1", "POST", "/api/v1/verify").statusCode() == 200);
+        Waiting.await(
+                "format level 4", () -> send("node-1", "POST", "/api/v1/verify").statusCode() == 200);
     }
 
     private void start(String id, StateMachine machine) {
@@ -197,7 +200,9 @@ final class RunbooksIT {
     }
 
     private void awaitStatus(String id, String path, int status) throws Exception {
-        Waiting.await(path + " of " + id + " is " + status, () -> send(id, "GET", path).statusCode() == status);
+        Waiting.await(
+                path + " of " + id + " is " + status,
+                () -> send(id, "GET", path).statusCode() == status);
     }
 
     private HttpResponse<String> send(String id, String method, String path) throws IOException, InterruptedException {

@@ -99,7 +99,8 @@ final class HttpAccessIT {
         assertThat(nodes.delete(1, "/api/v1/members/node-9", bearer(WRITER)).status())
                 .isEqualTo(403);
         for (String path : List.of("verify", "members/node-1/refill", "log/1/skip")) {
-            assertThat(nodes.post(1, "/api/v1/" + path, "", bearer(WRITER)).status()).isEqualTo(403);
+            assertThat(nodes.post(1, "/api/v1/" + path, "", bearer(WRITER)).status())
+                    .isEqualTo(403);
         }
         assertThat(nodes.post(1, "/api/v1/leader/transfer", "{}", bearer(WRITER))
                         .status())
