@@ -106,7 +106,7 @@ public final class ReplicaAdmin {
                 .thenCompose(accepted -> awaitRefill(id, accepted.index(), end));
     }
 
-    /** A member stops refilling when it has the leader's snapshot on disk. Its machine reads the snapshot after that. */
+    /** A member stops refilling when it has the leader's snapshot on disk. Its machine reads it after that. */
     private CompletionStage<Long> awaitRefill(String id, long before, Deadline end) {
         Function<Collection<Status>, Optional<Status>> ended = answers -> status(answers, id)
                 .filter(status -> !status.replica().map(Replica::refilling).orElse(true))

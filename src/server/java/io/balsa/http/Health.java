@@ -18,9 +18,16 @@ final class Health {
      */
     private static final Set<String> NOT_SERVING = Set.of(Alarm.REPLICA_SUSPENDED, Alarm.POISON_COMMAND);
 
+    private static final Duration LONGEST_STALL = Duration.ofSeconds(10);
+
     private final Duration maxSilence;
     private final long maxLag;
     private volatile boolean full;
+
+    /** The applied index at which entries were seen waiting, or -1; and when that was first seen, ns. */
+    private long waitingAt = -1;
+
+    private long waitingSince;
 
     /**
      * @param maxSilence how long a leader may be silent before it counts as lost
@@ -34,7 +41,7 @@ final class Health {
     /**
      * One condition for readiness or health.
      *
-     * @param name leader, applied, storage, replica or admitted for readiness; alarms or cluster
+     * @param name leader, applied, storage, replica or admitted for readiness; alarms, progress or cluster
      * @param detail the reason for the result
      */
     record Check(String name, boolean ok, String detail) {}
@@ -66,6 +73,24 @@ final class Health {
                 "alarms",
                 critical.isEmpty(),
                 critical.isEmpty() ? "no critical alarm is raised" : "raised: " + String.join(", ", critical));
+    }
+
+    /**
+     * Returns the check that fails when entries have waited since an earlier call and none was applied: the state
+     * machine is blocked, or the disks of a majority hang.
+     *
+     * @param now ns
+     */
+    synchronized Check progress(Status status, long now) {
+        boolean waiting = status.last().index() > status.applied();
+        if (!waiting || status.applied() != waitingAt) {
+            waitingAt = waiting ? status.applied() : -1;
+            waitingSince = now;
+        }
+        Duration stall = Duration.ofNanos(now - waitingSince);
+        return stall.compareTo(LONGEST_STALL) < 0
+                ? new Check("progress", true, "it applies its entries")
+                : new Check("progress", false, "entry " + (waitingAt + 1) + " has waited for " + stall.toSeconds() + " s");
     }
 
     /** Returns the alarms for readers without a token. The exception of a state machine may quote a command. */

@@ -86,6 +86,7 @@ final class HealthRoutes {
         List<Health.Check> checks = new ArrayList<>(checks(own));
         boolean ready = status(checks) == Responses.OK;
         checks.add(Health.alarms(own));
+        checks.add(health.progress(own, System.nanoTime()));
         checks.add(cluster);
         boolean healthy = status(checks) == Responses.OK;
         return Responses.json(

@@ -197,7 +197,6 @@ final class AdminTest {
             return new Outcome.Unavailable<>("n3 does not answer");
         }
         String node = address.equals(address("n1")) ? "n1" : "n2";
-        String role = leader.equals(Optional.of(node)) ? "Leader" : "Follower";
         List<Peer> peers = Stream.of("n3", "n2", "n1")
                 .map(id -> new Peer(id, address(id), !id.equals("n3"), false, 0, 0, 0, 0, "connected"))
                 .toList();
@@ -207,7 +206,7 @@ final class AdminTest {
                 "test",
                 "main",
                 node,
-                role,
+                leader.equals(Optional.of(node)) ? "Leader" : "Follower",
                 term,
                 leader,
                 leader,

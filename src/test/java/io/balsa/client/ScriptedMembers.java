@@ -95,7 +95,7 @@ public final class ScriptedMembers implements ReplicaAdmin.Members {
         return new Replica(0, 0, 0, 0, Digests.NONE, 0, 0, true, List.of(SUSPENDED));
     }
 
-    /** Returns the status of a member that has committed index 20,000, has a snapshot at 20, and follows n1 or is n1. */
+    /** Returns the status of a member that has committed index 20,000 and has a snapshot at 20. The leader is n1. */
     public static Status status(String node, long term, long applied, Optional<Replica> replica) {
         List<Peer> peers = Stream.of("1", "2", "3")
                 .map(number -> new Peer("n" + number, "a" + number, true, false, 0, 0, 0, 0, "connected"))

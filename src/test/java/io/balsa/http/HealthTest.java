@@ -13,6 +13,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -86,6 +88,17 @@ final class HealthTest {
                 .isFalse();
         assertThat(isWritable(Map.of("n1", false, "n2", true, "n3", true))).isFalse();
         assertThat(isWritable(Map.of("n1", false, "n3", true))).as("n2 is down").isFalse();
+    }
+
+    @Test
+    void entriesThatWaitAreUnhealthyOnlyWhenNoneIsAppliedForLong() {
+        AtomicLong clock = new AtomicLong();
+        long minute = Duration.ofMinutes(1).toNanos();
+
+        assertThat(LongStream.of(0, 0, 2, 1, 1, 0)
+                        .mapToObj(lag -> status(Optional.of("n2"), true, 0, lag))
+                        .map(status -> health.progress(status, clock.addAndGet(minute)).ok()))
+                .containsExactly(true, true, true, true, false, true);
     }
 
     private static boolean isWritable(Map<String, Boolean> full) {

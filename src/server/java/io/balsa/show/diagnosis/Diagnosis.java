@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * The problems of a cluster.
@@ -38,8 +39,16 @@ public record Diagnosis(Optional<ClusterView> view, List<Finding> findings) {
             view = Optional.of(seen);
         }
         findings.addAll(new MachineChecks(probeResults.values(), thresholds).check());
-        findings.sort(Comparator.comparing(Finding::kind).thenComparing(Finding::where));
-        return new Diagnosis(view, List.copyOf(findings));
+        return new Diagnosis(view, List.of()).with(findings);
+    }
+
+    /** Returns the same diagnosis with more findings. */
+    Diagnosis with(List<Finding> more) {
+        return new Diagnosis(
+                view,
+                Stream.concat(findings.stream(), more.stream())
+                        .sorted(Comparator.comparing(Finding::kind).thenComparing(Finding::where))
+                        .toList());
     }
 
     private static List<Finding> silence(Map<String, String> asked, Map<String, ProbeResult> probeResults) {

@@ -57,7 +57,8 @@ public final class DiagnosisCollector {
                     probeResults.putAll(more);
                     return probeResults;
                 }))
-                .thenApply(probeResults -> Diagnosis.of(members, probeResults, thresholds));
+                .thenApply(probeResults -> Diagnosis.of(members, probeResults, thresholds))
+                .thenCompose(new StallCheck(questions.status(), timeout)::addTo);
     }
 
     private static List<String> unasked(Map<String, ProbeResult> probeResults) {

@@ -32,6 +32,7 @@ public record Finding(Kind kind, String where, Optional<Duration> since, String 
         REFUSED,
         CUT_OFF,
         DISK_FULL,
+        STALLED,
         QUOTA_WARNING,
         SLOW_DISK,
         LAGGING,

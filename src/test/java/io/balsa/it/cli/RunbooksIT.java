@@ -131,8 +131,8 @@ final class RunbooksIT {
     /** Runs the commands of a section, with other words for its examples. Returns the output of each. */
     private List<String> run(String heading, Map<String, String> examples) throws IOException {
         String section = SitePages.read("operations.md")
-                .split("\n### " + heading + "\n")[1]
-                .split("\n##")[0];
+                .split("\n### " + heading + "\n", 2)[1]
+                .split("\n##", 2)[0];
         List<String> said = new ArrayList<>();
         for (Matcher line = COMMAND.matcher(section); line.find(); ) {
             String[] words = Stream.of(line.group(1).split(" +"))

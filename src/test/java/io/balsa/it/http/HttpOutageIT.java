@@ -64,7 +64,7 @@ final class HttpOutageIT {
         Answer health = nodes.get(1, "/health");
         assertThat(health.json().get("checks").findValuesAsText("ok")).containsOnly("true");
         assertThat(health.json().get("checks").findValuesAsText("name"))
-                .containsExactly("leader", "applied", "storage", "replica", "alarms", "cluster");
+                .containsExactly("leader", "applied", "storage", "replica", "alarms", "progress", "cluster");
     }
 
     @Test
