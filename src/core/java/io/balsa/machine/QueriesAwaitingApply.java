@@ -15,6 +15,7 @@ import org.slf4j.Logger;
 /** Queries that wait until the state machine has applied their read index (thesis §6.4). */
 final class QueriesAwaitingApply {
     private final StateMachine machine;
+    private final Sessions sessions;
     private final UnansweredQueries open;
     private final FrameLimit limit;
     private final Logger log;
@@ -30,9 +31,10 @@ final class QueriesAwaitingApply {
 
     private boolean suspended;
 
-    QueriesAwaitingApply(StateMachine machine, UnansweredQueries open, FrameLimit limit, Logger log) {
+    QueriesAwaitingApply(StateMachine machine, Sessions sessions, UnansweredQueries open, FrameLimit limit, Logger log) {
         this.limit = limit;
         this.machine = machine;
+        this.sessions = sessions;
         this.open = open;
         this.log = log;
         this.waitingForChange = new QueriesAwaitingChange(open, this::answer);
@@ -113,7 +115,7 @@ final class QueriesAwaitingApply {
         try {
             tellNewestIndex(query);
             for (int i = 0; i < answers.length; i++) {
-                answers[i] = machine.query(query.queries()[i]);
+                answers[i] = sessions.query(query.queries()[i]);
                 Invariant.check(answers[i] != null, "%s answered null to a query %s", machine.getClass(), i);
                 bytes += answers[i].length;
             }

@@ -221,6 +221,7 @@ public final class HttpServer {
                         keyValues(setup, gateway, waiting),
                         new CommandRoutes(gateway, setup.keyValues()).routes(),
                         new LockRoutes(gateway, waiting).routes(),
+                        new HolderRoutes(gateway).routes(),
                         config.http().courtesy()
                                 ? new AliasRoutes(gateway, setup.keyValues()).routes()
                                 : List.<Route>of(),
@@ -229,6 +230,7 @@ public final class HttpServer {
                         new AdminRoutes(gateway, config.client().timeout()).routes(),
                         events.routes())
                 .flatMap(List::stream)
+                .map(new BodyLimit(2 * config.client().maxPendingBytes())::around)
                 .map(route -> route.unless(crowded));
         HealthRoutes health = new HealthRoutes(gateway, setup.listener().health(), meters, setup.view());
         return Stream.concat(ordinary, health.routes().stream()).toList();

@@ -63,6 +63,7 @@ final class LargeSnapshotIT {
         try (NodeProcesses processes = new NodeProcesses(
                 folder,
                 "snapshot { min-log-size = 8 GiB, max-log-size = 8 GiB, retain-size = 1 MiB, keep = 1 }",
+                "quota = off",
                 "storage { segment-size = 4 MiB, tail-size = 16 MiB }")) {
             nodes = processes;
             nodes.jvm("-Xmx" + (512 + 5 * MIB / 2) + "m");
