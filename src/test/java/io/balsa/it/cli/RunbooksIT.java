@@ -11,6 +11,7 @@ import io.balsa.client.Verification;
 import io.balsa.it.fixture.Ports;
 import io.balsa.it.fixture.Shell;
 import io.balsa.it.fixture.Waiting;
+import io.balsa.kv.KeyValueMachine;
 import io.balsa.machine.Digestible;
 import io.balsa.machine.StateMachine;
 import io.balsa.site.SitePages;
@@ -22,8 +23,10 @@ import java.io.OutputStream;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -47,7 +50,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 final class RunbooksIT {
     private static final List<String> IDS = List.of("node-1", "node-2", "node-3");
-    private static final Pattern COMMAND = Pattern.compile("(?m)^bin/client\\.sh ([^#\\n]*)(?:# exits with (\\d+))?");
+    private static final Pattern COMMAND =
+            Pattern.compile("(?m)^ *bin/client\\.sh ((?:\\|\\n|[^#\\n])*)(?:# exits with (\\d+))?");
     private static final byte[] POISON = {(byte) 0xff, 'p'};
 
     private final List<Integer> ports = Ports.free(2 * IDS.size());
@@ -62,6 +66,63 @@ final class RunbooksIT {
     @AfterEach
     void stop() {
         nodes.values().forEach(Raft::close);
+    }
+
+    @Test
+    void theStateIsFull() throws Exception {
+        settings.put("raft.quota", "64 KiB");
+        start(id -> new KeyValueMachine());
+        Waiting.await("the quota", () -> client("status").contains(" of 0.1 MiB"));
+        assertThat(put("kept")).isEqualTo(201);
+        AtomicLong keys = new AtomicLong();
+        Waiting.await("a refusal", () -> put("tmp%2F" + keys.incrementAndGet()) == 507);
+        assertReadyButNotWell("quota-exceeded");
+
+        run("The state is full", Map.of());
+
+        assertThat(put("kept")).isEqualTo(200);
+        assertThat(put("new")).isEqualTo(201);
+        awaitHealth();
+    }
+
+    @Test
+    void aClientHoldsTooManySessions() throws Exception {
+        settings.put("raft.session.max", 16);
+        start(id -> new KeyValueMachine());
+        assertThat(acquire("backup")).isEqualTo(200);
+        AtomicLong jobs = new AtomicLong();
+        Waiting.await("a refusal", () -> acquire("job-" + jobs.incrementAndGet()) != 200);
+        assertReadyButNotWell("sessions-full");
+
+        List<String> said = run("A client holds too many sessions", Map.of());
+
+        assertThat(said.get(0)).contains("backup", "job-1");
+        assertThat(acquire("job-1")).isEqualTo(200);
+        assertThat(acquire("backup")).isEqualTo(200);
+        awaitHealth();
+    }
+
+    private int put(String key) throws Exception {
+        return send(request("node-1", "/api/v1/kv/" + key).PUT(BodyPublishers.ofString("v".repeat(8000))))
+                .statusCode();
+    }
+
+    /** Asks for a lock in a new session, which is never closed. */
+    private int acquire(String lock) throws Exception {
+        long session = Waiting.join(nodes.get("node-1").connection().openSession(Duration.ofHours(1)))
+                .session();
+        return send(request("node-1", "/api/v1/locks/" + lock)
+                        .header("Idempotency-Key", session + ":1")
+                        .PUT(BodyPublishers.ofString("careless")))
+                .statusCode();
+    }
+
+    private void assertReadyButNotWell(String alarm) throws Exception {
+        for (String id : IDS) {
+            awaitStatus(id, "/health", 503);
+            awaitStatus(id, "/ready", 200);
+        }
+        assertThat(client("diagnose")).contains(alarm);
     }
 
     @Test
@@ -103,7 +164,7 @@ final class RunbooksIT {
         assertThat(said.get(1)).contains("00000000  ff 70 ");
         assertThat(client("log", "show")).contains("skips " + failedAt);
         Waiting.join(nodes.get("node-2").submit(new byte[] {1}));
-        assertThat(count("node-2")).isEqualTo("2");
+        Waiting.await("two commands, and nothing of the skipped one", () -> count("node-2").equals("2"));
         awaitHealth();
     }
 
@@ -129,16 +190,14 @@ final class RunbooksIT {
     }
 
     /** Runs the commands of a section, with other words for its examples. Returns the output of each. */
-    private List<String> run(String heading, Map<String, String> examples) throws IOException {
-        String section = SitePages.read("operations.md")
-                .split("\n### " + heading + "\n", 2)[1]
-                .split("\n##", 2)[0];
+    private List<String> run(String heading, Map<String, String> examples) throws Exception {
+        String rest = SitePages.read("operations.md").split("\n### " + heading + "\n", 2)[1];
         List<String> said = new ArrayList<>();
-        for (Matcher line = COMMAND.matcher(section); line.find(); ) {
+        for (Matcher line = COMMAND.matcher(rest.split("\n##", 2)[0]); line.find(); ) {
             String[] words = Stream.of(line.group(1).split(" +"))
                     .map(word -> examples.getOrDefault(word, word))
                     .toArray(String[]::new);
-            InProcessClient.Ended ended = verb(words);
+            InProcessClient.Ended ended = line.group(1).contains("|") ? pipeline(line.group()) : verb(words);
             said.add(new String(ended.out(), UTF_8));
             assertThat(ended.code())
                     .as("%s%n%s%s", line.group(), said, ended.err())
@@ -148,6 +207,13 @@ final class RunbooksIT {
         return said;
     }
 
+    private InProcessClient.Ended pipeline(String line) throws Exception {
+        Shell.Result result = Shell.run(
+                Map.of("RAFT_ENDPOINTS", endpoints()),
+                "bash", "-o", "pipefail", "-c", "cd \"$0\" && " + line, Shell.HOME.toString());
+        return new InProcessClient.Ended(result.code(), result.out(), result.err());
+    }
+
     private String client(String... words) {
         return new String(verb(words).out(), UTF_8);
     }
@@ -155,7 +221,7 @@ final class RunbooksIT {
     /** The disk of the machine that runs the test may be slow. */
     private InProcessClient.Ended verb(String... words) {
         List<String> line = new ArrayList<>(List.of("--cluster", "runbooks", "--timeout", Waiting.OF_VERBS));
-        line.addAll(List.of("--endpoints", endpoint("node-1") + "," + endpoint("node-2") + "," + endpoint("node-3")));
+        line.addAll(List.of("--endpoints", endpoints()));
         line.addAll(List.of(words));
         if (words[0].equals("diagnose")) {
             line.addAll(List.of("--except", "slow-disk"));
@@ -184,6 +250,10 @@ final class RunbooksIT {
         return "127.0.0.1:" + ports.get(IDS.indexOf(id));
     }
 
+    private String endpoints() {
+        return String.join(",", IDS.stream().map(this::endpoint).toList());
+    }
+
     private int httpPort(String id) {
         return ports.get(IDS.size() + IDS.indexOf(id));
     }
@@ -206,11 +276,16 @@ final class RunbooksIT {
     }
 
     private HttpResponse<String> send(String id, String method, String path) throws IOException, InterruptedException {
-        HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + httpPort(id) + path))
-                .method(method, HttpRequest.BodyPublishers.noBody())
-                .timeout(Waiting.LIMIT)
-                .build();
-        return http.send(request, HttpResponse.BodyHandlers.ofString());
+        return send(request(id, path).method(method, BodyPublishers.noBody()));
+    }
+
+    private HttpResponse<String> send(HttpRequest.Builder request) throws IOException, InterruptedException {
+        return http.send(request.build(), HttpResponse.BodyHandlers.ofString());
+    }
+
+    private HttpRequest.Builder request(String id, String path) {
+        return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + httpPort(id) + path))
+                .timeout(Waiting.LIMIT);
     }
 
     /** Adds its step for each command, and throws in the middle of {@link #POISON}. */

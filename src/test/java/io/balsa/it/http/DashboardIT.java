@@ -65,6 +65,7 @@ final class DashboardIT {
         for (int number = 1; number <= 3; number++) {
             settings.add("http.peers.node-" + number + " = \"127.0.0.1:" + HTTP.get(number - 1) + "\"");
         }
+        settings.add("quota = 128 KiB");
         nodes = new NodeProcesses(folder, settings.toArray(String[]::new));
         nodes.serveHttp();
         for (int number = 1; number <= 3; number++) {
@@ -124,6 +125,27 @@ final class DashboardIT {
         assertThat(browser.run("return document.title")).isEqualTo("Balsa");
         assertThat(browser.run("return document.querySelectorAll('body script, body img, #entry *').length"))
                 .isEqualTo(0L);
+        assertThat(browser.complaints()).isEmpty();
+    }
+
+    @Test
+    void anAlarmIsShownWhileItLasts() throws Exception {
+        String leader = nodes.awaitLeader();
+        browser.go(page(leader));
+        List<String> keys = List.of("large-1", "large-2");
+        for (String key : keys) {
+            put(leader, key, "v".repeat(55_000));
+        }
+
+        awaitSentence("Alarm: quota-warning.");
+        assertThat(browser.text("raised")).contains("quota-warning on node-", "% of its quota", "Next: ");
+        assertThat(browser.run("return document.body.dataset.mood")).isEqualTo("uneasy");
+        browser.picture("alarm");
+
+        for (String key : keys) {
+            put(leader, key, "v");
+        }
+        nodes.await("it is gone", () -> !browser.element("alarms").isDisplayed());
         assertThat(browser.complaints()).isEmpty();
     }
 
