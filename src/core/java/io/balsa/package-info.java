@@ -119,6 +119,8 @@
  *   a peer's message is refused                 role.PeerAdmission: other cluster, other data folder, or forged sender
  *   an HTTP request finds its route             http.RouteTable; http.Authenticator checks tokens
  *   diagnose finds a problem                    show.diagnosis.Diagnosis
+ *   a node is ready, or healthy                 http.Health, http.WriteCheck
+ *   an operator verifies, refills or skips      client.ReplicaAdmin, for client.Admin, the verbs and the routes
  *
  * Changes; src/site/markdown/contributing.md has the steps
  *   add a verb to the command line              cli.Verbs has the list; cli.KeyValueVerbs is an example

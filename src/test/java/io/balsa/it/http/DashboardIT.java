@@ -139,7 +139,7 @@ final class DashboardIT {
 
         awaitSentence("Alarm: quota-warning.");
         assertThat(browser.text("raised")).contains("quota-warning on node-", "% of its quota", "Next: ");
-        assertThat(browser.run("return document.body.dataset.mood")).isEqualTo("uneasy");
+        nodes.await("the bar is amber", () -> "uneasy".equals(browser.run("return document.body.dataset.mood")));
         browser.picture("alarm");
 
         for (String key : keys) {
