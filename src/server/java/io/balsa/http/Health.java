@@ -90,7 +90,8 @@ final class Health {
         Duration stall = Duration.ofNanos(now - waitingSince);
         return stall.compareTo(LONGEST_STALL) < 0
                 ? new Check("progress", true, "it applies its entries")
-                : new Check("progress", false, "entry " + (waitingAt + 1) + " has waited for " + stall.toSeconds() + " s");
+                : new Check(
+                        "progress", false, "entry " + (waitingAt + 1) + " has waited for " + stall.toSeconds() + " s");
     }
 
     /** Returns the alarms for readers without a token. The exception of a state machine may quote a command. */

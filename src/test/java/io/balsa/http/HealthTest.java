@@ -97,7 +97,8 @@ final class HealthTest {
 
         assertThat(LongStream.of(0, 0, 2, 1, 1, 0)
                         .mapToObj(lag -> status(Optional.of("n2"), true, 0, lag))
-                        .map(status -> health.progress(status, clock.addAndGet(minute)).ok()))
+                        .map(status ->
+                                health.progress(status, clock.addAndGet(minute)).ok()))
                 .containsExactly(true, true, true, true, false, true);
     }
 

@@ -164,7 +164,8 @@ final class RunbooksIT {
         assertThat(said.get(1)).contains("00000000  ff 70 ");
         assertThat(client("log", "show")).contains("skips " + failedAt);
         Waiting.join(nodes.get("node-2").submit(new byte[] {1}));
-        Waiting.await("two commands, and nothing of the skipped one", () -> count("node-2").equals("2"));
+        Waiting.await("two commands, and nothing of the skipped one", () -> count("node-2")
+                .equals("2"));
         awaitHealth();
     }
 
@@ -210,7 +211,12 @@ final class RunbooksIT {
     private InProcessClient.Ended pipeline(String line) throws Exception {
         Shell.Result result = Shell.run(
                 Map.of("RAFT_ENDPOINTS", endpoints()),
-                "bash", "-o", "pipefail", "-c", "cd \"$0\" && " + line, Shell.HOME.toString());
+                "bash",
+                "-o",
+                "pipefail",
+                "-c",
+                "cd \"$0\" && " + line,
+                Shell.HOME.toString());
         return new InProcessClient.Ended(result.code(), result.out(), result.err());
     }
 
