@@ -4,7 +4,9 @@ import io.balsa.LowLevel;
 import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.reply.AdminReply;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * The requests behind {@link Admin}: each goes to the node at one address, and returns that node's whole answer. A
@@ -45,6 +47,12 @@ public interface NodeAdmin {
 
     /** Returns the snapshots of the node. */
     CompletionStage<AdminReply.Snapshots> snapshots(String address);
+
+    /** Returns a piece of a backup, as {@link AdminRequest.GetBackup} describes. */
+    @InternalApi
+    default CompletionStage<AdminReply.BackupPiece> backup(String address, long backup, long piece) {
+        return CompletableFuture.completedFuture(AdminReply.BackupPiece.refused(0, "this client fetches no backups"));
+    }
 
     /**
      * Asks the leader to change the members of the cluster (§6).

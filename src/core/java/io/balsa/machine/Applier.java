@@ -54,6 +54,7 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
     private final MachineSnapshots snapshots;
     private final Digester digester;
     private final PoisonCommands poison;
+    private final Generations generations;
     private final Deque<Committed> backlog = new ArrayDeque<>();
     private long commitIndex;
     private long lastApplied;
@@ -200,13 +201,11 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
         this.logPageReader =
                 new LogPageReader(parts.reader(), context.messageAdapter(LogRead.Found.class, PageFound::new), timers);
         this.subscriptions = new Subscriptions(
-                parts.subscriptions(),
-                logPageReader,
-                timers,
-                context.messageAdapter(Subscription.Processed.class, Confirmed::new));
+                parts, logPageReader, timers, context.messageAdapter(Subscription.Processed.class, Confirmed::new));
         this.digester = new Digester(parts, sessions, context.getSelf(), context.getLog());
         this.poison = new PoisonCommands(parts, sessions, timers, context.getLog());
         this.snapshots = new MachineSnapshots(parts, sessions, poison, digester);
+        this.generations = new Generations(parts.machine(), sessions, parts.applied());
         this.timers = timers;
         useFormats(FormatLevel.FIRST, 0);
         parts.snapshots().newest().ifPresent(this::restore);
@@ -277,6 +276,7 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
 
     private void restore(Snapshot snapshot) {
         useFormats(snapshot.members().formatLevel(), snapshot.last().index());
+        generations.use(snapshot.members().decisions(), snapshot.last().index());
         snapshots.restore(snapshot);
         sessions.use(snapshot.members());
         parts.applied().uses(sessions.usage());
@@ -448,6 +448,7 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
             useFormats(change.configuration().formatLevel(), entry.index());
             sessions.use(change.configuration());
             poison.applied(entry, change.configuration(), () -> queries.setSuspended(true));
+            generations.apply(change.configuration().decisions(), entry.index());
             replies.passed(entry.id());
         } else {
             replies.passed(entry.id());
