@@ -209,10 +209,8 @@ public final class HttpServer {
         NodeConfig config = setup.config();
         HttpSettings.Limits limits = config.http().limits();
         NodeMeters meters = setup.listener().meters();
-        EventRoutes events = new EventRoutes(
-                setup.listener().ring(),
-                limits.eventStreams(),
-                limits.idleTimeout().dividedBy(3));
+        Duration keepAlive = limits.idleTimeout().dividedBy(3);
+        EventRoutes events = new EventRoutes(setup.listener().ring(), limits.eventStreams(), keepAlive);
         meters.streams(events::streams);
         WaitingRequests waiting = new WaitingRequests(limits.waiting());
         meters.waiting(waiting::count);
