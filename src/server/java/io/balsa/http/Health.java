@@ -1,17 +1,33 @@
 package io.balsa.http;
 
 import io.balsa.protocol.reply.AdminReply.Peer;
+import io.balsa.protocol.reply.AdminReply.Replica;
 import io.balsa.protocol.reply.AdminReply.Status;
+import io.balsa.protocol.reply.Alarm;
 import io.balsa.trace.RaftEvent;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
-/** Decides whether a node is ready, from its status and its events. */
+/** Decides whether a node is ready, and whether all is well with it, from its status and its events. */
 final class Health {
+    /**
+     * The alarms with which a node answers no reads. The others reach all nodes at once while reads and deletes still
+     * work, so they must not make a load balancer drop the node.
+     */
+    private static final Set<String> NOT_SERVING = Set.of(Alarm.REPLICA_SUSPENDED, Alarm.POISON_COMMAND);
+
+    private static final Duration LONGEST_STALL = Duration.ofSeconds(10);
+
     private final Duration maxSilence;
     private final long maxLag;
     private volatile boolean full;
+
+    /** The applied index at which entries were seen waiting, or -1; and when that was first seen, ns. */
+    private long waitingAt = -1;
+
+    private long waitingSince;
 
     /**
      * @param maxSilence how long a leader may be silent before it counts as lost
@@ -23,9 +39,9 @@ final class Health {
     }
 
     /**
-     * One condition for readiness.
+     * One condition for readiness or health.
      *
-     * @param name leader, applied or storage
+     * @param name leader, applied, storage, replica or admitted for readiness; alarms, progress or cluster
      * @param detail the reason for the result
      */
     record Check(String name, boolean ok, String detail) {}
@@ -42,9 +58,59 @@ final class Health {
         return full;
     }
 
-    /** Returns the result of each condition. */
+    /** Returns the result of each condition for readiness. */
     List<Check> checks(Status status) {
-        return List.of(leader(status), applied(status), storage());
+        return List.of(leader(status), applied(status), storage(), replica(status));
+    }
+
+    /** Returns the check that fails with any critical alarm, although the node may be ready. */
+    static Check alarms(Status status) {
+        List<String> critical = status.alarms().stream()
+                .filter(Alarm::critical)
+                .map(Alarm::name)
+                .toList();
+        return new Check(
+                "alarms",
+                critical.isEmpty(),
+                critical.isEmpty() ? "no critical alarm is raised" : "raised: " + String.join(", ", critical));
+    }
+
+    /**
+     * Returns the check that fails when entries have waited since an earlier call and none was applied: the state
+     * machine is blocked, or the disks of a majority hang.
+     *
+     * @param now ns
+     */
+    synchronized Check progress(Status status, long now) {
+        boolean waiting = status.last().index() > status.applied();
+        if (!waiting || status.applied() != waitingAt) {
+            waitingAt = waiting ? status.applied() : -1;
+            waitingSince = now;
+        }
+        Duration stall = Duration.ofNanos(now - waitingSince);
+        return stall.compareTo(LONGEST_STALL) < 0
+                ? new Check("progress", true, "it applies its entries")
+                : new Check(
+                        "progress", false, "entry " + (waitingAt + 1) + " has waited for " + stall.toSeconds() + " s");
+    }
+
+    /** Returns the alarms for readers without a token. The exception of a state machine may quote a command. */
+    static List<Alarm> forAnybody(Status status) {
+        String held = "the state machine fails at index "
+                + status.replica().map(Replica::poisonIndex).orElse(0L) + "; client.sh diagnose shows the exception";
+        return status.alarms().stream()
+                .map(alarm -> alarm.name().equals(Alarm.POISON_COMMAND)
+                        ? new Alarm(alarm.name(), alarm.critical(), held, alarm.nextStep())
+                        : alarm)
+                .toList();
+    }
+
+    private static Check replica(Status status) {
+        return status.alarms().stream()
+                .filter(alarm -> NOT_SERVING.contains(alarm.name()))
+                .findFirst()
+                .map(alarm -> new Check("replica", false, "it has the alarm " + alarm.name()))
+                .orElse(new Check("replica", true, "its state machine is neither suspended nor held"));
     }
 
     private Check leader(Status status) {

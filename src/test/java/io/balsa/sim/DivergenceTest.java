@@ -7,7 +7,6 @@ import io.balsa.protocol.reply.Alarm;
 import io.balsa.sim.SimEnvironment.Tuning;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -145,7 +144,9 @@ final class DivergenceTest {
         checks.expectRefills();
         incident.duringFaults(() -> incident.running().forEach(incident::refillIfSuspended));
         incident.insist(
-                () -> haveAllApplied() && !differ() && incident.running().stream().noneMatch(this::isSuspended),
+                () -> haveAllApplied()
+                        && !differ()
+                        && incident.running().stream().noneMatch(this::isSuspended),
                 this::refillIfWrong,
                 "all servers have one state");
         incident.cluster().crashPower(incident.anyVoter()).boot();
@@ -168,7 +169,8 @@ final class DivergenceTest {
 
     private boolean haveAllApplied() {
         return incident.cluster().members().newest().members().keySet().stream()
-                .allMatch(id -> incident.running().contains(id) && !incident.words(id).isEmpty());
+                .allMatch(id ->
+                        incident.running().contains(id) && !incident.words(id).isEmpty());
     }
 
     private boolean hasRightAlarm(NodeId id) {
@@ -176,18 +178,25 @@ final class DivergenceTest {
     }
 
     private boolean isMinorityOut() {
-        List<NodeId> sound = incident.voters().stream().filter(id -> !isSuspended(id)).toList();
+        List<NodeId> sound =
+                incident.voters().stream().filter(id -> !isSuspended(id)).toList();
         Predicate<NodeId> isOutvoted = id -> sound.stream()
                 .filter(other -> !agree(id, other))
-                .anyMatch(other -> 2 * sound.stream().filter(third -> agree(other, third)).count()
-                        > incident.voters().size());
+                .anyMatch(other ->
+                        2 * sound.stream().filter(third -> agree(other, third)).count()
+                                > incident.voters().size());
         return incident.running().stream().filter(isOutvoted).allMatch(this::isSuspended)
-                && incident.cluster().clusterState().establishedLeader().filter(sound::contains).isPresent();
+                && incident.cluster()
+                        .clusterState()
+                        .establishedLeader()
+                        .filter(sound::contains)
+                        .isPresent();
     }
 
     private void refillIfWrong(SimServer server) {
         Optional<NodeId> leader = incident.cluster().clusterState().establishedLeader();
-        if (isSuspended(server.id()) || leader.filter(id -> !agree(id, server.id())).isPresent()) {
+        if (isSuspended(server.id())
+                || leader.filter(id -> !agree(id, server.id())).isPresent()) {
             incident.cluster().members().adminClient().refill(server);
         }
     }

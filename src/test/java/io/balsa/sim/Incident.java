@@ -67,7 +67,8 @@ final class Incident {
         environment.newestFormats();
         environment.useFreezableMachines(conditions.freezableMachines());
         environment.addMachines(this::withMachines);
-        voters = List.of(Cluster.S1, Cluster.S2, Cluster.S3, Cluster.S4, Cluster.S5).subList(0, servers);
+        voters = List.of(Cluster.S1, Cluster.S2, Cluster.S3, Cluster.S4, Cluster.S5)
+                .subList(0, servers);
         spare = NodeId.of("S" + (servers + 1));
         cluster = Cluster.in(environment, voters, List.of(spare));
         population = new ClientPopulation(cluster, history, conditions);
@@ -93,7 +94,9 @@ final class Incident {
                 .findFirst()
                 .orElseThrow();
         ledgers.put(id, Ledger.of(code.getOrDefault(id, Ledger.Code.SOUND)));
-        return NamedMachines.of(main).with(Ledger.NAME, ledgers.get(id)).with(CoordinationMachines.LOCKS, new LockMachine());
+        return NamedMachines.of(main)
+                .with(Ledger.NAME, ledgers.get(id))
+                .with(CoordinationMachines.LOCKS, new LockMachine());
     }
 
     /** Sets the settings for the next start of each server. */
@@ -241,6 +244,7 @@ final class Incident {
 
     @Override
     public String toString() {
-        return cluster + "; " + running().stream().map(id -> id + " " + status(id).alarms()).toList();
+        return cluster + "; "
+                + running().stream().map(id -> id + " " + status(id).alarms()).toList();
     }
 }

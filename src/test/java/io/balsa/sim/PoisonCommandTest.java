@@ -75,7 +75,8 @@ final class PoisonCommandTest {
             awaitHeld(incident.voters());
             long index = incident.status(Cluster.S1).poisonIndex();
 
-            incident.insist(() -> SnapshotScenarios.snapshotIndex(cluster, Cluster.S1) >= index, this::skip, "a snapshot");
+            incident.insist(
+                    () -> SnapshotScenarios.snapshotIndex(cluster, Cluster.S1) >= index, this::skip, "a snapshot");
             cluster.crash(Cluster.S1).restart(Cluster.S1);
 
             expectLedger("add-1");
@@ -91,7 +92,8 @@ final class PoisonCommandTest {
 
             incident.voters().forEach(id -> incident.install(id, Ledger.Code.SOUND));
             incident.duringFaults(() -> {});
-            incident.voters().stream().filter(this::isHeld).forEach(id -> cluster.crash(id).restart(id));
+            incident.voters().stream().filter(this::isHeld).forEach(id -> cluster.crash(id)
+                    .restart(id));
 
             expectApplied();
         });
@@ -202,7 +204,8 @@ final class PoisonCommandTest {
 
     private void skipUntilAnswered(int commands) {
         incident.insist(() -> answers.size() == commands, this::skip, "the clients have their answers");
-        assertThat(answers).allSatisfy(answer -> assertThat(RefusedCommand.in(answer, 0)).contains(RefusedCommand.SKIPPED));
+        assertThat(answers)
+                .allSatisfy(answer -> assertThat(RefusedCommand.in(answer, 0)).contains(RefusedCommand.SKIPPED));
     }
 
     private void refillIfHeld(SimServer server) {
@@ -213,7 +216,8 @@ final class PoisonCommandTest {
 
     private boolean haveAllApplied() {
         return incident.voters().stream()
-                .allMatch(id -> cluster.server(id).view().appliedIndex() >= answers.get(0).indexes()[0]);
+                .allMatch(id -> cluster.server(id).view().appliedIndex()
+                        >= answers.get(0).indexes()[0]);
     }
 
     private void expectApplied() {

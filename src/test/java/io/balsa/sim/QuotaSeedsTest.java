@@ -68,7 +68,8 @@ final class QuotaSeedsTest {
             assertThat(refusal.limit()).isEqualTo(Collections.min(quotas.values()));
             assertThat(refusal.used()).isBetween(refusal.limit(), refusal.limit() + Ledger.BYTES_PER_WORD - 1);
             assertThat(isApplied(holder.call(acquire("other")))).isFalse();
-            assertThat(isApplied(holder.call(lock(new LockCommand.Release("held", 1))))).isTrue();
+            assertThat(isApplied(holder.call(lock(new LockCommand.Release("held", 1)))))
+                    .isTrue();
             assertThat(isApplied(holder.call(Ledger.command("drop-1")))).isTrue();
             assertThat(RefusedCommand.in(writer.repeat(), 0)).contains(refusal);
             assertThat(isApplied(writer.call(Ledger.command("add-last")))).isTrue();
@@ -87,7 +88,8 @@ final class QuotaSeedsTest {
 
     /** Each server uses its new quota from its next start on. */
     private void drawQuotas() {
-        incident.voters().forEach(id -> quotas.put(id, SMALLEST + incident.random().nextLong(SMALLEST)));
+        incident.voters()
+                .forEach(id -> quotas.put(id, SMALLEST + incident.random().nextLong(SMALLEST)));
     }
 
     private void load(PatientClient client) {

@@ -31,7 +31,11 @@ final class RestoreSeedsTest {
             Backup backup = underAnotherClusterId(backupOf(grantAndCopyDisk(seed)));
 
             for (int restores = 1; restores <= 2; restores++) {
-                continueWith(seed + restores, 3, server -> ForcedConfiguration.restore(backup, server.disk(), server.storageOptions(), members()));
+                continueWith(
+                        seed + restores,
+                        3,
+                        server ->
+                                ForcedConfiguration.restore(backup, server.disk(), server.storageOptions(), members()));
                 incident.awaitLastComparison();
             }
         });
@@ -56,7 +60,8 @@ final class RestoreSeedsTest {
         incident.start();
         grant("first");
         incident.awaitLastComparison();
-        SimDisk copy = incident.cluster().crash(Cluster.S1).server(Cluster.S1).disk().syncedCopy();
+        SimDisk copy =
+                incident.cluster().crash(Cluster.S1).server(Cluster.S1).disk().syncedCopy();
         incident.cluster().restart(Cluster.S1);
         grant("lost");
         return copy;
@@ -88,7 +93,8 @@ final class RestoreSeedsTest {
     }
 
     private static LockReply call(PatientClient client, LockCommand command) {
-        byte[] reply = client.call(MachineAddress.put(CoordinationMachines.LOCKS, command.encode())).replies()[0];
+        byte[] reply = client.call(MachineAddress.put(CoordinationMachines.LOCKS, command.encode()))
+                .replies()[0];
         try {
             return LockReply.decode(reply);
         } catch (LockFormatException e) {
@@ -111,7 +117,8 @@ final class RestoreSeedsTest {
     /** A restore needs a new cluster id, and all simulated clusters have the same. So it takes a step in between. */
     private Backup underAnotherClusterId(Backup backup) {
         SimDisk disk = new SimDisk();
-        StorageOptions options = new StorageOptions("between", SimEnvironment.GROUP, Cluster.S1, true, 4096, 0, () -> 1);
+        StorageOptions options =
+                new StorageOptions("between", SimEnvironment.GROUP, Cluster.S1, true, 4096, 0, () -> 1);
         ForcedConfiguration.restore(backup, disk, options, members());
         return backupOf(disk);
     }

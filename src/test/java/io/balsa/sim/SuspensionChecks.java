@@ -67,7 +67,8 @@ final class SuspensionChecks implements SimNetwork.Tap {
 
     private void noteVariant() {
         for (SimServer server : cluster.servers()) {
-            if (server.runsOn(cluster.environment().runtime().lastProcess()) && server.inspection().isPresent()) {
+            if (server.runsOn(cluster.environment().runtime().lastProcess())
+                    && server.inspection().isPresent()) {
                 variants.computeIfAbsent(server.id(), id -> new TreeSet<>()).add(variant(server.id()));
             }
         }
@@ -110,7 +111,8 @@ final class SuspensionChecks implements SimNetwork.Tap {
 
     private long votersWith(String variant, NodeId except) {
         return incident.voters().stream()
-                .filter(id -> !id.equals(except) && variants.getOrDefault(id, Set.of()).contains(variant))
+                .filter(id -> !id.equals(except)
+                        && variants.getOrDefault(id, Set.of()).contains(variant))
                 .count();
     }
 
@@ -118,8 +120,15 @@ final class SuspensionChecks implements SimNetwork.Tap {
         for (NodeId id : suspended) {
             long request = reader.nextRequest();
             forbiddenReads.add(request);
-            reader.send(cluster.server(id), to -> new ClientRequest.Query(
-                    ClientEndpoint.TARGET, request, to, Consistency.STALE, ClientRequest.Query.ANY_AGE, new byte[][] {SimMachine.FINGERPRINT}));
+            reader.send(
+                    cluster.server(id),
+                    to -> new ClientRequest.Query(
+                            ClientEndpoint.TARGET,
+                            request,
+                            to,
+                            Consistency.STALE,
+                            ClientRequest.Query.ANY_AGE,
+                            new byte[][] {SimMachine.FINGERPRINT}));
         }
         cluster.environment().runtime().after(BETWEEN_READS.toNanos(), this::read);
     }

@@ -21,7 +21,15 @@ import java.util.stream.Stream;
 
 /** Passes everything on to a state machine of production, and lets an observer see each step that changes its state. */
 final class ObservedMachine<M extends SessionMachine & Watchable & Freezable & CanonicalSnapshot & Sized & Holdings>
-        implements SessionMachine, Watchable, Freezable, CanonicalSnapshot, Sized, Holdings, FormatLevelAware, GenerationAware, NewestIndexAware {
+        implements SessionMachine,
+                Watchable,
+                Freezable,
+                CanonicalSnapshot,
+                Sized,
+                Holdings,
+                FormatLevelAware,
+                GenerationAware,
+                NewestIndexAware {
     private final M machine;
     private final Observer observer;
 

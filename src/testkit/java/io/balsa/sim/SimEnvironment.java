@@ -95,7 +95,14 @@ final class SimEnvironment {
         /** The same with room for so many sessions, which then last a quarter of as many seconds. */
         Tuning withSessions(int most) {
             return new Tuning(
-                    segmentBytes, tailBytes, maxBatchBytes, maxInFlight, maxPendingBytes, maxPendingReads, most, snapshots);
+                    segmentBytes,
+                    tailBytes,
+                    maxBatchBytes,
+                    maxInFlight,
+                    maxPendingBytes,
+                    maxPendingReads,
+                    most,
+                    snapshots);
         }
 
         /** The same with snapshots by these limits. */

@@ -3,6 +3,7 @@ package io.balsa.show.diagnosis;
 import io.balsa.protocol.reply.AdminReply.Status;
 import io.balsa.show.Answer;
 import io.balsa.show.ClusterView;
+import io.balsa.show.RaisedAlarm;
 import io.balsa.show.Table;
 import io.balsa.show.diagnosis.Finding.Kind;
 import java.util.ArrayList;
@@ -13,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * The problems of a cluster.
@@ -33,11 +35,20 @@ public record Diagnosis(Optional<ClusterView> view, List<Finding> findings) {
         } else {
             ClusterView seen = ClusterView.of(asked, answers);
             findings.addAll(new MemberChecks(seen, probeResults, thresholds).check());
+            RaisedAlarm.in(seen).forEach(alarm -> findings.add(Finding.of(alarm)));
             view = Optional.of(seen);
         }
         findings.addAll(new MachineChecks(probeResults.values(), thresholds).check());
-        findings.sort(Comparator.comparing(Finding::kind).thenComparing(Finding::where));
-        return new Diagnosis(view, List.copyOf(findings));
+        return new Diagnosis(view, List.of()).with(findings);
+    }
+
+    /** Returns the same diagnosis with more findings. */
+    Diagnosis with(List<Finding> more) {
+        return new Diagnosis(
+                view,
+                Stream.concat(findings.stream(), more.stream())
+                        .sorted(Comparator.comparing(Finding::kind).thenComparing(Finding::where))
+                        .toList());
     }
 
     private static List<Finding> silence(Map<String, String> asked, Map<String, ProbeResult> probeResults) {
