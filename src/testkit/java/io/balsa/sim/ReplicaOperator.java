@@ -10,8 +10,8 @@ import java.util.SplittableRandom;
 
 /**
  * The operator of the replicas in a {@link FaultRun}. It has them compared at a short interval, and gives each server
- * another quota that is never reached. Nearly half of the clusters begin at an older format level, and their servers are
- * upgraded one by one. In half of the clusters it asks sound servers to refill themselves, at any moment.
+ * another quota that is never reached. Nearly half of the clusters begin at an older format level, and their servers
+ * are upgraded one by one. In half of the clusters it asks sound servers to refill themselves, at any moment.
  *
  * <p>It has random numbers of its own, so a seed has the same faults with it and without it.
  */
