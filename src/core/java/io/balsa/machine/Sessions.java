@@ -145,6 +145,11 @@ final class Sessions {
         }
     }
 
+    /** Closes all sessions, the least recently used first. */
+    void closeAll() {
+        List.copyOf(table.keySet()).forEach(this::close);
+    }
+
     int count() {
         return table.size();
     }

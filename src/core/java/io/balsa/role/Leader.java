@@ -93,6 +93,7 @@ final class Leader extends Role implements Observer.Leadership {
                 .onMessage(AdminRequest.Verify.class, verify -> answer(verify, upkeep.verify(verify)))
                 .onMessage(AdminRequest.Skip.class, skip -> answer(skip, upkeep.skip(skip)))
                 .onMessage(AdminRequest.Refill.class, refill -> answer(refill, upkeep.refill(refill)))
+                .onMessage(AdminRequest.GetBackup.class, request -> request.piece() == 0, this::onBeginBackup)
                 .onMessageEquals(Local.Tick.HEARTBEAT, this::onHeartbeat) // §5.2, thesis §6.2
                 .onMessage(Local.Fetched.class, this::onFetched)
                 .onMessage(AppendEntries.Request.class, this::onOtherLeader)
@@ -159,6 +160,7 @@ final class Leader extends Role implements Observer.Leadership {
         if (!node.log().holdsConfiguration()) {
             first.add(new Payload.Reconfigure(reconfiguration.firstConfiguration()));
         }
+        NextGeneration.entryFor(node).ifPresent(first::add);
         append(first);
     }
 
@@ -305,6 +307,13 @@ final class Leader extends Role implements Observer.Leadership {
 
     private Behavior<RaftMessage> onReadIndex(Rpc.ReadIndex.Request request) {
         reads.add(request.from(), new FollowerAwaitingIndex(node, request));
+        confirmReads();
+        return this;
+    }
+
+    private Behavior<RaftMessage> onBeginBackup(AdminRequest.GetBackup request) {
+        node.recorder().adminRequested(request.replyTo(), "backup");
+        reads.add(new BackupAwaitingIndex(node, request), node.clock().now());
         confirmReads();
         return this;
     }

@@ -36,6 +36,7 @@ final class GrowingMessagesTest {
             "AdminReply$Status.replica",
             "ClientRequest$OpenSession.expireAfterMillis",
             "ClientRequest$Query.waitMillis",
+            "Subscription$Deliver.generation",
             "ClientReply$SessionOpened.expireAfterMillis");
 
     /** Maps, whose keys are data and not field names. */
