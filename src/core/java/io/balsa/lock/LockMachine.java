@@ -36,7 +36,8 @@ import org.apache.pekko.annotation.InternalApi;
  * MALFORMED}, and the same one on every server. What a session holds ends with the session; nothing else expires.
  */
 @LowLevel
-public final class LockMachine implements SessionMachine, Watchable, Freezable, CanonicalSnapshot, GenerationAware, Sized, Holdings {
+public final class LockMachine
+        implements SessionMachine, Watchable, Freezable, CanonicalSnapshot, GenerationAware, Sized, Holdings {
     private final NameChanges changes = new NameChanges();
     private LockTable table = new LockTable(changes);
 

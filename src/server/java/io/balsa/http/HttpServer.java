@@ -221,7 +221,6 @@ public final class HttpServer {
                         keyValues(setup, gateway, waiting),
                         new CommandRoutes(gateway, setup.keyValues()).routes(),
                         new LockRoutes(gateway, waiting).routes(),
-                        new HolderRoutes(gateway).routes(),
                         config.http().courtesy()
                                 ? new AliasRoutes(gateway, setup.keyValues()).routes()
                                 : List.<Route>of(),

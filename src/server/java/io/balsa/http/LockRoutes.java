@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /**
@@ -37,7 +38,7 @@ final class LockRoutes {
     }
 
     List<Route> routes() {
-        return List.of(
+        List<Route> ofClients = List.of(
                 Route.get(LOCKS, this::list).withParameters("prefix", "limit", PageToken.NEXT),
                 Route.get(LOCK, this::show).withParameters("after", "wait"),
                 Route.put(LOCK, this::acquire)
@@ -45,6 +46,8 @@ final class LockRoutes {
                         .withHeaders(IdempotencyKey.HEADER)
                         .withBody(),
                 Route.delete(LOCK, this::release).withHeaders(IdempotencyKey.HEADER));
+        return Stream.concat(ofClients.stream(), new HolderRoutes(gateway).routes().stream())
+                .toList();
     }
 
     private CompletionStage<HttpResponse> list(RoutedRequest routed) {
