@@ -239,7 +239,7 @@ final class Replica {
                 .describe(node.id())
                 .ifPresent(problem -> alarms.add(new Alarm(
                         Alarm.REPLICAS_DIFFER,
-                        true,
+                        isDifferenceCertain(),
                         problem,
                         "run client.sh verify to see all members, mend the state machine,"
                                 + " then run client.sh refill NODE for each wrong one")));
@@ -256,11 +256,17 @@ final class Replica {
         return alarms;
     }
 
+    /** Snapshots that differ may only have another order, which an upgraded cluster must be able to live with. */
+    private boolean isDifferenceCertain() {
+        return node.settings().replica().trustSnapshots()
+                || digested.digests().parts().stream().anyMatch(part -> part.exact() && differences.isIn(part.name()));
+    }
+
     private String poisonHint() {
         return isOvertaken()
                 ? "other members got past it: restart this node with their code, or run client.sh refill " + node.id()
-                : "restart the nodes with mended code; or look at the command with client.sh log show --from "
-                        + held.index() + " --to " + held.index() + ", and run client.sh log skip " + held.index();
+                : "restart the nodes with mended code; or look at the command with client.sh log show --entry "
+                        + held.index() + ", and run client.sh log skip " + held.index();
     }
 
     /** What the other members must know. */

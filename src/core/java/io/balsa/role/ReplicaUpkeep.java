@@ -39,6 +39,7 @@ final class ReplicaUpkeep {
 
     private long verifiedAt;
     private long snapshotAskedAt;
+    private long snapshotAskedFor = -1;
     private boolean anyRefilled;
 
     /** The leader's log, for entries that no client waits for. */
@@ -55,8 +56,6 @@ final class ReplicaUpkeep {
         this.entries = entries;
         this.verifiedAt =
                 node.clock().now() - node.settings().replica().verifyInterval().toNanos() / 2;
-        this.snapshotAskedAt =
-                node.clock().now() - node.settings().snapshots().retry().toNanos();
     }
 
     /** Call it at every heartbeat. */
@@ -100,7 +99,9 @@ final class ReplicaUpkeep {
         if (node.log().last().index() <= index) {
             entries.append(new Payload.NoOp());
         } else if (node.appliedIndex() > index
-                && !node.clock().isWithin(node.settings().snapshots().retry(), snapshotAskedAt)) {
+                && (index > snapshotAskedFor
+                        || !node.clock().isWithin(node.settings().snapshots().retry(), snapshotAskedAt))) {
+            snapshotAskedFor = index;
             snapshotAskedAt = node.clock().now();
             node.commitQueue().applier().tell(new Applier.TakeSnapshot());
         }

@@ -4,6 +4,7 @@ import static io.balsa.role.ServerHarness.N2;
 import static io.balsa.role.ServerHarness.N3;
 import static io.balsa.role.ServerHarness.voiceOf;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import io.balsa.Consistency;
 import io.balsa.model.EntryId;
@@ -101,6 +102,19 @@ final class ReplicaUpkeepTest {
     }
 
     @Test
+    void snapshotsThatDifferAreOnlyAWarning() {
+        List.of(N2, N3)
+                .forEach(peer -> server.announceReplica(
+                        peer, new Hello.Replica(32 * MIB, digests(2, false), false, 0, 0, -1, List.of())));
+
+        server.tell(new Local.Digested(digests(1, false), 0));
+
+        assertThat(server.status().alarms())
+                .extracting(Alarm::name, Alarm::critical)
+                .containsExactly(tuple(Alarm.REPLICAS_DIFFER, false));
+    }
+
+    @Test
     void aCommandIsSkippedOnlyIfAMajorityFailsOnItAndNoMemberHasAppliedIt() {
         assertThat(skip(2).reason()).contains("no member waits");
         server.tell(new Local.Held(2, "it has failed"));
@@ -165,7 +179,11 @@ final class ReplicaUpkeepTest {
     }
 
     private static Digests digests(long value) {
-        return new Digests(2, List.of(new Digests.Part(Digests.MAIN, value, true)));
+        return digests(value, true);
+    }
+
+    private static Digests digests(long value, boolean exact) {
+        return new Digests(2, List.of(new Digests.Part(Digests.MAIN, value, exact)));
     }
 
     private static Hello.Replica withDigests(long value) {

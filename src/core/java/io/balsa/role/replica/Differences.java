@@ -47,6 +47,12 @@ public final class Differences {
                         .orElse(0));
     }
 
+    /** Whether a member differs in the part with this name. */
+    public boolean isIn(String part) {
+        return differing.values().stream()
+                .anyMatch(difference -> difference.parts().contains(part));
+    }
+
     /** Says which members differ in which machines; empty when none does. */
     public Optional<String> describe(NodeId self) {
         if (differing.isEmpty()) {
