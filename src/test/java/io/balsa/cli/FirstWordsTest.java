@@ -58,7 +58,7 @@ final class FirstWordsTest {
         "log, log append, log show",
         "member, member list, member add",
         "leader, leader show, leader transfer",
-        "session, session open, session close",
+        "session, session open, session list",
         "snapshot, snapshot trigger, snapshot list",
         "backup, backup save, backup inspect"
     })
@@ -117,7 +117,7 @@ final class FirstWordsTest {
                     member list n1          | 'n1' is one word too many               | leave it out; client.sh member
                     backup inspect a b      | 'b' is one word too many                | client.sh backup inspect FILE;
                     nodes n1                | 'n1' is one word too many               | client.sh nodes --help
-                    session close it        | SESSION: 'it' is not a whole number     | session close SESSION;
+                    session close it        | SESSION: 'it' is not a whole number     | session close SESSION [MORE];
                     log show --last=1e3     | '--last': '1e3' is not a whole number   | client.sh log show --help
                     -o xml status           | 'xml' is not one of table, json, text      | client.sh --help
                     diagnose --except x     | 'x' is not one of no-quorum, no-leader,    | client.sh diagnose --help

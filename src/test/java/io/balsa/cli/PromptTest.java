@@ -206,7 +206,7 @@ final class PromptTest {
         assertThat(offered(""))
                 .contains("put", "status", "snapshot", "exit", "help")
                 .doesNotContain("goLeader", "addLog");
-        assertThat(offered("log ")).containsExactlyInAnyOrder("append", "show", "dump", "verify", "repair");
+        assertThat(offered("log ")).containsExactlyInAnyOrder("append", "show", "dump", "verify", "repair", "skip");
         assertThat(offered("put k v --")).contains("--session", "--seq", "--timeout");
         assertThat(offered("member "))
                 .containsExactlyInAnyOrder("list", "add", "promote", "demote", "remove", "replace");
