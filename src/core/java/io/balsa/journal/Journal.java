@@ -64,6 +64,7 @@ public final class Journal extends AbstractBehavior<Journal.Command> {
     private boolean full;
     private String shortage = "";
     private boolean preparing;
+    private Optional<Compact> lastCompact = Optional.empty();
 
     /** Changes of the log, in the order in which they happen, and the journal's messages to itself. */
     public sealed interface Command {}
@@ -187,6 +188,7 @@ public final class Journal extends AbstractBehavior<Journal.Command> {
     }
 
     private Behavior<Command> onCompact(Compact compact) {
+        lastCompact = Optional.of(compact);
         EntryId before = log.base();
         if (base.isEmpty()) {
             log.compact(compact.index(), compact.keepBytes());
@@ -287,6 +289,8 @@ public final class Journal extends AbstractBehavior<Journal.Command> {
      * sends no entries until there is room.
      */
     private Behavior<Command> onRetry() {
+        log.keepFrom(Long.MAX_VALUE); // a backup gives way, and fails if it loses entries
+        lastCompact.ifPresent(this::onCompact);
         try {
             if (applyCut()) {
                 log.prepareSpare();

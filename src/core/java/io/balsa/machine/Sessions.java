@@ -14,7 +14,6 @@ import java.io.DataOutput;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.Comparator;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -35,7 +34,7 @@ import java.util.Map;
  *
  * <p>From {@link FormatLevel#FOURTH} on, one client cannot take the room of all others. The {@link Quota} refuses
  * commands that make a full state grow. A tenth of the table is reserved for sessions that hold nothing. Barely used
- * sessions are removed before others, and the largest replies before smaller ones.
+ * sessions are removed before others, and small replies are spared.
  */
 final class Sessions {
     /** After so many commands the sessions free the room that bursts of replies have left behind. */
@@ -365,20 +364,23 @@ final class Sessions {
     }
 
     /**
-     * Drops the replies of the sessions that have most, when all together are too large. It frees an eighth of their
-     * room, so that it seldom has to sort.
+     * Drops the replies of the least recently used sessions, when all together are too large. It spares those with less
+     * than half the mean, so that one client with large replies cannot end the small sessions of all others. It frees
+     * an eighth of the room, so that it seldom has to look at all sessions.
      */
     private void evictReplies() {
         long limit = Math.min(maxReplyBytes, quota.share());
         if (replyBytes <= limit) {
             return;
         }
-        List<Map.Entry<Long, Session>> largestFirst = table.entrySet().stream()
+        long mean = replyBytes
+                / table.values().stream().filter(session -> session.bytes() > 0).count();
+        List<Map.Entry<Long, Session>> large = table.entrySet().stream()
+                .filter(session -> session.getValue().bytes() >= mean / 2)
                 .map(session -> Map.entry(session.getKey(), session.getValue()))
-                .sorted(Comparator.comparingLong(session -> -session.getValue().bytes()))
                 .toList();
-        for (int i = 0; i < largestFirst.size() && replyBytes > limit - limit / 8; i++) {
-            Map.Entry<Long, Session> next = largestFirst.get(i);
+        for (int i = 0; i < large.size() && replyBytes > limit - limit / 8; i++) {
+            Map.Entry<Long, Session> next = large.get(i);
             if (isHolder(next.getKey())) {
                 replyBytes -= next.getValue().settleAll();
             } else {

@@ -158,11 +158,12 @@ final class LeadershipTransfer {
         }
     }
 
-    /** The voter that is to lead next; empty when it is silent or its disk was set back. */
+    /** The voter that is to lead next; empty when it is silent or suspended, or its disk was set back. */
     private Optional<NodeId> target() {
         return pending.flatMap(PendingTransfer::target)
                 .or(replication::successor)
-                .filter(next -> replication.isTrusted(next) && !node.peers().isQuiet(next));
+                .filter(next -> replication.isTrusted(next) && !node.peers().isQuiet(next))
+                .filter(next -> !node.peers().isSuspended(next));
     }
 
     /** Stops accepting commands once the target that an operator asked for has nearly all entries. */

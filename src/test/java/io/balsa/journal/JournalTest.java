@@ -214,6 +214,25 @@ final class JournalTest {
     }
 
     @Test
+    void aFullDiskDropsWhatABackupHasKept() {
+        for (long last = 30; last <= 300; last += 30) {
+            append(last - 29, last, 1);
+            expectPersisted(last, 1);
+        }
+        log.keepFrom(1);
+        journal.tell(new Journal.Compact(300, 0));
+        disk.full(true);
+        append(301, 400, 1);
+        raft.expectMessage(new Local.StorageFull(true));
+        assertThat(log.base()).isEqualTo(EntryId.NONE);
+
+        raft.awaitAssert(() -> {
+            time.timePasses(RETRY);
+            return assertThat(log.base().index()).isPositive();
+        });
+    }
+
+    @Test
     void aFullDiskIsTriedAgainEvenWhenNothingIsLeftToWrite() {
         append(1, 10, 1);
         expectPersisted(10, 1);

@@ -88,7 +88,7 @@ final class SessionRoomTest {
     }
 
     @Test
-    void theSessionWithTheLargestRepliesLosesThemFirst() {
+    void largeRepliesDoNotEndASessionWithSmallOnes() {
         LimitedReplica small = new LimitedReplica(FormatLevel.FOURTH, 1 << 20, 20);
         long modest = small.open();
         long index = small.apply(modest, 1, put("k", 1)).index();
@@ -100,6 +100,21 @@ final class SessionRoomTest {
 
         assertThat(small.sessions().replyBytes()).isLessThanOrEqualTo(1 << 20);
         assertThat(small.apply(modest, 1, put("k", 1)).index()).isEqualTo(index);
+    }
+
+    @Test
+    void abandonedSessionsLoseTheirRepliesBeforeALargerOneInUse() {
+        LimitedReplica small = new LimitedReplica(FormatLevel.FOURTH, 1 << 20, 10_000);
+        long steady = small.open();
+        IntStream.range(0, 200).forEach(i -> small.apply(steady, put("k", 1)));
+
+        for (int leaks = 0; leaks < 400; leaks++) {
+            long leaked = small.open();
+            IntStream.range(0, 150).forEach(i -> small.apply(leaked, put("k", 1)));
+            assertThat(small.outcome(steady, put("k", 1))).isEqualTo("DONE");
+        }
+
+        assertThat(small.sessions().count()).isLessThan(400);
     }
 
     @Test

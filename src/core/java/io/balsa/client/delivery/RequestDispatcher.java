@@ -304,7 +304,8 @@ public final class RequestDispatcher implements CommandBatch.Origin {
         Endpoint endpoint = attempt.endpoint();
         Reason reason = rejected.reason();
         pending.close(reason == Reason.LEADERSHIP_LOST);
-        problem = endpoint + " answers " + reason;
+        problem = endpoint + " answers " + reason
+                + (reason == Reason.BUSY ? "; if it stays so, client.sh diagnose says why" : "");
         if (attempt.isLast()) {
             pending.markUnsent();
         }
