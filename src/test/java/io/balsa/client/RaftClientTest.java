@@ -167,7 +167,7 @@ final class RaftClientTest {
     }
 
     @Test
-    void aSubscriptionThatHasBegunGoesOnForEver() {
+    void aSubscriptionThatHasBegunGoesOnUntilAllServersAreOfAnotherCluster() {
         client.tell(new RaftClient.Subscribe(1, delivered -> {}, outcomes.getRef()::tell));
         lead();
         ClientRequest.Subscribe request = server.expectMessageClass(ClientRequest.Subscribe.class);
@@ -178,9 +178,13 @@ final class RaftClientTest {
         passes(SETTINGS.timeout());
 
         AdminRequest.GetStatus later = (AdminRequest.GetStatus) inTime(probes);
-        later.replyTo().tell(new AdminReply.Foreign(later.request(), "other", "main"));
-        inTime(probes);
         outcomes.expectNoMessage(Duration.ZERO);
+
+        later.replyTo().tell(new AdminReply.Foreign(later.request(), "other", "main"));
+        request.client()
+                .answer(new ClientReply.Rejected(request.request(), ClientReply.Reason.FOREIGN, Optional.empty()));
+
+        assertThat(((Outcome.Refused<?>) inTime(outcomes)).refusal()).isEqualTo(Outcome.Refusal.FOREIGN);
     }
 
     @Test

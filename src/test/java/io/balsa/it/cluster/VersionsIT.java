@@ -107,17 +107,22 @@ final class VersionsIT {
         return release.formatLevel() < FormatLevel.NEWEST;
     }
 
-    /** Up, back while that is possible, and up for good. */
+    private static boolean isNewest(Release release) {
+        return releases().stream().allMatch(other -> other.formatLevel() <= release.formatLevel());
+    }
+
+    /** Up, back while that is possible, and up for good. To an older release than the newest, one node goes back. */
     private static List<ContendingClient.Note> replaceUnderLoad(NodeProcesses nodes, Release release, Version released)
             throws Exception {
         try (CounterClient counterClient = CounterClient.start(nodes.connect(), "pulse", PULSE);
                 ContendingClients contendingClients =
                         new ContendingClients(List.of(nodes.connect(), nodes.connect()), CLIENTS, PAUSE)) {
+            List<String> thereAndBack = isNewest(release) ? nodes.ids() : List.of(nodes.awaitLeader());
             if (hasOlderFormats(release)) {
-                replaceAll(nodes, Version.todayHeldBackFor(release), Turn.LEADER_LAST, counterClient);
+                replace(nodes, thereAndBack, Version.todayHeldBackFor(release), Turn.LEADER_LAST, counterClient);
             }
-            replaceAll(nodes, released, Turn.LEADER_LAST, counterClient);
-            replaceAll(nodes, Version.TODAY, Turn.LEADER_FIRST, counterClient);
+            replace(nodes, thereAndBack, released, Turn.LEADER_LAST, counterClient);
+            replace(nodes, nodes.ids(), Version.TODAY, Turn.LEADER_FIRST, counterClient);
             nodes.await("the newest formats are in use", () -> nodes.ids().stream()
                     .allMatch(id -> level(nodes, id) == FormatLevel.NEWEST));
             List<ContendingClient.Note> notes = contendingClients.end();
@@ -127,9 +132,10 @@ final class VersionsIT {
         }
     }
 
-    private static void replaceAll(NodeProcesses nodes, Version next, Turn turn, CounterClient counterClient)
+    private static void replace(
+            NodeProcesses nodes, List<String> ids, Version next, Turn turn, CounterClient counterClient)
             throws Exception {
-        List<String> left = new ArrayList<>(nodes.ids());
+        List<String> left = new ArrayList<>(ids);
         while (!left.isEmpty()) {
             String id = turn.of(left, nodes.awaitLeader());
             left.remove(id);

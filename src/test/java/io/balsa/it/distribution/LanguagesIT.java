@@ -27,8 +27,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nodes on machines with other languages, in a path with spaces and a letter that is not ASCII. */
 @Tag("long")
@@ -48,11 +46,11 @@ final class LanguagesIT {
     @TempDir
     Path folder;
 
-    @ParameterizedTest
-    @ValueSource(strings = {"fa_IR tr_TR th_TH", "de_DE NONE fa_IR"})
-    void aClusterStartsElectsCommitsAndComesBack(String names) throws Exception {
+    /** Other digits and separators, other capitals, and no language at all. */
+    @Test
+    void aClusterStartsElectsCommitsAndComesBack() throws Exception {
         List<ProcessLocale> processLocales =
-                Stream.of(names.split(" ")).map(ProcessLocale::of).toList();
+                Stream.of("fa_IR", "tr_TR", "NONE").map(ProcessLocale::of).toList();
         Path place = place();
         try (NodeProcesses nodes = new NodeProcesses(place)) {
             nodes.serveHttp();

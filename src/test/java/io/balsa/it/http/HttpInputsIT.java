@@ -42,6 +42,7 @@ final class HttpInputsIT {
     /** What a parameter needs beside it, as its description says. After an index that is too large nothing waits. */
     private static final Map<String, String> COMPANIONS = Map.of(
             "GET wait", "&after=1000000",
+            "GET generation", "&after=1000000",
             "GET maxAge", "&consistency=stale",
             "GET maxAgeMs", "&consistency=stale",
             "PUT permits", "&limit=" + Integer.MAX_VALUE);
