@@ -25,6 +25,14 @@ final class KeptSeedsTest {
                 .isNotZero();
     }
 
+    /** A bit is to change on a full disk, whose log must first begin anew after a snapshot. */
+    @Test
+    void aBitMayChangeOnAFullDisk() {
+        RunReduction fourSeconds = new RunReduction(Set.of(), Set.of(), Duration.ofSeconds(4));
+        assertThat(Seeds.run(RunPlan.of(651, FaultProfile.ALL, fourSeconds)).hash())
+                .isNotZero();
+    }
+
     /** A leader refuses the first copy of a request and takes the second, and refuses everything after that. */
     @Test
     void aRequestThatTheNetworkRepeatsMayBeRefusedAndTaken() {

@@ -223,9 +223,12 @@ final class SimServer {
     String flipRandomBit(SplittableRandom random) {
         damaged = true;
         disk.copyOnWrite(false);
+        boolean full = disk.isFull();
+        disk.full(false); // the recovery may need a new segment
         try (Storage sealed = Storage.open(disk, storageOptions())) {
             sealed.log().sync();
         }
+        disk.full(full);
         disk.crashProcess();
         List<String> names = disk.names();
         String name = names.get(random.nextInt(names.size()));
