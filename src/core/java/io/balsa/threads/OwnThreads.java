@@ -3,6 +3,7 @@ package io.balsa.threads;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Delayed;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.SynchronousQueue;
@@ -78,8 +79,12 @@ public final class OwnThreads {
         POOLS.forEach(pool -> pool.setKeepAliveTime(IDLE.toNanos(), TimeUnit.NANOSECONDS));
     }
 
-    /** A thread that is about to return from its last task counts too. */
+    /** A thread that is about to return from its last task counts too, and a timer whose last tasks are due soon. */
     private static boolean hasIdleThreads(ThreadPoolExecutor pool) {
-        return pool.getQueue().isEmpty() && pool.getPoolSize() > 0;
+        return pool.getPoolSize() > 0 && pool.getQueue().stream().allMatch(OwnThreads::isDueSoon);
+    }
+
+    private static boolean isDueSoon(Runnable task) {
+        return task instanceof Delayed timer && timer.getDelay(TimeUnit.NANOSECONDS) < LONGEST_WAIT.toNanos();
     }
 }
