@@ -38,8 +38,13 @@ final class EntryCodec {
     private static final byte CLOSE_SESSION = 3;
     private static final byte RECONFIGURE = 4;
     private static final byte OPEN_NAMED_SESSION = 5;
-    private static final byte VERIFY = 6;
-    private static final byte NEWEST_KIND = VERIFY;
+    private static final byte NEWEST_KIND = OPEN_NAMED_SESSION;
+
+    /**
+     * Follows {@link #NO_OP} in a {@link Payload.Verify}. Released clients read the log too: they fail on a kind that
+     * they do not know, and pass over bytes at the end.
+     */
+    private static final byte VERIFY = 1;
 
     private static final int MAX_VARINT_BYTES = 10;
 
@@ -104,7 +109,7 @@ final class EntryCodec {
     }
 
     static boolean isVerifyAt(ByteBuffer in, int at) {
-        return in.get(at + KIND_AT) == VERIFY;
+        return in.get(at + KIND_AT) == NO_OP && in.getInt(at) > HEADER && in.get(at + HEADER) == VERIFY;
     }
 
     /**
@@ -145,21 +150,22 @@ final class EntryCodec {
         } else if (payload instanceof Payload.Reconfigure change) {
             out.put(RECONFIGURE);
             writeConfiguration(change.configuration(), out);
+        } else if (payload instanceof Payload.Verify) {
+            out.put(NO_OP).put(VERIFY);
         } else {
-            out.put(payload instanceof Payload.Verify ? VERIFY : NO_OP);
+            out.put(NO_OP);
         }
     }
 
     private static Payload readPayload(ByteBuffer in) {
         byte kind = in.get();
         return switch (kind) {
-            case NO_OP -> new Payload.NoOp();
+            case NO_OP -> in.hasRemaining() && in.get() == VERIFY ? new Payload.Verify() : new Payload.NoOp();
             case COMMAND -> readCommand(in);
             case OPEN_SESSION -> readOpenSession(0, in);
             case OPEN_NAMED_SESSION -> readOpenSession(readNumber(in), in);
             case CLOSE_SESSION -> new Payload.CloseSession(readNumber(in));
             case RECONFIGURE -> new Payload.Reconfigure(readConfiguration(in));
-            case VERIFY -> new Payload.Verify();
             default -> throw new IllegalArgumentException("unknown kind of entry " + kind);
         };
     }

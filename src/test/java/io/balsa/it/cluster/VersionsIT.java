@@ -96,6 +96,9 @@ final class VersionsIT {
             notes = replaceUnderLoad(nodes, release, released);
             nodes.awaitEqualLogs();
             nodes.await("the key has expired", () -> nodes.verb("get", "brief").code() == 1);
+            assertThat(nodes.verb("verify").code())
+                    .as("the upgraded replicas agree")
+                    .isZero();
             check(released.ask(nodes, verbs));
         }
         ContendingClients.judge(notes);
