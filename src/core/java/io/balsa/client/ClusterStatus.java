@@ -3,6 +3,7 @@ package io.balsa.client;
 import io.balsa.protocol.reply.AdminReply.Peer;
 import io.balsa.protocol.reply.AdminReply.Status;
 import io.balsa.protocol.reply.Alarm;
+import io.balsa.protocol.reply.MachineVersion;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -29,11 +30,19 @@ public record ClusterStatus(long term, Optional<String> leader, List<Member> mem
      * @param voter false for a learner, which receives the log but has no vote
      * @param appliedIndex the last entry that it has applied; empty when it does not answer
      * @param alarms what needs an operator; none when it does not answer
+     * @param versions of its state machines that have versions; none when it does not answer
      */
-    public record Member(String id, String address, boolean voter, OptionalLong appliedIndex, List<Alarm> alarms) {
+    public record Member(
+            String id,
+            String address,
+            boolean voter,
+            OptionalLong appliedIndex,
+            List<Alarm> alarms,
+            List<MachineVersion> versions) {
         @InternalApi
         public Member {
             alarms = List.copyOf(alarms);
+            versions = List.copyOf(versions);
         }
     }
 
@@ -56,7 +65,8 @@ public record ClusterStatus(long term, Optional<String> leader, List<Member> mem
                 peer.address(),
                 peer.voter(),
                 applied,
-                own.map(Status::alarms).orElse(List.of()));
+                own.map(Status::alarms).orElse(List.of()),
+                own.map(Status::versions).orElse(List.of()));
     }
 
     /** Returns the member with this id, if there is one. */

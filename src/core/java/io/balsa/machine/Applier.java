@@ -55,6 +55,7 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
     private final Digester digester;
     private final PoisonCommands poison;
     private final Generations generations;
+    private final VersionChanges versions;
     private final Deque<Committed> backlog = new ArrayDeque<>();
     private long commitIndex;
     private long lastApplied;
@@ -203,7 +204,8 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
         this.subscriptions = new Subscriptions(
                 parts, logPageReader, timers, context.messageAdapter(Subscription.Processed.class, Confirmed::new));
         this.digester = new Digester(parts, sessions, context.getSelf(), context.getLog());
-        this.poison = new PoisonCommands(parts, sessions, timers, context.getLog());
+        this.versions = new VersionChanges(parts.machine(), context.getLog());
+        this.poison = new PoisonCommands(parts, sessions, versions, timers, context.getLog());
         this.snapshots = new MachineSnapshots(parts, sessions, poison, digester);
         this.generations = new Generations(parts.machine(), sessions, parts.applied());
         this.timers = timers;
@@ -277,7 +279,7 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
     private void restore(Snapshot snapshot) {
         useFormats(snapshot.members().formatLevel(), snapshot.last().index());
         generations.use(snapshot.members().decisions(), snapshot.last().index());
-        snapshots.restore(snapshot);
+        snapshots.restore(snapshot, versions);
         sessions.use(snapshot.members());
         parts.applied().uses(sessions.usage());
         lastApplied = snapshot.last().index();
@@ -449,6 +451,7 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
             sessions.use(change.configuration());
             poison.applied(entry, change.configuration(), () -> queries.setSuspended(true));
             generations.apply(change.configuration().decisions(), entry.index());
+            versions.apply(change.configuration().decisions(), entry.index());
             replies.passed(entry.id());
         } else {
             replies.passed(entry.id());

@@ -111,10 +111,11 @@ final class MachineSnapshots {
      *
      * @throws IllegalStateException when the machine rejects it
      */
-    void restore(Snapshot snapshot) {
+    void restore(Snapshot snapshot, VersionChanges versions) {
+        versions.expect(snapshot.members().decisions());
         EntryId last = snapshot.last();
         try {
-            long size = parts.store().restore(last, in -> sessions.read(new DataInputStream(in)), machine::restore);
+            long size = parts.store().restore(last, in -> sessions.read(new DataInputStream(in)), versions::restore);
             policy.begin(snapshot, size);
         } catch (IOException e) {
             throw new IllegalStateException("the state machine rejects its snapshot up to " + last, e);

@@ -2,6 +2,7 @@ package io.balsa.machine;
 
 import io.balsa.model.FormatLevel;
 import io.balsa.model.MachineAddress;
+import io.balsa.protocol.reply.Digests;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -16,6 +17,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Several state machines that share one group, with its log and its snapshots:
@@ -230,6 +232,11 @@ public class NamedMachines implements SessionMachine, Watchable, FormatLevelAwar
 
     @Override
     public void restore(InputStream in) throws IOException {
+        restore(in, machine -> machine::restore);
+    }
+
+    /** @param readers says how a machine reads its state */
+    final void restore(InputStream in, Function<StateMachine, SectionFile.Reader> readers) throws IOException {
         if (isNamed()) {
             Map<String, StateMachine> sections = sections();
             SectionFile.read(in, name -> {
@@ -238,10 +245,10 @@ public class NamedMachines implements SessionMachine, Watchable, FormatLevelAwar
                     throw new IOException("the snapshot has the state of a machine called \"" + name
                             + "\", which this node does not have: start it with the same machines as the others");
                 }
-                return machine::restore;
+                return readers.apply(machine);
             });
         } else {
-            main.restore(in);
+            readers.apply(main).read(in);
         }
     }
 
@@ -256,6 +263,17 @@ public class NamedMachines implements SessionMachine, Watchable, FormatLevelAwar
         sections.values().removeIf(machine -> machine == main);
         sections.put(MAIN, main);
         return sections;
+    }
+
+    /** Returns each {@link Versioned} machine once, by the name that the log has for its version. */
+    final Map<String, Versioned> versioned() {
+        Map<String, Versioned> versioned = new TreeMap<>();
+        sections().forEach((name, machine) -> {
+            if (machine instanceof Versioned one && versioned.values().stream().noneMatch(other -> other == one)) {
+                versioned.put(name.equals(MAIN) ? Digests.MAIN : name, one);
+            }
+        });
+        return versioned;
     }
 
     static void write(boolean named, Map<String, SectionFile.Content> contents, OutputStream out) throws IOException {

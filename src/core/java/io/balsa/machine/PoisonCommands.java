@@ -43,6 +43,7 @@ final class PoisonCommands {
     private final TimerScheduler<Applier.Command> timers;
     private final ReplicaFiles files;
     private final Sessions sessions;
+    private final VersionChanges versions;
     private final Logger log;
 
     /** The commands to skip that this server has not reached yet. */
@@ -60,11 +61,17 @@ final class PoisonCommands {
     private boolean held;
     private int failedRetries;
 
-    PoisonCommands(Applier.Parts parts, Sessions sessions, TimerScheduler<Applier.Command> timers, Logger log) {
+    PoisonCommands(
+            Applier.Parts parts,
+            Sessions sessions,
+            VersionChanges versions,
+            TimerScheduler<Applier.Command> timers,
+            Logger log) {
         this.timers = timers;
         this.parts = parts;
         this.files = parts.snapshots().replicaFiles();
         this.sessions = sessions;
+        this.versions = versions;
         this.log = log;
         this.suspect = files.poisonIndex();
         files.deleteState();
@@ -134,7 +141,7 @@ final class PoisonCommands {
             log.error("The state machine has failed again at index {}", suspect, again.getCause());
             files.restoreState(copySize, in -> {
                 sessions.read(new DataInputStream(in));
-                parts.machine().restore(in);
+                versions.restore(in);
             });
             hold(again.problem());
         }

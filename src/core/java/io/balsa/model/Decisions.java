@@ -2,7 +2,10 @@ package io.balsa.model;
 
 import io.balsa.LowLevel;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * What leaders have decided for all members, besides who the members are. It is part of a {@link Configuration} from
@@ -12,9 +15,11 @@ import java.util.List;
  * @param generation grows with each restore and each forced recovery; 0 before the first
  * @param restored whether the log was restored or recovered by force, and no leader has chosen the next generation yet
  * @param skipped the indexes of the last {@value #MAX_SKIPPED} commands that an operator had skipped, oldest first
+ * @param versions the version that the cluster plays of each state machine, by its name; it has none of version 1
  */
 @LowLevel
-public record Decisions(long quotaBytes, long generation, boolean restored, List<Long> skipped) {
+public record Decisions(
+        long quotaBytes, long generation, boolean restored, List<Long> skipped, SortedMap<String, Integer> versions) {
     /** The decisions of a new cluster, and of every cluster below format level 4. */
     public static final Decisions NONE = new Decisions(0, 0, false, List.of());
 
@@ -22,26 +27,46 @@ public record Decisions(long quotaBytes, long generation, boolean restored, List
 
     public Decisions {
         skipped = List.copyOf(skipped);
+        SortedMap<String, Integer> above = new TreeMap<>(versions);
+        above.values().removeIf(version -> version <= 1);
+        versions = Collections.unmodifiableSortedMap(above);
+    }
+
+    /** Decisions with version 1 of all state machines. */
+    public Decisions(long quotaBytes, long generation, boolean restored, List<Long> skipped) {
+        this(quotaBytes, generation, restored, skipped, Collections.emptySortedMap());
+    }
+
+    /** Returns the version that the cluster plays of a state machine. */
+    public int version(String machine) {
+        return versions.getOrDefault(machine, 1);
+    }
+
+    /** The same decisions, with this version of a state machine. */
+    public Decisions playing(String machine, int version) {
+        SortedMap<String, Integer> next = new TreeMap<>(versions);
+        next.put(machine, version);
+        return new Decisions(quotaBytes, generation, restored, skipped, next);
     }
 
     public Decisions withQuota(long bytes) {
-        return new Decisions(bytes, generation, restored, skipped);
+        return new Decisions(bytes, generation, restored, skipped, versions);
     }
 
     /** The same decisions in a log that was restored or recovered by force. */
     public Decisions afterRestore() {
-        return new Decisions(quotaBytes, generation, true, skipped);
+        return new Decisions(quotaBytes, generation, true, skipped, versions);
     }
 
     public Decisions inGeneration(long next) {
-        return new Decisions(quotaBytes, next, false, skipped);
+        return new Decisions(quotaBytes, next, false, skipped, versions);
     }
 
     /** The same decisions, with one more command that no replica applies. */
     public Decisions skipping(long index) {
         List<Long> more = new ArrayList<>(skipped);
         more.add(index);
-        return new Decisions(
-                quotaBytes, generation, restored, more.subList(Math.max(0, more.size() - MAX_SKIPPED), more.size()));
+        List<Long> last = more.subList(Math.max(0, more.size() - MAX_SKIPPED), more.size());
+        return new Decisions(quotaBytes, generation, restored, last, versions);
     }
 }

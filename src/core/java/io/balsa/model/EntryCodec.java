@@ -205,7 +205,10 @@ final class EntryCodec {
                     + 3 * member.getValue().length()
                     + Long.BYTES;
         }
-        return bound + (7 + configuration.decisions().skipped().size()) * MAX_VARINT_BYTES;
+        for (String machine : configuration.decisions().versions().keySet()) {
+            bound += 2 * MAX_VARINT_BYTES + 3 * machine.length();
+        }
+        return bound + (8 + configuration.decisions().skipped().size()) * MAX_VARINT_BYTES;
     }
 
     private static void writeConfiguration(Configuration configuration, ByteBuffer out) {
@@ -236,6 +239,13 @@ final class EntryCodec {
         writeNumber(decisions.restored() ? 1 : 0, out);
         writeNumber(decisions.skipped().size(), out);
         decisions.skipped().forEach(index -> writeNumber(index, out));
+        if (!decisions.versions().isEmpty()) {
+            writeNumber(decisions.versions().size(), out);
+        }
+        decisions.versions().forEach((machine, version) -> {
+            writeText(machine, out);
+            writeNumber(version, out);
+        });
     }
 
     private static Decisions readDecisions(ByteBuffer in) {
@@ -249,7 +259,11 @@ final class EntryCodec {
         for (long left = readNumber(in); left > 0; left--) {
             skipped.add(readNumber(in));
         }
-        return new Decisions(quotaBytes, generation, restored, skipped);
+        SortedMap<String, Integer> versions = new TreeMap<>();
+        for (long left = in.hasRemaining() ? readNumber(in) : 0; left > 0; left--) {
+            versions.put(readText(in), (int) readNumber(in));
+        }
+        return new Decisions(quotaBytes, generation, restored, skipped, versions);
     }
 
     private static Configuration readConfiguration(ByteBuffer in) {

@@ -3,6 +3,7 @@ package io.balsa.protocol;
 import io.balsa.model.FormatLevel;
 import io.balsa.model.Sender;
 import io.balsa.protocol.reply.Digests;
+import io.balsa.protocol.reply.MachineVersion;
 import java.util.List;
 import java.util.Optional;
 import org.apache.pekko.annotation.InternalApi;
@@ -41,6 +42,7 @@ public record Hello(
      * @param poisonIndex the index of the command that its machine fails on; 0 for none
      * @param refillAfter if it wants the leader's state, the index that the snapshot must exceed; otherwise -1
      * @param skipped the commands that its committed configuration names as skipped
+     * @param versions of its state machines that have versions
      */
     public record Replica(
             long quotaBytes,
@@ -49,7 +51,8 @@ public record Hello(
             long appliedIndex,
             long poisonIndex,
             long refillAfter,
-            List<Long> skipped) {}
+            List<Long> skipped,
+            List<MachineVersion> versions) {}
 
     /**
      * Two {@link FormatLevel}s of a server.

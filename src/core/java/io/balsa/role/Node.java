@@ -4,6 +4,7 @@ import io.balsa.config.Settings;
 import io.balsa.journal.Journal;
 import io.balsa.journal.SnapshotReceiver;
 import io.balsa.machine.Applier;
+import io.balsa.machine.PlayableVersions;
 import io.balsa.machine.UnansweredQueries;
 import io.balsa.machine.Usage;
 import io.balsa.machine.snapshot.SnapshotWriter;
@@ -68,7 +69,8 @@ final class Node implements Observer.Inspection {
             ActorRef<SnapshotWriter.Command> writer,
             ActorRef<SnapshotReceiver.Take> receiver,
             UnansweredQueries queries,
-            Stopwatch stopwatch) {}
+            Stopwatch stopwatch,
+            PlayableVersions versions) {}
 
     Node(ActorContext<RaftMessage> context, Environment environment, Clock clock, Parts parts) {
         this.context = context;
@@ -87,7 +89,7 @@ final class Node implements Observer.Inspection {
         peers.openSeedLinks(
                 settings().membership().join() ? settings().bootstrap().members() : Collections.emptySortedMap());
         peers.applyConfiguration(log.configuration());
-        this.replica = new Replica(this, new ReplicaFiles(environment.disk()));
+        this.replica = new Replica(this, new ReplicaFiles(environment.disk()), parts.versions());
         this.admission = new PeerAdmission(this);
         this.stallDetector =
                 new StallDetector(clock.timing().heartbeat(), clock.timing().electionMax());

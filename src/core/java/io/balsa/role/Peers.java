@@ -1,6 +1,8 @@
 package io.balsa.role;
 
+import io.balsa.machine.PlayableVersions;
 import io.balsa.model.Configuration;
+import io.balsa.model.Decisions;
 import io.balsa.model.FormatLevel;
 import io.balsa.model.HostName;
 import io.balsa.model.NodeId;
@@ -184,6 +186,15 @@ final class Peers {
                 && link(peer)
                         .formats()
                         .filter(formats -> formats.newest() < formatLevel)
+                        .isPresent();
+    }
+
+    /** Whether the peer has said that its state machines cannot play these versions yet. */
+    boolean isBehind(NodeId peer, Decisions decisions) {
+        return knows(peer)
+                && link(peer)
+                        .replica()
+                        .filter(replica -> new PlayableVersions(replica.versions()).isBehind(decisions))
                         .isPresent();
     }
 

@@ -11,6 +11,7 @@ import io.balsa.model.TermRanges;
 import io.balsa.protocol.Local;
 import io.balsa.storage.SegmentedLog;
 import io.balsa.storage.Storage;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -111,6 +112,13 @@ final class RaftLog {
     /** The newest configuration at or before an index that is not compacted. */
     Configuration configurationAt(long index) {
         return configurations.floorEntry(index).getValue();
+    }
+
+    /** The configuration at an index that is not compacted, and all after it; without the configured first members. */
+    Collection<Configuration> configurationsFrom(long index) {
+        return configurations
+                .tailMap(Math.max(1, configurations.floorKey(index)))
+                .values();
     }
 
     /** The configuration before the newest one, if the newest is not committed and may still be truncated. */

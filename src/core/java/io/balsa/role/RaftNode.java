@@ -6,6 +6,7 @@ import io.balsa.journal.Journal;
 import io.balsa.journal.LogReader;
 import io.balsa.journal.SnapshotReceiver;
 import io.balsa.machine.Applier;
+import io.balsa.machine.PlayableVersions;
 import io.balsa.machine.UnansweredQueries;
 import io.balsa.machine.snapshot.SnapshotWriter;
 import io.balsa.measure.Stopwatch;
@@ -110,6 +111,7 @@ public final class RaftNode {
     private static Node.Parts parts(ActorContext<RaftMessage> context, Environment environment, Storage storage) {
         Settings settings = environment.settings();
         ActorRef<RaftMessage> self = context.getSelf();
+        PlayableVersions versions = PlayableVersions.of(environment.machine());
         Stopwatch stopwatch =
                 new Stopwatch(environment.nanos(), environment.view().measures());
         ActorRef<Journal.Command> journal = context.spawn(
@@ -129,7 +131,7 @@ public final class RaftNode {
         context.watch(applier);
         context.watch(largeMessageReceiver(context));
         return new Node.Parts(
-                storage, journal, archive.narrow(), applier, writer, archive.narrow(), queries, stopwatch);
+                storage, journal, archive.narrow(), applier, writer, archive.narrow(), queries, stopwatch, versions);
     }
 
     private static Applier.Parts applierParts(

@@ -1,7 +1,9 @@
 package io.balsa.role;
 
 import io.balsa.config.Settings;
+import io.balsa.machine.PlayableVersions;
 import io.balsa.model.Configuration;
+import io.balsa.model.Decisions;
 import io.balsa.model.FormatLevel;
 import io.balsa.model.NodeId;
 import io.balsa.model.Payload;
@@ -49,9 +51,17 @@ final class Reconfiguration {
         this.append = append;
     }
 
-    /** The first configuration of a new cluster. */
+    /**
+     * The first configuration of a new cluster. A state machine that cannot play version 1 needs the format level that
+     * names versions, whoever has been heard.
+     */
     Configuration firstConfiguration() {
-        return withQuota(node.settings().first().atFormatLevel(Math.max(FormatLevel.FIRST, agreedFormatLevel())));
+        Decisions first = node.replica().versions().atOldest(Decisions.NONE);
+        int lowest = first.versions().isEmpty() ? FormatLevel.FIRST : FormatLevel.FOURTH;
+        return withQuota(node.settings()
+                .first()
+                .atFormatLevel(Math.max(lowest, agreedFormatLevel()))
+                .with(first));
     }
 
     /**
@@ -95,6 +105,25 @@ final class Reconfiguration {
             advance(pending.get(), now);
         } else if (now.formatLevel() < node.formats().agreed() && agreedFormatLevel() > now.formatLevel()) {
             append(withQuota(now.atFormatLevel(agreedFormatLevel())));
+        } else if (node.replica().versions().isAheadOf(now.decisions())) {
+            raiseVersions(now);
+        }
+    }
+
+    /**
+     * Moves the state machines to the newest versions that all members can play. A silent member may be starting with
+     * other code than it has named, so the leader waits for it.
+     */
+    private void raiseVersions(Configuration now) {
+        if (now.formatLevel() < FormatLevel.FOURTH || agreedFormatLevel() < FormatLevel.FOURTH || isLeaving()) {
+            return;
+        }
+        List<PlayableVersions> others = node.peers().replicas().values().stream()
+                .map(other -> new PlayableVersions(other.versions()))
+                .toList();
+        Decisions next = node.replica().versions().sharedWith(others, now.decisions());
+        if (others.size() == now.members().size() - 1 && !next.equals(now.decisions())) {
+            append(now.with(next));
         }
     }
 
@@ -181,12 +210,13 @@ final class Reconfiguration {
                 .or(() -> tooOld(change).map(peer -> Refusal.NOT_CAUGHT_UP));
     }
 
-    /** A server that is to become a member or voter and cannot read the format that this cluster writes. */
+    /** A server that is to become a member or voter and cannot read or play what this cluster writes. */
     private Optional<NodeId> tooOld(MembershipChange change) {
         int level = node.reachedFormatLevel();
         return Stream.of(change.add().keySet(), change.promote(), change.renew())
                 .flatMap(Set::stream)
-                .filter(peer -> node.peers().isTooOld(peer, level))
+                .filter(peer -> node.peers().isTooOld(peer, level)
+                        || node.peers().isBehind(peer, node.configuration().decisions()))
                 .findFirst();
     }
 

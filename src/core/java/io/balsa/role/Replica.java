@@ -2,6 +2,7 @@ package io.balsa.role;
 
 import io.balsa.Consistency;
 import io.balsa.machine.Applier;
+import io.balsa.machine.PlayableVersions;
 import io.balsa.machine.Usage;
 import io.balsa.model.Decisions;
 import io.balsa.model.FormatLevel;
@@ -38,6 +39,7 @@ import org.slf4j.event.Level;
 final class Replica {
     private final Node node;
     private final ReplicaFiles files;
+    private final PlayableVersions versions;
     private final Differences differences = new Differences();
     private final Set<String> loggedAlarms = new TreeSet<>();
     private Local.Digested digested = new Local.Digested(Digests.NONE, 0);
@@ -48,10 +50,20 @@ final class Replica {
     /** The index of the last snapshot from a leader. Late findings about the state before it do not count. */
     private long replacedAt;
 
-    Replica(Node node, ReplicaFiles files) {
+    /** @throws io.balsa.storage.FolderRefusedException when the log has a version that the machines cannot play */
+    Replica(Node node, ReplicaFiles files, PlayableVersions versions) {
         this.node = node;
         this.files = files;
+        this.versions = versions;
         this.suspension = files.suspension();
+        node.log()
+                .configurationsFrom(node.logCompaction().last().index())
+                .forEach(next -> versions.require(next.decisions()));
+    }
+
+    /** The versions that this server's state machines can play. */
+    PlayableVersions versions() {
+        return versions;
     }
 
     /** Whether this server must answer no read, because its state is wrong or is being replaced. */
@@ -278,7 +290,8 @@ final class Replica {
                 node.appliedIndex(),
                 held.index(),
                 isRefilling() ? node.commitQueue().sentIndex() : -1,
-                committedDecisions().skipped());
+                committedDecisions().skipped(),
+                versions.playing(committedDecisions()));
     }
 
     /** What operators see. */
@@ -293,7 +306,8 @@ final class Replica {
                 differences.agreedIndex(),
                 held.index(),
                 isRefilling(),
-                alarms());
+                alarms(),
+                versions.playing(committedDecisions()));
     }
 
     private Decisions committedDecisions() {

@@ -188,7 +188,8 @@ public record ClusterView(
         String title = "cluster " + cluster + "  group " + group + "  term " + term + "  leader "
                 + leader.orElse("none") + "  quorum " + quorumWord() + " (" + quorumSize() + " of " + voters() + ")"
                 + "  format level " + formatLevel();
-        return Answer.of(json, title + usage(), table).followedBy(RaisedAlarm.table(RaisedAlarm.in(this)));
+        return Answer.of(json, title + usage(), table)
+                .followedBy(VersionTable.of(this) + RaisedAlarm.table(RaisedAlarm.in(this)));
     }
 
     /** Returns how much of its quota the state uses, for the title; nothing when there is no quota. */
@@ -263,6 +264,7 @@ public record ClusterView(
         fields.put("sessions", replica.map(Replica::sessions).orElse(null));
         fields.put("agreedIndex", replica.map(Replica::agreedIndex).orElse(null));
         fields.put("alarms", replica.map(Replica::alarms).orElse(List.of()));
+        fields.put("versions", replica.map(Replica::versions).orElse(List.of()));
     }
 
     private static Object[] cells(Node node) {

@@ -79,7 +79,8 @@ public record EntryLine(
                 + (decisions.quotaBytes() > 0 ? ", quota " + decisions.quotaBytes() + " bytes" : "")
                 + (decisions.generation() > 0 ? ", generation " + decisions.generation() : "")
                 + (decisions.restored() ? ", restored" : "")
-                + (skipped.isEmpty() ? "" : ", skips " + skipped);
+                + (skipped.isEmpty() ? "" : ", skips " + skipped)
+                + (decisions.versions().isEmpty() ? "" : ", versions " + decisions.versions());
     }
 
     /** Adds this entry to a table with the columns of a {@link LogListing}. */

@@ -50,9 +50,9 @@ final class AdminTest {
                         4,
                         Optional.of("n2"),
                         List.of(
-                                new Member("n1", address("n1"), true, OptionalLong.of(9), List.of()),
-                                new Member("n2", address("n2"), true, OptionalLong.of(9), List.of()),
-                                new Member("n3", address("n3"), false, OptionalLong.empty(), List.of()))));
+                                new Member("n1", address("n1"), true, OptionalLong.of(9), List.of(), List.of()),
+                                new Member("n2", address("n2"), true, OptionalLong.of(9), List.of(), List.of()),
+                                new Member("n3", address("n3"), false, OptionalLong.empty(), List.of(), List.of()))));
     }
 
     @Test

@@ -79,7 +79,7 @@ public final class ScriptedMembers implements ReplicaAdmin.Members {
     public static Replica digested(long index, long value, Alarm... alarms) {
         List<Digests.Part> parts =
                 List.of(new Digests.Part(Digests.MAIN, value, true), new Digests.Part(Digests.SESSIONS, 15, true));
-        return new Replica(2, 3 << 19, 8 << 20, 4, new Digests(index, parts), 5, 0, false, List.of(alarms));
+        return new Replica(2, 3 << 19, 8 << 20, 4, new Digests(index, parts), 5, 0, false, List.of(alarms), List.of());
     }
 
     public static Replica raising(Alarm... alarms) {
@@ -88,11 +88,11 @@ public final class ScriptedMembers implements ReplicaAdmin.Members {
 
     public static Replica heldAt(long index) {
         Alarm alarm = new Alarm(Alarm.POISON_COMMAND, true, "it fails on " + index, "skip it");
-        return new Replica(0, 0, 0, 0, Digests.NONE, 0, index, false, List.of(alarm));
+        return new Replica(0, 0, 0, 0, Digests.NONE, 0, index, false, List.of(alarm), List.of());
     }
 
     public static Replica refilling() {
-        return new Replica(0, 0, 0, 0, Digests.NONE, 0, 0, true, List.of(SUSPENDED));
+        return new Replica(0, 0, 0, 0, Digests.NONE, 0, 0, true, List.of(SUSPENDED), List.of());
     }
 
     /** Returns the status of a member that has committed index 20,000 and has a snapshot at 20. The leader is n1. */

@@ -8,6 +8,7 @@ import io.balsa.protocol.reply.AdminReply;
 import io.balsa.protocol.reply.Alarm;
 import io.balsa.protocol.reply.ClientReply;
 import io.balsa.protocol.reply.Digests;
+import io.balsa.protocol.reply.MachineVersion;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,7 +26,16 @@ final class SampleMessages {
 
     private static final Digests DIGESTS = new Digests(7, List.of(new Digests.Part("lock", Long.MIN_VALUE, true)));
     private static final AdminReply.Replica REPLICA = new AdminReply.Replica(
-            1, 2, 3, 4, DIGESTS, 5, 6, true, List.of(new Alarm(Alarm.QUOTA_WARNING, false, "what", "how")));
+            1,
+            2,
+            3,
+            4,
+            DIGESTS,
+            5,
+            6,
+            true,
+            List.of(new Alarm(Alarm.QUOTA_WARNING, false, "what", "how")),
+            List.of(new MachineVersion("bank", 2, 1, 3)));
 
     private final ActorTestKit kit;
 
@@ -101,7 +111,7 @@ final class SampleMessages {
     }
 
     private List<Object> replicas() {
-        Hello.Replica replica = new Hello.Replica(1L << 40, DIGESTS, true, 9, 10, -1, List.of());
+        Hello.Replica replica = new Hello.Replica(1L << 40, DIGESTS, true, 9, 10, -1, List.of(), List.of());
         return List.of(
                 new Hello(SENDER, 42, false, "h:1", 1, 0, Optional.empty(), Optional.of(replica)),
                 new AdminRequest.Verify(TARGET, 1, probe()),

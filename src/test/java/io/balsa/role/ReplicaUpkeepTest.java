@@ -105,7 +105,7 @@ final class ReplicaUpkeepTest {
     void snapshotsThatDifferAreOnlyAWarning() {
         List.of(N2, N3)
                 .forEach(peer -> server.announceReplica(
-                        peer, new Hello.Replica(32 * MIB, digests(2, false), false, 0, 0, -1, List.of())));
+                        peer, new Hello.Replica(32 * MIB, digests(2, false), false, 0, 0, -1, List.of(), List.of())));
 
         server.tell(new Local.Digested(digests(1, false), 0));
 
@@ -119,7 +119,7 @@ final class ReplicaUpkeepTest {
         assertThat(skip(2).reason()).contains("no member waits");
         server.tell(new Local.Held(2, "it has failed"));
         server.announceReplica(N2, held(2));
-        server.announceReplica(N3, new Hello.Replica(32 * MIB, Digests.NONE, false, 2, 0, -1, List.of()));
+        server.announceReplica(N3, new Hello.Replica(32 * MIB, Digests.NONE, false, 2, 0, -1, List.of(), List.of()));
         assertThat(skip(2).reason()).contains("n3] applied the command");
         server.tell(new Local.Held(9, "it has failed"));
         assertThat(skip(9).reason()).contains("only [n1] failed");
@@ -187,14 +187,14 @@ final class ReplicaUpkeepTest {
     }
 
     private static Hello.Replica withDigests(long value) {
-        return new Hello.Replica(32 * MIB, digests(value), false, 0, 0, -1, List.of());
+        return new Hello.Replica(32 * MIB, digests(value), false, 0, 0, -1, List.of(), List.of());
     }
 
     private static Hello.Replica withQuota(long bytes) {
-        return new Hello.Replica(bytes, Digests.NONE, false, 0, 0, -1, List.of());
+        return new Hello.Replica(bytes, Digests.NONE, false, 0, 0, -1, List.of(), List.of());
     }
 
     private static Hello.Replica held(long index) {
-        return new Hello.Replica(32 * MIB, Digests.NONE, false, index - 1, index, -1, List.of());
+        return new Hello.Replica(32 * MIB, Digests.NONE, false, index - 1, index, -1, List.of(), List.of());
     }
 }

@@ -51,6 +51,11 @@ public sealed interface AdminReply {
         public List<Alarm> alarms() {
             return replica.map(Replica::alarms).orElse(List.of());
         }
+
+        /** The versions of this server's state machines, for those that have versions. */
+        public List<MachineVersion> versions() {
+            return replica.map(Replica::versions).orElse(List.of());
+        }
     }
 
     /**
@@ -65,6 +70,7 @@ public sealed interface AdminReply {
      *     since its start
      * @param poisonIndex the index of the command that its machine fails on; 0 for none
      * @param refilling whether it waits for the leader's state
+     * @param versions of its state machines that have versions
      */
     record Replica(
             long generation,
@@ -75,7 +81,8 @@ public sealed interface AdminReply {
             long agreedIndex,
             long poisonIndex,
             boolean refilling,
-            List<Alarm> alarms) {}
+            List<Alarm> alarms,
+            List<MachineVersion> versions) {}
 
     /**
      * The result of a {@link io.balsa.protocol.AdminRequest.Verify}, {@link io.balsa.protocol.AdminRequest.Skip} or

@@ -61,7 +61,7 @@ final class ComparisonTest {
 
     @Test
     void suspendedMembersAndLearnersMakeNoMajority() {
-        Hello.Replica suspended = new Hello.Replica(0, exact(2, 5), true, 0, 0, -1, List.of());
+        Hello.Replica suspended = new Hello.Replica(0, exact(2, 5), true, 0, 0, -1, List.of(), List.of());
         Configuration withLearner = new Configuration(THREE.members(), new TreeSet<>(Set.of(N1, N2)), new TreeSet<>());
 
         assertThat(new Comparison(exact(1, 5), Map.of(N2, replica(exact(2, 5)), N3, suspended))
@@ -119,7 +119,7 @@ final class ComparisonTest {
     }
 
     private static Hello.Replica replica(Digests digests) {
-        return new Hello.Replica(0, digests, false, 0, 0, -1, List.of());
+        return new Hello.Replica(0, digests, false, 0, 0, -1, List.of(), List.of());
     }
 
     private static Digests exact(long a, long b) {

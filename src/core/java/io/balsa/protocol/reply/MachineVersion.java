@@ -1,0 +1,14 @@
+package io.balsa.protocol.reply;
+
+import io.balsa.LowLevel;
+
+/**
+ * The versions of one state machine on one node.
+ *
+ * @param machine its name, or {@link Digests#MAIN}
+ * @param played the version of the cluster, as far as the node knows it
+ * @param oldest the oldest version that the node's code can play
+ * @param newest the newest one
+ */
+@LowLevel
+public record MachineVersion(String machine, int played, int oldest, int newest) {}
