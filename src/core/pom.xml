@@ -106,6 +106,7 @@
             <sourceFileInclude>io/balsa/coordination/SharedSemaphore.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/coordination/TakenException.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/coordination/Transaction.java</sourceFileInclude>
+            <sourceFileInclude>io/balsa/coordination/TypedMap.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/coordination/Watch.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/coordination/shedlock/BalsaLockProvider.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/kv/KeyValueMachine.java</sourceFileInclude>
@@ -125,6 +126,7 @@
             <sourceFileInclude>io/balsa/machine/SessionMachine.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/machine/Sized.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/machine/StateMachine.java</sourceFileInclude>
+            <sourceFileInclude>io/balsa/machine/Versioned.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/machine/Watchable.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/model/Configuration.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/model/Decisions.java</sourceFileInclude>
@@ -143,6 +145,7 @@
             <sourceFileInclude>io/balsa/protocol/reply/AdminReply.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/protocol/reply/Alarm.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/protocol/reply/Digests.java</sourceFileInclude>
+            <sourceFileInclude>io/balsa/protocol/reply/MachineVersion.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/protocol/reply/ClientReply.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/role/Environment.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/role/NodeView.java</sourceFileInclude>
@@ -150,6 +153,14 @@
             <sourceFileInclude>io/balsa/trace/RaftEvent.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/transport/LinkLogFilter.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/transport/SystemLogger.java</sourceFileInclude>
+            <sourceFileInclude>io/balsa/typed/Codec.java</sourceFileInclude>
+            <sourceFileInclude>io/balsa/typed/Codecs.java</sourceFileInclude>
+            <sourceFileInclude>io/balsa/typed/Command.java</sourceFileInclude>
+            <sourceFileInclude>io/balsa/typed/Effect.java</sourceFileInclude>
+            <sourceFileInclude>io/balsa/typed/Handlers.java</sourceFileInclude>
+            <sourceFileInclude>io/balsa/typed/Query.java</sourceFileInclude>
+            <sourceFileInclude>io/balsa/typed/TypedClient.java</sourceFileInclude>
+            <sourceFileInclude>io/balsa/typed/TypedMachine.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/client/delivery/package-info.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/client/package-info.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/config/host/package-info.java</sourceFileInclude>
@@ -167,6 +178,7 @@
             <sourceFileInclude>io/balsa/role/package-info.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/trace/package-info.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/transport/package-info.java</sourceFileInclude>
+            <sourceFileInclude>io/balsa/typed/package-info.java</sourceFileInclude>
           </sourceFileIncludes>
         </configuration>
       </plugin>

@@ -3,6 +3,8 @@ package io.balsa.coordination;
 import io.balsa.kv.KvCommand;
 import io.balsa.kv.KvQuery;
 import io.balsa.kv.KvReply;
+import io.balsa.typed.Codec;
+import io.balsa.typed.Codecs;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
@@ -11,6 +13,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** A map of texts for the whole cluster. Reads see every write that was confirmed before them. */
 public final class SharedMap {
@@ -29,6 +32,20 @@ public final class SharedMap {
     SharedMap(KeyClient keys, String prefix) {
         this.keys = keys;
         this.prefix = prefix;
+    }
+
+    /**
+     * Returns this map for values of a type, which are stored as JSON.
+     *
+     * @throws IllegalArgumentException when {@link Codecs#jackson()} cannot handle the type
+     */
+    public <V> TypedMap<V> as(Class<V> type) {
+        return as(Codecs.jackson().<V>of(type, Codecs.Use.VALUE));
+    }
+
+    /** Returns this map for the values of a codec, which must write text in UTF-8. */
+    public <V> TypedMap<V> as(Codec<V> codec) {
+        return new TypedMap<>(this, Objects.requireNonNull(codec, "codec"));
     }
 
     /** Returns a value, or empty when the key has none. */
@@ -203,6 +220,16 @@ public final class SharedMap {
         return keys.submit(
                         new KvCommand.CompareAndSet(bytes(key), expected.map(KeyClient::bytes), KeyClient.bytes(value)))
                 .map(KvReply::isOk);
+    }
+
+    /** Reads a value, and replaces it if it passes the test and has not changed since. */
+    Operation<Boolean> replacingIf(String key, Predicate<String> test, String value) {
+        Operation<Optional<String>> getting = getting(key);
+        byte[] written = KeyClient.bytes(value);
+        return getting.thenWrite(found -> found.filter(test).isEmpty()
+                ? CompletableFuture.completedFuture(false)
+                : keys.send(new KvCommand.CompareAndSet(bytes(key), found.map(KeyClient::bytes), written))
+                        .thenApply(KvReply::isOk));
     }
 
     private Operation<Boolean> removing(String key) {

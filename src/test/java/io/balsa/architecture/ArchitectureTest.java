@@ -78,7 +78,8 @@ final class ArchitectureTest {
             Map.entry("lock", List.of("machine")),
             Map.entry("warmup", List.of("client", "config", "kv", "protocol", "role", "storage", "trace")),
             Map.entry("node", List.of("config", "protocol", "role", "warmup")),
-            Map.entry("coordination", List.of("client", "kv", "lock", "machine")),
+            Map.entry("typed", List.of("client", "machine")),
+            Map.entry("coordination", List.of("client", "kv", "lock", "machine", "typed")),
             Map.entry("show", List.of("client", "config", "kv", "lock", "protocol")),
             Map.entry(
                     "cli",

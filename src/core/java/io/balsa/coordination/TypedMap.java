@@ -1,0 +1,172 @@
+package io.balsa.coordination;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.balsa.typed.Codec;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+
+/**
+ * A {@link SharedMap} whose values are records of the program; see {@link SharedMap#as(Class)}. Each method does what
+ * the one of its name does there.
+ *
+ * <p>A read fails with an {@link IllegalStateException} that names the key when a stored text is no such value. A watch
+ * logs that exception in place of the change.
+ *
+ * @param <V> the type of the values
+ */
+public final class TypedMap<V> {
+    private final SharedMap texts;
+    private final Codec<V> codec;
+
+    /** A {@link SharedMap.Change} with a typed value. */
+    public record Change<V>(String key, Optional<V> value, long index) {}
+
+    TypedMap(SharedMap texts, Codec<V> codec) {
+        this.texts = texts;
+        this.codec = codec;
+    }
+
+    public Optional<V> get(String key) {
+        return decode(key, texts.get(key));
+    }
+
+    public CompletionStage<Optional<V>> getAsync(String key) {
+        return texts.getAsync(key).thenApply(text -> decode(key, text));
+    }
+
+    public Map<String, V> entries() {
+        return decode(texts.entries());
+    }
+
+    public CompletionStage<Map<String, V>> entriesAsync() {
+        return texts.entriesAsync().thenApply(this::decode);
+    }
+
+    public void put(String key, V value) {
+        texts.put(key, encode(value));
+    }
+
+    public CompletionStage<Void> putAsync(String key, V value) {
+        return texts.putAsync(key, encode(value));
+    }
+
+    public void put(String key, V value, Duration timeToLive) {
+        texts.put(key, encode(value), timeToLive);
+    }
+
+    public CompletionStage<Void> putAsync(String key, V value, Duration timeToLive) {
+        return texts.putAsync(key, encode(value), timeToLive);
+    }
+
+    public void putWhileAlive(String key, V value) {
+        texts.putWhileAlive(key, encode(value));
+    }
+
+    public CompletionStage<Void> putWhileAliveAsync(String key, V value) {
+        return texts.putWhileAliveAsync(key, encode(value));
+    }
+
+    public Registration register(String key, V value) {
+        return texts.register(key, encode(value));
+    }
+
+    public CompletionStage<Registration> registerAsync(String key, V value) {
+        return texts.registerAsync(key, encode(value));
+    }
+
+    public boolean putIfAbsent(String key, V value) {
+        return texts.putIfAbsent(key, encode(value));
+    }
+
+    public CompletionStage<Boolean> putIfAbsentAsync(String key, V value) {
+        return texts.putIfAbsentAsync(key, encode(value));
+    }
+
+    /**
+     * Replaces a value if it is as expected. It reads the stored text first, because another program may have written
+     * the same value with other blanks or more fields.
+     */
+    public boolean replace(String key, V expected, V value) {
+        return replacing(key, expected, value).await();
+    }
+
+    public CompletionStage<Boolean> replaceAsync(String key, V expected, V value) {
+        return replacing(key, expected, value).start();
+    }
+
+    public boolean remove(String key) {
+        return texts.remove(key);
+    }
+
+    public CompletionStage<Boolean> removeAsync(String key) {
+        return texts.removeAsync(key);
+    }
+
+    public Watch watch(String key, Consumer<Change<V>> listener) {
+        return texts.watch(key, decoding(listener));
+    }
+
+    public CompletionStage<Watch> watchAsync(String key, Consumer<Change<V>> listener) {
+        return texts.watchAsync(key, decoding(listener));
+    }
+
+    public Watch watchAll(Consumer<Change<V>> listener) {
+        return texts.watchAll(decoding(listener));
+    }
+
+    public CompletionStage<Watch> watchAllAsync(Consumer<Change<V>> listener) {
+        return texts.watchAllAsync(decoding(listener));
+    }
+
+    private Operation<Boolean> replacing(String key, V expected, V value) {
+        String wanted = encode(expected);
+        return texts.replacingIf(key, found -> encode(decode(key, found)).equals(wanted), encode(value));
+    }
+
+    private Consumer<SharedMap.Change> decoding(Consumer<Change<V>> listener) {
+        Objects.requireNonNull(listener, "listener");
+        return change ->
+                listener.accept(new Change<>(change.key(), decode(change.key(), change.value()), change.index()));
+    }
+
+    private String encode(V value) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        try {
+            codec.write(Objects.requireNonNull(value, "value"), out);
+            return UTF_8.newDecoder().decode(ByteBuffer.wrap(out.toByteArray())).toString();
+        } catch (IOException e) {
+            throw new IllegalArgumentException(
+                    "cannot write a " + value.getClass().getName() + " as text in UTF-8", e);
+        }
+    }
+
+    private Map<String, V> decode(Map<String, String> entries) {
+        Map<String, V> values = new TreeMap<>();
+        entries.forEach((key, text) -> values.put(key, decode(key, text)));
+        return values;
+    }
+
+    private Optional<V> decode(String key, Optional<String> text) {
+        return text.map(present -> decode(key, present));
+    }
+
+    private V decode(String key, String text) {
+        try {
+            return Optional.ofNullable(codec.read(new ByteArrayInputStream(KeyClient.bytes(text))))
+                    .orElseThrow(() -> new IOException("it is null"));
+        } catch (IOException e) {
+            throw new IllegalStateException(
+                    "the value of the key \"" + key + "\" is not of this map's type: replace it, or remove it", e);
+        }
+    }
+}

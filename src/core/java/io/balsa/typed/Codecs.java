@@ -1,0 +1,45 @@
+package io.balsa.typed;
+
+import com.fasterxml.jackson.databind.Module;
+import io.balsa.LowLevel;
+import java.lang.reflect.Type;
+import java.util.List;
+
+/** Gives the {@link Codec} of each type. A machine and its clients must use the same kind. */
+@LowLevel
+public interface Codecs {
+
+    /** What the values are for, which decides how strictly they are read. */
+    enum Use {
+        /** A command or query. An unknown field is an error, and so is a null, which a handler would fail on. */
+        REQUEST,
+        /** A state. An unknown or missing field is an error, because other code has written it. */
+        STATE,
+        /** A reply, or a value in a map. Unknown fields are left out, because a newer program may have added them. */
+        VALUE
+    }
+
+    /**
+     * Returns the codec of a type. A client calls this for each request, so keep what is costly to make.
+     *
+     * @param type that of {@code T}: a class, or a parameterized type
+     * @throws IllegalArgumentException when its values could not be written, or not be read back
+     */
+    <T> Codec<T> of(Type type, Use use);
+
+    /**
+     * Returns the default codecs, which write JSON with sorted fields, maps and sets.
+     *
+     * <p>They know records, sealed interfaces of records, enums, texts, numbers, arrays, {@code UUID}, {@code Optional},
+     * the types of {@code java.time}, and {@code List}, {@code Set} and {@code Map} of all these. The collections that
+     * they read are unmodifiable. Jackson's annotations work, except those that put names of classes into the JSON.
+     */
+    static Codecs jackson() {
+        return JacksonCodecs.DEFAULT;
+    }
+
+    /** Returns such codecs that also know the types of these modules. Keep the result: it is costly to make. */
+    static Codecs jackson(Module... modules) {
+        return new JacksonCodecs(List.of(modules));
+    }
+}

@@ -1,0 +1,125 @@
+package io.balsa.typed;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.lang.reflect.Type;
+import java.util.Arrays;
+import java.util.Optional;
+
+/**
+ * The bytes of one kind of command or query, and of its reply; see the package's description.
+ *
+ * @param replies empty when the reply is {@link Void}
+ */
+record RequestFormat<Q, R>(String name, Codec<Q> requests, Optional<Codec<R>> replies) {
+    private static final int LONGEST_NAME = 255;
+    private static final byte BLANK = ' ';
+    private static final byte REPLY = '+';
+    private static final byte REFUSAL = '-';
+
+    private static final ClassValue<Type> REPLY_TYPES = new ClassValue<>() {
+        @Override
+        protected Type computeValue(Class<?> type) {
+            boolean isCommand = Command.class.isAssignableFrom(type);
+            if (!type.isRecord() || (isCommand && Query.class.isAssignableFrom(type))) {
+                throw new IllegalArgumentException(
+                        type.getName() + " must be a record that implements either Command or Query");
+            }
+            return TypeArguments.of(type, isCommand ? Command.class : Query.class);
+        }
+    };
+
+    /** @throws IllegalArgumentException when the class is no request, or the codecs cannot handle it */
+    static <Q, R> RequestFormat<Q, R> of(Class<?> type, Codecs codecs) {
+        Type reply = REPLY_TYPES.get(type);
+        return new RequestFormat<>(
+                type.getSimpleName(),
+                codecs.of(type, Codecs.Use.REQUEST),
+                reply == Void.class ? Optional.empty() : Optional.of(codecs.of(reply, Codecs.Use.VALUE)));
+    }
+
+    /** Returns the name at the beginning of a request; an empty text when there is none. */
+    static String nameIn(byte[] request) {
+        return new String(request, 0, Math.max(0, blankIn(request)), UTF_8);
+    }
+
+    private static int blankIn(byte[] request) {
+        for (int at = 0; at < Math.min(request.length, LONGEST_NAME + 1); at++) {
+            if (request[at] == BLANK) {
+                return at;
+            }
+        }
+        return -1;
+    }
+
+    /**
+     * Returns the reply to a request that cannot be read. Sessions keep it, so it must be the same in all code that
+     * plays this version. That is why it has no message of a codec.
+     */
+    static byte[] refusal(int version) {
+        return ((char) REFUSAL + (version + " is the version of the state machine, and it cannot read this request"))
+                .getBytes(UTF_8);
+    }
+
+    /** Returns the version that has refused a request; empty for any other reply. */
+    static Optional<String> refusedBy(byte[] reply) {
+        int blank = blankIn(reply);
+        if (blank < 2 || reply[0] != REFUSAL) {
+            return Optional.empty();
+        }
+        String version = new String(reply, 1, blank - 1, UTF_8);
+        return Optional.of(version)
+                .filter(digits ->
+                        digits.matches("[0-9]{1,9}") && Arrays.equals(reply, refusal(Integer.parseInt(digits))));
+    }
+
+    byte[] encode(Q request) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream(128);
+        out.writeBytes(name.getBytes(UTF_8));
+        out.write(BLANK);
+        return write(requests, request, out);
+    }
+
+    /** @throws IOException when the bytes are no such request, or its constructor rejects them */
+    Q decode(byte[] request) throws IOException {
+        Q decoded = read(requests, request, blankIn(request) + 1);
+        if (decoded == null) {
+            throw new IOException("the request is null");
+        }
+        return decoded;
+    }
+
+    byte[] encodeReply(R reply) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        out.write(REPLY);
+        return replies.isPresent() ? write(replies.get(), reply, out) : out.toByteArray();
+    }
+
+    R decodeReply(byte[] reply) throws IOException {
+        if (reply.length == 0 || reply[0] != REPLY) {
+            throw new IOException("it is not the reply of a TypedMachine");
+        }
+        return replies.isPresent() ? read(replies.get(), reply, 1) : null;
+    }
+
+    private static <T> byte[] write(Codec<T> codec, T value, ByteArrayOutputStream out) {
+        try {
+            codec.write(value, out);
+        } catch (IOException e) {
+            throw new IllegalArgumentException(
+                    "cannot encode a " + value.getClass().getName(), e);
+        }
+        return out.toByteArray();
+    }
+
+    private static <T> T read(Codec<T> codec, byte[] bytes, int from) throws IOException {
+        try {
+            return codec.read(new ByteArrayInputStream(bytes, from, bytes.length - from));
+        } catch (RuntimeException | AssertionError | StackOverflowError e) {
+            throw new IOException(e);
+        }
+    }
+}

@@ -1,0 +1,256 @@
+package io.balsa.typed;
+
+import io.balsa.LowLevel;
+import io.balsa.machine.CanonicalSnapshot;
+import io.balsa.machine.Freezable;
+import io.balsa.machine.SessionMachine;
+import io.balsa.machine.Versioned;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * A state machine of records. Extend it, give an {@link #emptyState} and the {@link #handlers}, and start a node with
+ * it. Programs ask it through a {@link TypedClient}.
+ *
+ * <p>The state is immutable, and all that the machine remembers is in it. So snapshots are written while commands go
+ * on, and the members compare their replicas exactly. A snapshot keeps no order of a map or set: keep an order in a
+ * list.
+ *
+ * <p>A class is one version of a machine. Once a cluster has run it, leave its records and handlers as they are, and
+ * write the next version as another class; see {@link Handlers#after}. A request that the played version cannot read is
+ * refused, and changes nothing.
+ *
+ * @param <S> the type of the state: a record, or a sealed interface of records
+ */
+public abstract class TypedMachine<S> implements SessionMachine, Versioned, Freezable, CanonicalSnapshot {
+    private static final Origin OF_A_QUERY = new Origin(0, 0, 0);
+
+    /** Made at the first use, because the fields of a subclass are not set in this class's constructor. */
+    private volatile Definition<S> definition;
+
+    /** Null while an earlier version is played. */
+    private volatile S state;
+
+    private record Definition<S>(Handlers<S> handlers, Codecs codecs, Codec<S> states, S empty) {}
+
+    protected TypedMachine() {}
+
+    /** Returns the state of a new cluster. */
+    protected abstract S emptyState();
+
+    /** Returns the handlers of all commands and queries. Begin with {@link #newHandlers}. It is called once. */
+    protected abstract Handlers<S> handlers();
+
+    /** Returns what turns the records into bytes: JSON by Jackson, unless this is overridden. */
+    protected Codecs codecs() {
+        return Codecs.jackson();
+    }
+
+    /** Returns handlers of version 1 that know no request yet. */
+    protected final Handlers<S> newHandlers() {
+        return new Handlers<>(codecs());
+    }
+
+    /**
+     * Returns the state of this replica, to any thread. It may lack commands that were acknowledged; a {@link Query}
+     * never does. While an earlier version is played, each call migrates the state of that version.
+     */
+    public final S state() {
+        Optional<Handlers.Predecessor<?, S>> predecessor = defined().handlers().predecessor();
+        S own = state;
+        if (own != null) {
+            return own;
+        }
+        S migrated = predecessor.orElseThrow().migrated();
+        return Objects.requireNonNullElse(state, migrated); // the upgrade may have emptied the predecessor meanwhile
+    }
+
+    /** Returns the bytes of a command, as a client sends them. */
+    @LowLevel
+    public final byte[] encode(Command<?> command) {
+        return RequestFormat.of(command.getClass(), defined().codecs()).encode(command);
+    }
+
+    /** Returns the bytes of a query, as a client sends them. */
+    @LowLevel
+    public final byte[] encode(Query<?> query) {
+        return RequestFormat.of(query.getClass(), defined().codecs()).encode(query);
+    }
+
+    /**
+     * Returns a command of the log as the newest version that can read it has it; empty when none can. The log also has
+     * the commands that were refused.
+     */
+    @LowLevel
+    public final Optional<Command<?>> decode(byte[] command) {
+        Handlers<S> handlers = defined().handlers();
+        return handlers.find(command, Command.class)
+                .flatMap(known -> known.decode(command))
+                .<Command<?>>map(decoded -> (Command<?>) decoded)
+                .or(() -> handlers.predecessor()
+                        .flatMap(before -> before.machine().decode(command)));
+    }
+
+    @Override
+    public final byte[] apply(Origin origin, byte[] command) {
+        if (playsEarlier()) {
+            return previous().apply(origin, command);
+        }
+        Effect<? extends S, byte[]> effect = handle(command, Command.class, origin);
+        effect.nextState().ifPresent(next -> state = next);
+        return effect.replied();
+    }
+
+    @Override
+    public final byte[] query(byte[] query) {
+        return playsEarlier()
+                ? previous().query(query)
+                : handle(query, Query.class, OF_A_QUERY).replied();
+    }
+
+    private Effect<? extends S, byte[]> handle(byte[] request, Class<?> kind, Origin origin) {
+        return definition
+                .handlers()
+                .find(request, kind)
+                .<Effect<? extends S, byte[]>>flatMap(known -> known.handle(state, request, origin))
+                .orElseGet(() -> Effect.reply(RequestFormat.refusal(newestVersion())));
+    }
+
+    @Override
+    public final void snapshot(OutputStream out) throws IOException {
+        if (playsEarlier()) {
+            previous().snapshot(out);
+        } else {
+            definition.states().write(state, out);
+        }
+    }
+
+    @Override
+    public final Consumer<OutputStream> freeze() {
+        if (playsEarlier()) {
+            return previous().freeze();
+        }
+        S frozen = state;
+        return out -> {
+            try {
+                definition.states().write(frozen, out);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        };
+    }
+
+    @Override
+    public final void restore(int version, InputStream in) throws IOException {
+        if (version < oldestVersion() || version > newestVersion()) {
+            throw new IOException(getClass().getName() + " cannot play version " + version);
+        }
+        if (version < newestVersion()) {
+            previous().restore(version, in);
+            state = null;
+            return;
+        }
+        try {
+            begin(definition.states().read(in));
+        } catch (IOException e) {
+            throw new IOException(
+                    getClass().getName() + " cannot read this snapshot of version " + version
+                            + ". If its state has changed, bring the old class back, and make the change a new version",
+                    e);
+        }
+    }
+
+    @Override
+    public final int oldestVersion() {
+        return defined().handlers().predecessor().isPresent() ? previous().oldestVersion() : newestVersion();
+    }
+
+    @Override
+    public final int newestVersion() {
+        return defined().handlers().number();
+    }
+
+    @Override
+    public final void upgrade(int version) {
+        if (version < newestVersion()) {
+            previous().upgrade(version);
+        } else {
+            begin(state());
+        }
+    }
+
+    /** Plays the own version from this state on, and frees the states of the earlier ones. */
+    private void begin(S first) {
+        state = Objects.requireNonNull(first, "state");
+        definition.handlers().predecessor().ifPresent(before -> before.machine().clear());
+    }
+
+    private void clear() {
+        begin(definition.empty());
+    }
+
+    /** A typed machine holds nothing for a session. */
+    @Override
+    public final void sessionEnded(Origin origin) {}
+
+    @Override
+    public final boolean isHolder(long session) {
+        return false;
+    }
+
+    @Override
+    public final long nextExpiry() {
+        return NEVER;
+    }
+
+    @Override
+    public final void expire(Origin origin) {}
+
+    private boolean playsEarlier() {
+        return defined().handlers().predecessor().isPresent() && state == null;
+    }
+
+    private TypedMachine<?> previous() {
+        return definition.handlers().predecessor().orElseThrow().machine();
+    }
+
+    private Definition<S> defined() {
+        Definition<S> known = definition;
+        return known != null ? known : define();
+    }
+
+    private synchronized Definition<S> define() {
+        if (definition == null) {
+            Handlers<S> handlers = handlers();
+            handlers.requireComplete();
+            Codecs codecs = codecs();
+            Codec<S> states = codecs.of(TypeArguments.of(getClass(), TypedMachine.class), Codecs.Use.STATE);
+            S empty = restored(Objects.requireNonNull(emptyState(), "the empty state"), states);
+            state = handlers.predecessor().isPresent() ? null : empty;
+            definition = new Definition<>(handlers, codecs, states, empty);
+        }
+        return definition;
+    }
+
+    /**
+     * Returns the state as a node would have it after a restart. So a state that cannot be read back, or a handler that
+     * changes its collections, fails on the first day.
+     */
+    private S restored(S original, Codec<S> states) {
+        try {
+            ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
+            states.write(original, snapshot);
+            return states.read(new ByteArrayInputStream(snapshot.toByteArray()));
+        } catch (IOException e) {
+            throw new IllegalArgumentException(
+                    "the empty state of " + getClass().getName() + " cannot be written and read back", e);
+        }
+    }
+}

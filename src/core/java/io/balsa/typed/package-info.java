@@ -1,0 +1,19 @@
+/**
+ * State machines whose commands, queries, replies and state are records of the program. It is a layer over {@link
+ * io.balsa.machine.StateMachine}: the log, the sessions and the snapshots see only bytes.
+ *
+ * <p>A program extends {@link io.balsa.typed.TypedMachine}, names its {@link io.balsa.typed.Handlers}, and asks through
+ * a {@link io.balsa.typed.TypedClient}. {@link io.balsa.typed.Codecs} turn the records into bytes. These bytes are in
+ * logs and snapshots, so they must not change:
+ *
+ * <pre>
+ * command, query   the simple name of its record, a blank, and the record:  Transfer {"amount":5,"from":"a","to":"b"}
+ * reply            "+" and the reply, or "+" alone for Void:                +true
+ * refusal          "-", the version that is played, a blank, and a fixed text
+ * snapshot         the state
+ * </pre>
+ *
+ * <p>A name only chooses among the records that the machine has handlers for. No class is loaded by a name in the
+ * bytes.
+ */
+package io.balsa.typed;
