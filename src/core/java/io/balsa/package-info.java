@@ -4,15 +4,15 @@
  * <p>Programs begin with {@link io.balsa.client.BalsaClient}: {@code submit}, {@code read}, {@code subscribe}, {@code
  * admin()} and {@code machine(name)}. Three classes implement it: {@link io.balsa.Raft} (a node in the program's
  * process), {@code client.Connection} (a cluster elsewhere) and {@code client.MachineClient} (one named machine). A
- * state machine implements {@code machine.StateMachine}; locks, elections and shared values are in {@code
- * coordination.Coordination}.
+ * state machine extends {@code typed.TypedMachine} or implements {@code machine.StateMachine}; locks, elections and
+ * shared values are in {@code coordination.Coordination}.
  *
  * <p>The sources have five modules. Packages are below {@code io.balsa}:
  *
  * <pre>
  * src/core      consensus, log, host of the state machine, client, and {@link io.balsa.Raft}; packages model, protocol,
  *               role, journal, storage, machine, client, config, tls, transport, threads, trace, measure, warmup,
- *               node; and the state machines kv and lock, with their client coordination
+ *               node; typed (machines of records); and the machines kv and lock, with their client coordination
  * src/server    the programs: command line (cli), HTTP, metrics and dashboard (http), node process (launcher), and what
  *               the command line and HTTP both show (show)
  * src/pekko     for Pekko applications (pekko): the extension, Pekko's Lease, streams, and examples
@@ -99,6 +99,9 @@
  *                                               config.HeapDefaults
  *   replicas are compared, one is suspended     role.replica has the overview; machine.Digester, role.Replica
  *   a state machine throws an exception         machine.PoisonCommands; role.ReplicaUpkeep#skip
+ *   a state machine gets its next version       role.Reconfiguration#raiseVersions decides, machine.VersionChanges
+ *                                               applies it, machine.PlayableVersions refuses other code
+ *   a record becomes a command or a snapshot    typed.RequestFormat, typed.json.Mappers
  *   a command finds its named machine           machine.NamedMachines, model.MachineAddress
  *   a subscriber gets entries                   client.LogSubscription; client.ClientSubscriptions chooses a server,
  *                                               where machine.Subscriptions sends them

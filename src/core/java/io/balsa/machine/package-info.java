@@ -11,6 +11,7 @@
  *   <li>{@code PendingReplies} and {@code QueriesAwaitingApply} hold the clients that wait for an entry or a read
  *       index, and {@code QueriesAwaitingChange} those that wait for a change of the state.
  *   <li>{@code MachineSnapshots} takes and restores snapshots (§7), {@link io.balsa.machine.snapshot} decides when.
+ *   <li>{@code VersionChanges} keeps each {@link io.balsa.machine.Versioned} machine at the version of the log.
  *   <li>{@code Digester} hashes the state, so that replicas can be compared.
  *   <li>{@code Subscriptions} sends applied entries to subscribers.
  * </ul>

@@ -35,7 +35,7 @@ final class FrontDoorTest {
 
         assertThat(door(balsa).filter(JavaClass::isTopLevelClass))
                 .as("mark a new public class @LowLevel, or add it to embedding.md and overview.html")
-                .hasSizeLessThan(30)
+                .hasSizeLessThan(36)
                 .allMatch(type -> overview.contains("{@link " + type.getName() + "}"))
                 .extracting(JavaClass::getSimpleName)
                 .containsExactlyInAnyOrderElementsOf(taught);

@@ -19,6 +19,7 @@ import picocli.CommandLine.Command;
             Loads.Open.class,
             Failovers.Election.class,
             Failovers.Handover.class,
+            Banks.class,
             Recovery.class,
             Idle.class
         },

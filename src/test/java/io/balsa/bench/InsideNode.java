@@ -19,10 +19,13 @@ import java.util.stream.Stream;
 
 /**
  * A node that embeds {@link Raft} and sends commands from within its own process. It reads orders from standard input,
- * one on each line: {@code FILE load SPEC} or {@code FILE probe}. The result goes to FILE. The node ends when its input
- * ends.
+ * one on each line: {@code FILE load SPEC}, {@code FILE BANK SPEC} or {@code FILE probe}.
+ * The result goes to FILE. The node ends when its input ends.
  */
 final class InsideNode {
+    /** The system property that adds the {@link Banks}. */
+    static final String WITH_BANKS = "bench.banks";
+
     private final Raft raft;
 
     private InsideNode(Raft raft) {
@@ -49,7 +52,8 @@ final class InsideNode {
 
     public static void main(String... args) throws IOException {
         Config config = ConfigFactory.parseFile(Path.of(args[0]).toFile());
-        try (Raft raft = Raft.start(config, new NoState())) {
+        try (Raft raft =
+                Raft.start(config, Boolean.getBoolean(WITH_BANKS) ? Banks.beside(new NoState()) : new NoState())) {
             InsideNode node = new InsideNode(raft);
             BufferedReader orders = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
             orders.lines().forEach(node::carryOut);
@@ -59,7 +63,12 @@ final class InsideNode {
 
     private void carryOut(String line) {
         String[] words = line.split(" ", 3);
-        String answer = words[1].equals("load") ? load(LoadSpec.parse(words[2])) : probe();
+        String answer =
+                switch (words[1]) {
+                    case "load" -> load(LoadSpec.parse(words[2]));
+                    case "probe" -> probe();
+                    default -> InsideSource.encode(() -> Banks.run(raft, words[1], LoadSpec.parse(words[2])));
+                };
         Path file = Path.of(words[0]);
         Path draft = Path.of(words[0] + ".draft");
         try {

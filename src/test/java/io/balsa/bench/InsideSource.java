@@ -42,8 +42,13 @@ final class InsideSource implements LoadSource {
 
     @Override
     public Outcome run(LoadSpec loadSpec) throws IOException, LocalFailure {
+        return run("load", loadSpec);
+    }
+
+    /** @param order {@code load}, or the name of one of the {@link Banks} */
+    Outcome run(String order, LoadSpec loadSpec) throws IOException, LocalFailure {
         Path answer = folder.resolve("answer-" + ++orders);
-        sendOrder(leader, answer + " load " + loadSpec.line());
+        sendOrder(leader, answer + " " + order + " " + loadSpec.line());
         await(List.of(answer), List.of(leader), loadSpec.duration());
         return decode(Files.readString(answer));
     }

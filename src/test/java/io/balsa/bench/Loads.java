@@ -122,7 +122,7 @@ abstract class Loads extends Measurement {
         return from == From.INSIDE ? new InsideSource(cluster, folder()) : new ClientSource(cluster, clients);
     }
 
-    private static void fill(CsvRow csvRow, LoadSource.Outcome outcome, ProcessUsage used) {
+    static void fill(CsvRow csvRow, LoadSource.Outcome outcome, ProcessUsage used) {
         LoadResult loadResult = outcome.loadResult();
         double ops = Math.max(1, loadResult.times().getTotalCount());
         csvRow.put(loadResult)

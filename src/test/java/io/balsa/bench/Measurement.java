@@ -63,12 +63,16 @@ abstract class Measurement implements Callable<Integer> {
         return false;
     }
 
+    /** More flags for the JVMs of the nodes. */
+    String flags() throws IOException {
+        return recordsSyncs() ? SyncCounter.recording(folder) : "";
+    }
+
     @Override
     public final Integer call() throws IOException, LocalFailure {
         ProgressDisplay.phase("%d nodes start", nodes);
-        String recording = recordsSyncs() ? SyncCounter.recording(folder) : "";
         NodeCommand nodeCommand =
-                from() == From.INSIDE ? InsideNode.launch(home, recording) : NodeCommand.script(home, recording);
+                from() == From.INSIDE ? InsideNode.launch(home, flags()) : NodeCommand.script(home, flags());
         try (LocalCluster cluster = LocalCluster.start(nodeCommand, folder, nodes, settings())) {
             measureOn(cluster);
         }

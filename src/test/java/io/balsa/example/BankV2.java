@@ -10,6 +10,7 @@ import io.balsa.typed.TypedMachine;
 import java.util.HashSet;
 import java.util.Set;
 
+// begin second
 public final class BankV2 extends TypedMachine<BankV2.State> {
     public record Freeze(String account) implements Command<Void> {}
 
@@ -53,3 +54,4 @@ public final class BankV2 extends TypedMachine<BankV2.State> {
                 .sum();
     }
 }
+// end second

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -66,6 +67,21 @@ final class EntryFormatsTest {
         String advice = "write another encoding only from a new FormatLevel on, and go on reading this one";
 
         FormatExamples.check(kind.format(), kind.number(), kind.entries().toByteArray(), advice);
+    }
+
+    /** The versions of state machines follow all other fields, and only when there are some. */
+    @Test
+    void aConfigurationNamesVersionsInOneWay() {
+        Configuration plain =
+                Configuration.of(Map.of(NodeId.of("node-1"), "a1")).atFormatLevel(FormatLevel.FOURTH);
+        Payload versioned = new Payload.Reconfigure(
+                plain.with(Decisions.NONE.playing("b", 300).playing("a", 2)));
+        Entries entries = block(List.of(versioned));
+        byte[] bytes = entries.toByteArray();
+        int without = block(List.of(new Payload.Reconfigure(plain))).toByteArray().length;
+
+        assertThat(Arrays.copyOfRange(bytes, without, bytes.length)).containsExactly(2, 1, 'a', 2, 1, 'b', 0xAC, 2);
+        assertThat(entries).extracting(LogEntry::payload).containsExactly(versioned);
     }
 
     @Test

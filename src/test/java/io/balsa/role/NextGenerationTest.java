@@ -43,13 +43,13 @@ final class NextGenerationTest {
 
     @Test
     void theLeaderChoosesItRightAfterItsNoOp() {
-        Decisions old = new Decisions(5000, 7, true, List.of(3L));
+        Decisions old = new Decisions(5000, 7, true, List.of(3L)).playing("bank", 2);
 
         List<LogEntry> log = logOfLeaderAfter(old);
 
         assertThat(log).hasSize(3);
         assertThat(((Payload.Reconfigure) log.get(2).payload()).configuration().decisions())
-                .isEqualTo(new Decisions(5000, NOW * 1000, false, List.of(3L)));
+                .isEqualTo(new Decisions(5000, NOW * 1000, false, List.of(3L)).playing("bank", 2));
     }
 
     @Test

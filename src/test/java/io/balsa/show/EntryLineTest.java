@@ -36,11 +36,11 @@ final class EntryLineTest {
     @Test
     void showsTheDecisionsOfAConfiguration() {
         Configuration members = Configuration.of(Map.of(NodeId.of("n1"), "a1")).atFormatLevel(4);
-        Decisions decisions = new Decisions(4096, 2, true, List.of(5L, 6L));
+        Decisions decisions = new Decisions(4096, 2, true, List.of(5L, 6L)).playing("bank", 2);
 
         assertThat(kind(new Payload.Reconfigure(members))).isEqualTo("configuration:voters [n1], format level 4");
         assertThat(kind(new Payload.Reconfigure(members.with(decisions))))
-                .endsWith("format level 4, quota 4096 bytes, generation 2, restored, skips 5 6");
+                .endsWith("format level 4, quota 4096 bytes, generation 2, restored, skips 5 6, versions {bank=2}");
     }
 
     @Test

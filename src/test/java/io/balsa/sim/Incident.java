@@ -24,6 +24,7 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * A cluster in which a test lets something go wrong with the replicas, between and during the faults of a seed. Each
@@ -33,6 +34,7 @@ import java.util.function.Function;
  */
 final class Incident {
     static final Duration SEVERAL_COMPARISONS = Duration.ofMillis(1500);
+    static final String BANK = "bank";
 
     private static final Duration INTERVAL = Duration.ofMillis(200);
     private static final Duration FAULTS = Duration.ofSeconds(3);
@@ -52,6 +54,7 @@ final class Incident {
     private final ClientPopulation population;
     private final SimulatedClient client;
     private final Map<NodeId, Ledger.Code> code = new TreeMap<>();
+    private final Map<NodeId, Supplier<StateMachine>> banks = new TreeMap<>();
     private final Map<NodeId, Ledger> ledgers = new TreeMap<>();
 
     /** A cluster of so many voters and one spare, none of which runs yet. */
@@ -94,9 +97,15 @@ final class Incident {
                 .findFirst()
                 .orElseThrow();
         ledgers.put(id, Ledger.of(code.getOrDefault(id, Ledger.Code.SOUND)));
-        return NamedMachines.of(main)
+        NamedMachines all = NamedMachines.of(main)
                 .with(Ledger.NAME, ledgers.get(id))
                 .with(CoordinationMachines.LOCKS, new LockMachine());
+        return banks.containsKey(id) ? all.with(BANK, banks.get(id).get()) : all;
+    }
+
+    /** Gives a server one more machine from its next start on. */
+    void installBank(NodeId id, Supplier<StateMachine> bank) {
+        banks.put(id, bank);
     }
 
     /** Sets the settings for the next start of each server. */

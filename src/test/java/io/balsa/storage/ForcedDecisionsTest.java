@@ -24,7 +24,7 @@ final class ForcedDecisionsTest {
     private static final Configuration MEMBERS =
             Configuration.of(Map.of(NodeId.of("node-1"), "a1", NodeId.of("node-2"), "a2"));
     private static final Configuration FOURTH = MEMBERS.atFormatLevel(FormatLevel.FOURTH);
-    private static final Decisions OLD = new Decisions(5000, 7, false, List.of(3L, 9L));
+    private static final Decisions OLD = new Decisions(5000, 7, false, List.of(3L, 9L)).playing("bank", 3);
 
     private final SimDisk disk = new SimDisk();
 

@@ -6,7 +6,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.balsa.Raft;
 import io.balsa.coordination.Coordination;
-import io.balsa.example.Count;
+import io.balsa.example.Teller;
 import io.balsa.it.fixture.JavaPrograms;
 import io.balsa.it.fixture.Ports;
 import io.balsa.it.fixture.Shell;
@@ -14,7 +14,6 @@ import io.balsa.kv.KeyValueMachine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -53,7 +52,7 @@ final class ReadmeIT {
 
     @Test
     @Tag("long")
-    void theCounterOfTheTutorialSurvivesAKill() throws Exception {
+    void theBankOfTheTutorialSurvivesAKill() throws Exception {
         String printed = Pattern.compile("705\\d")
                 .matcher(block("src/site/markdown/tutorial.md", "hocon", 0))
                 .replaceAll(port -> Integer.toString(Ports.free()));
@@ -61,19 +60,16 @@ final class ReadmeIT {
         List<String> nodes = List.of("node-1", "node-2", "node-3");
         try (JavaPrograms programs = new JavaPrograms(folder)) {
             for (String node : nodes) {
-                programs.start(node, Count.class, ConfigFactory.parseString(settings + "raft.node-id = " + node));
+                programs.start(node, Teller.class, ConfigFactory.parseString(settings + "raft.node-id = " + node));
             }
-            List<String> said = new ArrayList<>();
             for (String node : nodes) {
-                programs.await(node, "the count is \\d");
-                said.addAll(programs.said(node));
+                programs.await(node, "paid true, ann has 59[789]");
             }
-            assertThat(said).contains("the count is 1", "the count is 2", "the count is 3");
 
             programs.kill("node-2");
-            programs.start("again", Count.class, ConfigFactory.parseString(settings + "raft.node-id = node-2"));
+            programs.start("again", Teller.class, ConfigFactory.parseString(settings + "raft.node-id = node-2"));
 
-            programs.await("again", "the count is 4");
+            programs.await("again", "paid true, ann has 596");
         }
     }
 
