@@ -59,6 +59,11 @@
       <artifactId>junit-jupiter</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>org.assertj</groupId>
+      <artifactId>assertj-core</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- src/test/mutants/mutants.py runs single tests with it. -->
     <dependency>
       <groupId>org.junit.platform</groupId>

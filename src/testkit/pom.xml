@@ -13,13 +13,10 @@
   <artifactId>balsa-testkit</artifactId>
 
   <name>Balsa testkit</name>
-  <description>The simulator: whole clusters in one thread, in virtual time, from one seed</description>
+  <description>Tests for programs that use Balsa: a simulator for state machines, and clusters of real nodes in one JVM</description>
 
   <properties>
     <module.name>io.balsa.testkit</module.name>
-    <!-- It has no public API yet: only the tests of this project use it. -->
-    <maven.deploy.skip>true</maven.deploy.skip>
-    <maven.javadoc.skip>true</maven.javadoc.skip>
   </properties>
 
   <dependencies>
@@ -27,18 +24,43 @@
       <groupId>io.balsa</groupId>
       <artifactId>balsa-core</artifactId>
     </dependency>
+    <!-- For TestClusterExtension, whose users have it already. -->
+    <dependency>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter-api</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <!-- For bin/sim.sh. -->
     <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
+      <optional>true</optional>
     </dependency>
+    <!-- For sim.ServerAssert, which only the tests of this project use. -->
     <dependency>
       <groupId>org.assertj</groupId>
       <artifactId>assertj-core</artifactId>
+      <optional>true</optional>
     </dependency>
   </dependencies>
 
   <build>
     <directory>${build.folder}/testkit</directory>
     <sourceDirectory>java</sourceDirectory>
+    <plugins>
+      <!-- What is not named here is internal: see PublicApiTest. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-javadoc-plugin</artifactId>
+        <configuration>
+          <sourceFileIncludes>
+            <sourceFileInclude>io/balsa/testkit/TestCluster.java</sourceFileInclude>
+            <sourceFileInclude>io/balsa/testkit/TestClusterExtension.java</sourceFileInclude>
+            <sourceFileInclude>io/balsa/testkit/TestNode.java</sourceFileInclude>
+            <sourceFileInclude>io/balsa/testkit/package-info.java</sourceFileInclude>
+          </sourceFileIncludes>
+        </configuration>
+      </plugin>
+    </plugins>
   </build>
 </project>

@@ -8,6 +8,7 @@ import io.balsa.client.link.LocalFirstDialer;
 import io.balsa.config.NodeConfig;
 import io.balsa.config.host.ActorSystemStarter;
 import io.balsa.node.Guardian;
+import io.balsa.node.NodeInternals;
 import io.balsa.protocol.RaftMessage;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.AdminReply;
@@ -40,6 +41,7 @@ final class EmbeddedNode implements Guardian.Owner {
     private final RequestQueue requestQueue;
     private final CompletableFuture<ActorRef<RaftClient.Command>> client = new CompletableFuture<>();
     private final CompletableFuture<ActorRef<RaftClient.Command>> recovered = new CompletableFuture<>();
+    private final CompletableFuture<Throwable> failed = new CompletableFuture<>();
     private final ActorSystem<Guardian.Command> system;
 
     /**
@@ -62,6 +64,10 @@ final class EmbeddedNode implements Guardian.Owner {
 
     ActorSystem<?> system() {
         return system;
+    }
+
+    NodeInternals internals() {
+        return new NodeInternals(system, failed);
     }
 
     /** Completes with the client when the server has recovered, exceptionally when it cannot. */
@@ -133,6 +139,7 @@ final class EmbeddedNode implements Guardian.Owner {
         LOG.error("{} has failed and is stopped for good", failure.getRef().path(), failure.getCause());
         requestQueue.setClosedReason("the node has failed and is stopped for good (" + failure.getCause()
                 + "): end this process, mend the cause, and start the node in a new one");
+        failed.complete(failure.getCause());
         recovered.completeExceptionally(failure.getCause());
     }
 }

@@ -16,6 +16,7 @@ import io.balsa.coordination.CoordinationMachines;
 import io.balsa.machine.StateMachine;
 import io.balsa.node.Guardian;
 import io.balsa.node.HttpProvider;
+import io.balsa.node.NodeInternals;
 import io.balsa.role.Environment;
 import io.balsa.role.NodeView;
 import io.balsa.role.RaftNode;
@@ -27,6 +28,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * A Raft server inside your program, with a client of its cluster. Requests work on any server, because the client
@@ -196,6 +198,12 @@ public final class Raft implements BalsaClient, AutoCloseable {
         if (node.close(ended)) {
             Future<?> unused = connection.thenAccept(Connection::close);
         }
+    }
+
+    /** Returns what the test kit needs to inject faults into this server. */
+    @InternalApi
+    public NodeInternals internals() {
+        return node.internals();
     }
 
     private void onEnded() {

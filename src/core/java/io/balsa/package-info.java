@@ -16,7 +16,8 @@
  * src/server    the programs: command line (cli), HTTP, metrics and dashboard (http), node process (launcher), and what
  *               the command line and HTTP both show (show)
  * src/pekko     for Pekko applications (pekko): the extension, Pekko's Lease, streams, and examples
- * src/testkit   the simulator (sim): whole clusters in one thread and virtual time, repeated from a seed
+ * src/testkit   for the tests of programs (testkit): real nodes in one JVM, and the public face of the simulator (sim),
+ *               which runs whole clusters in one thread and virtual time, repeated from a seed
  * src/test      the tests of all modules; paper has one class for each section of the paper
  * </pre>
  *
@@ -123,6 +124,7 @@
  *   diagnose finds a problem                    show.diagnosis.Diagnosis
  *   a node is ready, or healthy                 http.Health, http.WriteCheck
  *   an operator verifies, refills or skips      client.ReplicaAdmin, for client.Admin, the verbs and the routes
+ *   a test crashes or cuts off a real node      testkit.TestCluster, testkit.TestNode, testkit.MessageFilter
  *
  * Changes; src/site/markdown/contributing.md has the steps
  *   add a verb to the command line              cli.Verbs has the list; cli.KeyValueVerbs is an example

@@ -327,6 +327,14 @@ public final class Connection implements BalsaClient, AutoCloseable {
         futures.close(requestQueue.closedReason());
     }
 
+    /** Begins to end the client without closing its session, and tells all requests this reason. */
+    @InternalApi
+    public void abort(String reason) {
+        requestQueue.setClosedReason(reason);
+        system.ifPresent(ActorSystem::terminate);
+        endRequests();
+    }
+
     /**
      * Closes the client's own session when all requests are answered, so that the cluster need not keep it. A later
      * command opens another one.

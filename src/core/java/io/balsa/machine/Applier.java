@@ -135,6 +135,9 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
      */
     public record Hashed(long appliedIndex, long hash) {}
 
+    /** Runs code of a test that reads the state machine, between two commands. */
+    public record Inspect(Runnable action) implements Command {}
+
     /** Entries from the log reader. */
     private record PageFound(LogRead.Found found) implements Command {}
 
@@ -236,6 +239,7 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
                 .onMessageEquals(Tick.WAITING_QUERIES, this::onWaitingTick)
                 .onMessageEquals(Tick.DIGESTED, this::onDigested)
                 .onMessageEquals(Tick.POISON, () -> advanceAfter(poison::allowRetry))
+                .onMessage(Inspect.class, inspect -> run(inspect.action()))
                 .onMessage(Skip.class, skip -> advanceAfter(() -> poison.announce(skip.indexes(), lastApplied)))
                 .onMessage(Suspended.class, replica -> run(() -> queries.setSuspended(replica.suspended())))
                 .onMessage(

@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * Several state machines that share one group, with its log and its snapshots:
@@ -154,7 +155,8 @@ public class NamedMachines implements SessionMachine, Watchable, FormatLevelAwar
     }
 
     /** Returns the machines of a type, each once. */
-    final <T> List<T> all(Class<T> type) {
+    @InternalApi
+    public final <T> List<T> all(Class<T> type) {
         return distinct.stream().filter(type::isInstance).map(type::cast).toList();
     }
 

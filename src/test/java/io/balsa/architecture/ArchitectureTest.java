@@ -28,6 +28,7 @@ import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import io.balsa.LowLevel;
 import io.balsa.Raft;
+import io.balsa.testkit.TestClusterExtension;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -112,7 +113,8 @@ final class ArchitectureTest {
                             "measure")));
 
     /** The entry points, which may import everything. */
-    private static final List<String> ENTRY_POINTS = List.of("io.balsa", "io.balsa.launcher..", "io.balsa.pekko..");
+    private static final List<String> ENTRY_POINTS =
+            List.of("io.balsa", "io.balsa.launcher..", "io.balsa.pekko..", "io.balsa.testkit..");
 
     /**
      * The values and annotations in {@code io.balsa}, which every package may use. The other classes there are {@link
@@ -190,6 +192,17 @@ final class ArchitectureTest {
             .should()
             .dependOnClassesThat()
             .resideInAPackage("io.balsa.role..");
+
+    /** These libraries are optional, so a program may lack them. */
+    @ArchTest
+    static final ArchRule onlyTheExtensionOfTheTestKitNeedsATestLibrary = noClasses()
+            .that()
+            .resideInAPackage("io.balsa.testkit..")
+            .and()
+            .doNotBelongToAnyOf(TestClusterExtension.class)
+            .should()
+            .dependOnClassesThat(resideInAnyPackage("org.junit..", "org.opentest4j..", "org.assertj..", "picocli..")
+                    .or(equivalentTo(TestClusterExtension.class)));
 
     /** The wall clocks of two machines may differ by any amount. */
     @ArchTest

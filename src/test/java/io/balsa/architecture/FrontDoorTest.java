@@ -18,7 +18,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The front door: the public classes that are neither low level nor adapters for other libraries. */
+/** The front door: the public classes that are not low level, not for tests, and no adapters for other libraries. */
 @AnalyzeClasses(packages = "io.balsa", importOptions = Production.class)
 final class FrontDoorTest {
     private static final Pattern NAME = Pattern.compile("`(?:[a-z.]+\\.)?([A-Z]\\w+)`");
@@ -61,7 +61,7 @@ final class FrontDoorTest {
     private static Stream<JavaClass> door(JavaClasses balsa) {
         return balsa.stream()
                 .filter(type -> PublicApiTest.isPublic(type) && !isLowLevel(type))
-                .filter(type -> !type.getPackageName().matches("io\\.balsa\\.(pekko|coordination\\.shedlock)"));
+                .filter(type -> !type.getPackageName().matches("io\\.balsa\\.(pekko|testkit|coordination\\.shedlock)"));
     }
 
     private static boolean isLowLevel(JavaClass type) {

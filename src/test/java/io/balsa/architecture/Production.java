@@ -7,6 +7,6 @@ import com.tngtech.archunit.core.importer.Location;
 final class Production implements ImportOption {
     @Override
     public boolean includes(Location location) {
-        return !location.contains("/test-classes/") && !location.contains("testkit");
+        return !location.contains("/test-classes/") && !location.contains("/io/balsa/sim/");
     }
 }

@@ -42,7 +42,7 @@ final class PublicApiTest {
     @ArchTest
     static void everyPublicClassHasJavadocOrIsMarkedAsInternal(JavaClasses balsa) throws IOException {
         List<String> documented = DOCUMENTED
-                .matcher(Files.readString(Path.of("src/core/pom.xml")) + Files.readString(Path.of("src/pekko/pom.xml")))
+                .matcher(pom("core") + pom("pekko") + pom("testkit"))
                 .results()
                 .map(file -> file.group(1).replace('/', '.'))
                 .filter(name -> !name.endsWith("package-info"))
@@ -52,6 +52,19 @@ final class PublicApiTest {
                 .extracting(JavaClass::getName)
                 .as("public classes: list one for programs in its module's POM, and mark any other @InternalApi")
                 .containsExactlyInAnyOrderElementsOf(documented);
+    }
+
+    private static String pom(String module) throws IOException {
+        return Files.readString(Path.of("src", module, "pom.xml"));
+    }
+
+    @ArchTest
+    static void theTestKitHasAtMostTenTypes(JavaClasses balsa) {
+        assertThat(balsa.stream()
+                        .filter(type -> type.getPackageName().startsWith("io.balsa.testkit") && isPublic(type))
+                        .map(JavaClass::getName))
+                .as("public types of the test kit, with nested ones")
+                .hasSizeBetween(1, 10);
     }
 
     @ArchTest

@@ -21,7 +21,8 @@ import io.balsa.config.BadConfigException;
 import io.balsa.it.fixture.Ports;
 import io.balsa.machine.NamedMachines;
 import io.balsa.model.LogEntry;
-import java.nio.file.Path;
+import io.balsa.testkit.TestCluster;
+import io.balsa.testkit.TestClusterExtension;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,53 +31,37 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The programs of the page about embedding. They do the same on a node, a connection and a named machine. */
 @Timeout(120)
 final class EmbeddingExampleTest {
+    @RegisterExtension
+    static final TestClusterExtension NODE = TestClusterExtension.of(TestCluster.of(EmbeddingExampleTest::machines)
+            .nodes(1)
+            .setting("raft.client.timeout", "1 m")
+            .setting("raft.election-timeout.min", "2 s")
+            .setting("raft.election-timeout.max", "3 s"));
+
     private static Config config;
     private static Raft raft;
     private static Connection connection;
 
     @BeforeAll
-    static void start(@TempDir Path folder) {
-        config = ConfigFactory.parseMap(Map.of(
-                "raft.cluster-id",
-                "shop",
-                "raft.node-id",
-                "node-1",
-                "raft.warmup",
-                "off",
-                "raft.client.timeout",
-                "1 m",
-                "raft.election-timeout.min",
-                "2 s",
-                "raft.election-timeout.max",
-                "3 s",
-                "raft.data-dir",
-                folder.toString(),
-                "raft.peers.node-1",
-                "127.0.0.1:" + Ports.free()));
-        raft = start(config);
-        connection = Connection.open(config);
+    static void start(TestCluster cluster) {
+        config = cluster.config();
+        raft = cluster.leader().raft();
+        connection = cluster.client();
     }
 
-    private static Raft start(Config node) {
-        return Raft.start(node, NamedMachines.of(new Counter()).with("visits", new Counter()));
-    }
-
-    @AfterAll
-    static void stop() {
-        connection.close();
-        raft.close();
+    private static NamedMachines machines() {
+        return NamedMachines.of(new Counter()).with("visits", new Counter());
     }
 
     static Stream<Named<BalsaClient>> clients() {
@@ -146,7 +131,7 @@ final class EmbeddingExampleTest {
         BalsaClient cluster = connection;
         Config joining = ConfigFactory.parseMap(
                 Map.of("raft.node-id", "node-2", "raft.join", "on", "raft.peers.node-2", address));
-        try (Raft second = start(joining.withFallback(config))) {
+        try (Raft second = Raft.start(joining.withFallback(config), machines())) {
             // begin admin
             Admin admin = cluster.admin();
             CompletionStage<ClusterStatus> status = admin.add("node-2", address)

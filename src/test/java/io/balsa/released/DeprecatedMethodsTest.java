@@ -3,28 +3,25 @@ package io.balsa.released;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.typesafe.config.ConfigFactory;
 import io.balsa.Consistency;
 import io.balsa.Raft;
 import io.balsa.client.Connection;
 import io.balsa.client.KeptSession;
 import io.balsa.client.delivery.Freshness;
 import io.balsa.example.Counter;
-import io.balsa.it.fixture.Ports;
 import io.balsa.machine.NamedMachines;
 import io.balsa.protocol.AdminRequest.Members;
 import io.balsa.protocol.reply.AdminReply.MembersChanged;
-import java.nio.file.Path;
+import io.balsa.testkit.TestCluster;
+import io.balsa.testkit.TestClusterExtension;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * The methods of released versions that have a replacement work as before.
@@ -33,29 +30,21 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Deprecated
 final class DeprecatedMethodsTest {
+    @RegisterExtension
+    static final TestClusterExtension NODE = TestClusterExtension.of(
+            TestCluster.of(() -> NamedMachines.of(new Counter()).with("visits", new Counter()))
+                    .nodes(1)
+                    .setting("raft.client.timeout", "1 m"));
+
     private static final byte[] ANY = new byte[0];
     private static String address;
     private static Raft raft;
 
     @BeforeAll
-    static void start(@TempDir Path folder) {
-        address = "pekko://raft@127.0.0.1:" + Ports.free() + "/user/raft";
-        Map<String, String> settings = Map.of(
-                "raft.cluster-id", "shop",
-                "raft.node-id", "node-1",
-                "raft.warmup", "off",
-                "raft.client.timeout", "1 m",
-                "raft.data-dir", folder.toString(),
-                "raft.peers.node-1", address);
-        raft = Raft.start(
-                ConfigFactory.parseMap(settings),
-                NamedMachines.of(new Counter()).with("visits", new Counter()));
+    static void start(TestCluster cluster) {
+        address = "pekko://raft@" + cluster.leader().address() + "/user/raft";
+        raft = cluster.leader().raft();
         join(raft.submit(ANY));
-    }
-
-    @AfterAll
-    static void stop() {
-        raft.close();
     }
 
     @Test

@@ -6,18 +6,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.balsa.Applied;
-import io.balsa.Raft;
 import io.balsa.client.Connection;
 import io.balsa.client.RefusedException;
 import io.balsa.client.UnavailableException;
-import io.balsa.it.fixture.EmbeddedCluster;
+import io.balsa.it.fixture.CountingMachine;
 import io.balsa.it.fixture.Waiting;
 import io.balsa.model.LogEntry;
 import io.balsa.model.Payload;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.AdminReply;
-import java.io.IOException;
-import java.nio.file.Path;
+import io.balsa.testkit.TestCluster;
+import io.balsa.testkit.TestNode;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletionException;
@@ -28,24 +27,20 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** A client in an actor system of its own, over Artery, with three servers. */
 @Tag("long")
 final class ConnectionIT {
-    private static final Target TARGET = new Target("embedded", "main");
+    private static final Target TARGET = new Target("test", "main");
     private static final Config CONFIG = ConfigFactory.load();
 
-    @TempDir
-    private Path folder;
-
-    private EmbeddedCluster cluster;
+    private TestCluster cluster;
     private Connection connection;
 
     @BeforeEach
-    void start() throws IOException {
-        cluster = EmbeddedCluster.start(folder, 3);
-        connection = Connection.open(cluster.addresses(), TARGET, CONFIG);
+    void start() {
+        cluster = TestCluster.start(CountingMachine::new);
+        connection = Connection.open(addresses(), TARGET, CONFIG);
     }
 
     @AfterEach
@@ -58,7 +53,7 @@ final class ConnectionIT {
     void commandsAndQueriesFindTheLeader() {
         for (int i = 1; i <= 10; i++) {
             join(connection.submit(new byte[] {1}));
-            assertThat(EmbeddedCluster.number(join(connection.read(new byte[0])).reply()))
+            assertThat(CountingMachine.number(join(connection.read(new byte[0])).reply()))
                     .isEqualTo(i);
         }
     }
@@ -67,14 +62,14 @@ final class ConnectionIT {
     void thePairOfSessionAndSequenceIsAppliedOnceAndAnswersTheSame() {
         long session = join(connection.openSession());
         Applied first = join(connection.submit(session, 1, new byte[] {1}));
-        try (Connection other = Connection.open(cluster.addresses(), TARGET, CONFIG)) {
+        try (Connection other = Connection.open(addresses(), TARGET, CONFIG)) {
             for (int i = 0; i < 10; i++) {
                 assertThat(join(other.submit(session, 1, new byte[] {1})).index())
                         .isEqualTo(first.index());
             }
         }
 
-        assertThat(EmbeddedCluster.number(join(connection.read(new byte[0])).reply()))
+        assertThat(CountingMachine.number(join(connection.read(new byte[0])).reply()))
                 .isEqualTo(1);
         join(connection.closeSession(session));
         assertThatThrownBy(() -> join(connection.submit(session, 2, new byte[] {1})))
@@ -85,11 +80,14 @@ final class ConnectionIT {
     @Test
     void everyServerTellsItsStatusAndItsLog() {
         long index = join(connection.submit(new byte[] {1})).index();
-        for (String address : cluster.addresses()) {
+        for (String address : addresses()) {
             AdminReply.Status status = join(connection.admin().nodes().status(address));
-            assertThat(status.cluster()).isEqualTo("embedded");
-            cluster.await(() ->
-                    join(connection.admin().nodes().log(address, 1, index)).lastIndex() >= index);
+            assertThat(status.cluster()).isEqualTo("test");
+            cluster.await(
+                    "the node has the entry",
+                    () -> join(connection.admin().nodes().log(address, 1, index))
+                                    .lastIndex()
+                            >= index);
             assertThat(join(connection.admin().nodes().log(address, index, index))
                             .entries()
                             .first()
@@ -100,12 +98,11 @@ final class ConnectionIT {
 
     @Test
     void aConnectionToTheLeaderAloneSurvivesIt() {
-        Raft leader = cluster.leader();
-        try (Connection one =
-                Connection.open(cluster.addresses().get(cluster.all().indexOf(leader)))) {
+        TestNode leader = cluster.leader();
+        try (Connection one = Connection.open(leader.address())) {
             long before = join(one.submit(new byte[] {1})).index();
 
-            leader.close();
+            leader.stop();
 
             assertThat(join(one.submit(new byte[] {1})).index()).isGreaterThan(before);
         }
@@ -114,14 +111,16 @@ final class ConnectionIT {
     /** A node declines until it has run for an election timeout, which the test cannot see from outside. */
     @Test
     void theLeadershipMovesToTheNamedNode() {
-        int next = (cluster.all().indexOf(cluster.leader()) + 1) % 3;
+        TestNode next = cluster.followers().get(0);
 
-        cluster.await(() -> join(connection
-                .admin()
-                .transferLeadership("node-" + (next + 1))
-                .handle((moved, declined) -> declined == null)));
+        cluster.await(
+                "the transfer succeeds",
+                () -> join(connection
+                        .admin()
+                        .transferLeadership(next.id())
+                        .handle((moved, declined) -> declined == null)));
 
-        assertThat(cluster.all().get(next).isLeader()).isTrue();
+        assertThat(next.raft().isLeader()).isTrue();
     }
 
     @Test
@@ -132,7 +131,7 @@ final class ConnectionIT {
         long last = join(connection.submit(new byte[] {1})).index();
         expect(seen, 1, last);
 
-        cluster.all().get(0).close();
+        cluster.nodes().get(0).stop();
         long next = join(connection.submit(new byte[] {1})).index();
         expect(seen, last + 1, next);
 
@@ -154,9 +153,12 @@ final class ConnectionIT {
         byte[] large = new byte[900 << 10];
         long index = join(connection.submit(large)).index();
 
-        for (String address : cluster.addresses()) {
-            cluster.await(() ->
-                    join(connection.admin().nodes().log(address, 1, index)).lastIndex() >= index);
+        for (String address : addresses()) {
+            cluster.await(
+                    "the node has the entry",
+                    () -> join(connection.admin().nodes().log(address, 1, index))
+                                    .lastIndex()
+                            >= index);
             AdminReply.LogPage page = join(connection.admin().nodes().log(address, index, index));
             LogEntry entry = page.entries().iterator().next();
             assertThat(((Payload.Command) entry.payload()).command()).isEqualTo(large);
@@ -172,6 +174,10 @@ final class ConnectionIT {
                     .isInstanceOf(CompletionException.class)
                     .hasCauseInstanceOf(UnavailableException.class);
         }
+    }
+
+    private List<String> addresses() {
+        return cluster.nodes().stream().map(TestNode::address).toList();
     }
 
     private static void expect(BlockingQueue<LogEntry> seen, long first, long last) throws InterruptedException {

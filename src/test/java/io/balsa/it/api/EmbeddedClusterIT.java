@@ -13,23 +13,21 @@ import io.balsa.client.OutcomeUnknownException;
 import io.balsa.client.UnavailableException;
 import io.balsa.coordination.Coordination;
 import io.balsa.coordination.Held;
-import io.balsa.it.fixture.EmbeddedCluster;
+import io.balsa.it.fixture.CountingMachine;
 import io.balsa.it.fixture.Ports;
 import io.balsa.it.fixture.Waiting;
 import io.balsa.model.Payload;
-import io.balsa.model.PeerAddress;
 import io.balsa.protocol.Target;
-import java.io.IOException;
+import io.balsa.testkit.TestCluster;
+import io.balsa.testkit.TestNode;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -40,19 +38,18 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Three servers in one JVM over loopback, each embedded through the plain-Java entry point. */
 @Tag("long")
 final class EmbeddedClusterIT {
-    @TempDir
-    private Path folder;
-
-    private EmbeddedCluster cluster;
+    private TestCluster cluster;
 
     @BeforeEach
-    void start() throws IOException {
-        cluster = EmbeddedCluster.start(folder, 3, Map.of("raft.verify.interval", 0));
+    void start() {
+        cluster = TestCluster.of(CountingMachine::new)
+                .setting("raft.verify.interval", 0)
+                .setting("raft.client.timeout", "5 s")
+                .start();
     }
 
     @AfterEach
@@ -63,33 +60,31 @@ final class EmbeddedClusterIT {
     @Test
     void anyServerTakesCommandsAndTellsWhereTheyStand() {
         List<Long> indexes = new ArrayList<>();
-        for (Raft raft : cluster.all()) {
+        for (Raft raft : servers()) {
             indexes.add(join(raft.submit(new byte[] {1})).index());
         }
 
         assertThat(indexes).isSorted().doesNotHaveDuplicates();
-        assertThat(cluster.all()).filteredOn(Raft::isLeader).hasSize(1);
+        assertThat(servers()).filteredOn(Raft::isLeader).hasSize(1);
     }
 
     @Test
     void aQuerySeesWhatWasAcknowledgedBefore() {
         for (int i = 1; i <= 20; i++) {
-            join(cluster.all().get(i % 3).submit(new byte[] {1}));
-            Raft other = cluster.all().get((i + 1) % 3);
+            join(servers().get(i % 3).submit(new byte[] {1}));
+            Raft other = servers().get((i + 1) % 3);
             byte[] count = join(other.read(new byte[0])).reply();
-            assertThat(EmbeddedCluster.number(count)).isEqualTo(i);
+            assertThat(CountingMachine.number(count)).isEqualTo(i);
         }
     }
 
     @Test
-    void servesHttpWhenItIsConfigured(@TempDir Path other) throws Exception {
+    void servesHttpWhenItIsConfigured() throws Exception {
         int port = Ports.free();
         URI alive = URI.create("http://127.0.0.1:" + port + "/alive");
-        try (EmbeddedCluster serving =
-                EmbeddedCluster.start(other, 1, Map.of("raft.http.embedded", "on", "raft.http.port", port))) {
-            serving.leader();
+        try (TestCluster serving = serving(port)) {
             HttpRequest request = HttpRequest.newBuilder(alive).build();
-            serving.await(() -> status(request) == 200);
+            serving.await("HTTP answers", () -> status(request) == 200);
 
             // The machine counts what it is sent, and knows neither keys nor values.
             HttpRequest put = HttpRequest.newBuilder(alive.resolve("/api/v1/kv/x"))
@@ -102,21 +97,19 @@ final class EmbeddedClusterIT {
                             .send(get, BodyHandlers.ofString())
                             .body())
                     .contains("\"code\":\"other-machine\"", "\"outcome\":\"none\"");
-            byte[] count = join(serving.all().get(0).read(new byte[0])).reply();
-            assertThat(EmbeddedCluster.number(count)).isZero();
+            byte[] count = join(serving.leader().raft().read(new byte[0])).reply();
+            assertThat(CountingMachine.number(count)).isZero();
         }
     }
 
     @Test
-    void locksWorkWithAnyMachine(@TempDir Path other) throws Exception {
+    void locksWorkWithAnyMachine() throws Exception {
         int port = Ports.free();
         URI api = URI.create("http://127.0.0.1:" + port + "/api/v1/");
-        try (EmbeddedCluster serving =
-                EmbeddedCluster.start(other, 1, Map.of("raft.http.embedded", "on", "raft.http.port", port))) {
-            serving.leader();
+        try (TestCluster serving = serving(port)) {
             HttpRequest lock = HttpRequest.newBuilder(api.resolve("locks/job")).build();
-            serving.await(() -> status(lock) == 200);
-            try (Coordination shared = Coordination.of(serving.all().get(0));
+            serving.await("HTTP answers", () -> status(lock) == 200);
+            try (Coordination shared = Coordination.of(serving.leader().raft());
                     Held held = shared.lock("job").acquire(Duration.ofSeconds(30))) {
                 assertThat(HttpClient.newHttpClient()
                                 .send(lock, BodyHandlers.ofString())
@@ -124,6 +117,18 @@ final class EmbeddedClusterIT {
                         .contains("\"fence\":" + held.fence());
             }
         }
+    }
+
+    private static TestCluster serving(int httpPort) {
+        return TestCluster.of(CountingMachine::new)
+                .nodes(1)
+                .setting("raft.http.embedded", "on")
+                .setting("raft.http.port", httpPort)
+                .start();
+    }
+
+    private List<Raft> servers() {
+        return cluster.nodes().stream().map(TestNode::raft).toList();
     }
 
     private static int status(HttpRequest request) {
@@ -136,10 +141,10 @@ final class EmbeddedClusterIT {
 
     @Test
     void aStaleQueryIsAnsweredByTheServerItself() {
-        long index = join(cluster.all().get(0).submit(new byte[] {1})).index();
-        for (Raft raft : cluster.all()) {
-            cluster.await(() -> raft.appliedIndex() >= index);
-            assertThat(EmbeddedCluster.number(
+        long index = join(servers().get(0).submit(new byte[] {1})).index();
+        for (Raft raft : servers()) {
+            cluster.await("the server has applied the command", () -> raft.appliedIndex() >= index);
+            assertThat(CountingMachine.number(
                             join(raft.read(new byte[0], Consistency.STALE)).reply()))
                     .isEqualTo(1);
         }
@@ -152,7 +157,7 @@ final class EmbeddedClusterIT {
         List<CompletableFuture<Applied>> futures = new ArrayList<>();
         List<Thread> producers = new ArrayList<>();
         for (int i = 0; i < threads; i++) {
-            Raft raft = cluster.all().get(i % 3);
+            Raft raft = servers().get(i % 3);
             producers.add(new Thread(() -> {
                 for (int n = 0; n < each; n++) {
                     CompletableFuture<Applied> future =
@@ -171,18 +176,16 @@ final class EmbeddedClusterIT {
         Set<Long> indexes =
                 futures.stream().map(future -> future.join().index()).collect(Collectors.toSet());
         assertThat(indexes).hasSize(threads * each);
-        byte[] count = join(cluster.all().get(0).read(new byte[0])).reply();
-        assertThat(EmbeddedCluster.number(count)).isEqualTo((long) threads * each);
+        byte[] count = join(servers().get(0).read(new byte[0])).reply();
+        assertThat(CountingMachine.number(count)).isEqualTo((long) threads * each);
     }
 
     @Test
     void commandsSurviveALeaderThatGoes() {
-        join(cluster.all().get(0).submit(new byte[] {1}));
-        Raft leader = cluster.leader();
-        Raft other = cluster.all().stream()
-                .filter(raft -> raft != leader)
-                .findFirst()
-                .orElseThrow();
+        join(servers().get(0).submit(new byte[] {1}));
+        Raft leader = cluster.leader().raft();
+        Raft other =
+                servers().stream().filter(raft -> raft != leader).findFirst().orElseThrow();
 
         CompletableFuture<Void> closing = CompletableFuture.runAsync(leader::close);
         int sent = 0;
@@ -192,12 +195,12 @@ final class EmbeddedClusterIT {
         }
 
         byte[] count = join(other.read(new byte[0])).reply();
-        assertThat(EmbeddedCluster.number(count)).isEqualTo(sent + 1);
+        assertThat(CountingMachine.number(count)).isEqualTo(sent + 1);
     }
 
     @Test
     void aLargeCommandAndItsReplyGoThroughFromAnyServer() {
-        for (Raft raft : cluster.all()) {
+        for (Raft raft : servers()) {
             byte[] large = new byte[700_000];
             large[0] = 'e';
             assertThat(join(raft.submit(large)).reply()).isEqualTo(large);
@@ -206,38 +209,36 @@ final class EmbeddedClusterIT {
 
     @Test
     void withoutAMajorityCommandsFailWithTheRightOutcome() {
-        join(cluster.all().get(0).submit(new byte[] {1}));
-        Raft last = cluster.all().get(0);
-        cluster.all().stream().filter(raft -> raft != last).forEach(Raft::close);
+        join(servers().get(0).submit(new byte[] {1}));
+        Raft last = servers().get(0);
+        servers().stream().filter(raft -> raft != last).forEach(Raft::close);
 
         assertThatThrownBy(() -> join(last.submit(new byte[] {1})))
                 .isInstanceOf(CompletionException.class)
                 .cause()
                 .isInstanceOfAny(UnavailableException.class, OutcomeUnknownException.class);
-        assertThat(EmbeddedCluster.number(
+        assertThat(CountingMachine.number(
                         join(last.read(new byte[0], Consistency.STALE)).reply()))
                 .isLessThanOrEqualTo(2);
     }
 
     @Test
     void aRestartedServerHasWhatItAcknowledged() {
-        long index = join(cluster.all().get(0).submit(new byte[] {1})).index();
-        cluster.close();
-        cluster.reopen();
+        long index = join(servers().get(0).submit(new byte[] {1})).index();
+        cluster.nodes().forEach(TestNode::stop);
+        cluster.nodes().forEach(TestNode::restart);
 
-        Raft first = cluster.all().get(0);
+        Raft first = servers().get(0);
         byte[] count = join(first.read(new byte[0])).reply();
-        assertThat(EmbeddedCluster.number(count)).isEqualTo(1);
+        assertThat(CountingMachine.number(count)).isEqualTo(1);
         assertThat(first.appliedIndex()).isGreaterThanOrEqualTo(index);
     }
 
     @Test
     void closingWaitsForWhatIsUnderWayAndEndsTheSession() {
-        Raft leader = cluster.leader();
-        Raft raft = cluster.all().stream()
-                .filter(other -> other != leader)
-                .findFirst()
-                .orElseThrow();
+        Raft leader = cluster.leader().raft();
+        Raft raft =
+                servers().stream().filter(other -> other != leader).findFirst().orElseThrow();
         join(raft.submit(new byte[] {1}));
         List<CompletableFuture<Applied>> underWay = Stream.generate(() -> raft.submit(new byte[] {1}))
                 .limit(200)
@@ -253,10 +254,8 @@ final class EmbeddedClusterIT {
     /** Returns the log from this index on, from any server that has it. */
     private List<Payload> payloads(long from) {
         Config config = ConfigFactory.load();
-        List<String> endpoints = cluster.addresses().stream()
-                .map(address -> PeerAddress.parse(address).hostAndPort())
-                .toList();
-        try (Connection connection = Connection.open(endpoints, new Target("embedded", "main"), config)) {
+        List<String> endpoints = cluster.nodes().stream().map(TestNode::address).toList();
+        try (Connection connection = Connection.open(endpoints, new Target("test", "main"), config)) {
             List<Payload> payloads = new ArrayList<>();
             CompletableFuture<Void> one = new CompletableFuture<>();
             connection.subscribe(from, delivered -> {
@@ -270,7 +269,7 @@ final class EmbeddedClusterIT {
 
     @Test
     void aClosedServerAnswersAtOnce() {
-        Raft raft = cluster.all().get(0);
+        Raft raft = servers().get(0);
         raft.close();
 
         assertThat(raft.submit(new byte[] {1}).toCompletableFuture())

@@ -8,31 +8,29 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.balsa.Raft;
-import io.balsa.it.fixture.EmbeddedCluster;
+import io.balsa.it.fixture.CountingMachine;
 import io.balsa.it.fixture.Waiting;
-import java.nio.file.Path;
+import io.balsa.testkit.TestCluster;
+import io.balsa.testkit.TestNode;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 /** The log lines of embedded nodes in a program that has no rules for Balsa or Pekko. */
 final class EmbeddedLogIT {
     private static final int REQUESTS = 100;
 
+    private final TestCluster.Builder logging =
+            TestCluster.of(CountingMachine::new).setting("pekko.loglevel", "INFO");
     private final Logger root = (Logger) LoggerFactory.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
     private final Level before = root.getLevel();
     private final ListAppender<ILoggingEvent> lines = new ListAppender<>();
-
-    @TempDir
-    private Path folder;
 
     @BeforeEach
     void listen() {
@@ -53,15 +51,16 @@ final class EmbeddedLogIT {
         root.setLevel(Level.DEBUG);
         byte[] secret = "e-the-secret".getBytes(UTF_8);
         int added;
-        try (EmbeddedCluster cluster = EmbeddedCluster.start(folder, 3, Map.of("raft.client.timeout", "1 m"))) {
-            cluster.all().forEach(raft -> Waiting.join(raft.submit(secret)));
+        try (TestCluster cluster = logging.setting("raft.client.timeout", "1 m").start()) {
+            cluster.nodes().forEach(node -> Waiting.join(node.raft().submit(secret)));
             added = -said().size();
             for (int i = 0; i < REQUESTS; i++) {
-                Raft raft = cluster.all().get(i % 3);
+                Raft raft = cluster.nodes().get(i % 3).raft();
                 Waiting.join(raft.submit(secret));
                 Waiting.join(raft.read(secret)).reply();
             }
             added += said().size();
+            cluster.nodes().forEach(TestNode::stop);
         }
 
         String numbers = Arrays.toString(secret).replaceAll("[\\[\\]]", "");
@@ -82,11 +81,11 @@ final class EmbeddedLogIT {
     @Test
     @Tag("long")
     void logsEachImportantEventOnce() throws Exception {
-        try (EmbeddedCluster cluster = EmbeddedCluster.start(folder, 3, Map.of("raft.warmup", "on"))) {
-            cluster.leader();
-            cluster.all().get(2).close();
+        try (TestCluster cluster = logging.setting("raft.warmup", "on").start()) {
+            cluster.nodes().get(2).stop();
             // Longer than the warm-up, and long enough for some ten attempts to connect to a peer.
             Thread.sleep(Duration.ofSeconds(12).toMillis());
+            cluster.nodes().forEach(TestNode::stop);
         }
         List<ILoggingEvent> said = said();
 

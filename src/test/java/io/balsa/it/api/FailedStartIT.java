@@ -7,7 +7,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.balsa.Raft;
 import io.balsa.client.Connection;
-import io.balsa.it.fixture.EmbeddedCluster;
+import io.balsa.it.fixture.CountingMachine;
 import io.balsa.it.fixture.Ports;
 import io.balsa.it.fixture.Waiting;
 import io.balsa.machine.StateMachine;
@@ -185,7 +185,7 @@ final class FailedStartIT {
     }
 
     private Raft start(Map<String, Object> more) {
-        return start(more, new EmbeddedCluster.Counter());
+        return start(more, new CountingMachine());
     }
 
     private Raft start(Map<String, Object> more, StateMachine machine) {

@@ -3,31 +3,27 @@ package io.balsa.it.api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import com.typesafe.config.ConfigFactory;
 import io.balsa.Applied;
 import io.balsa.Raft;
 import io.balsa.client.AnswerTooLargeException;
 import io.balsa.client.Connection;
 import io.balsa.client.RefusedException;
 import io.balsa.client.delivery.Outcome.Refusal;
-import io.balsa.it.fixture.Ports;
 import io.balsa.machine.StateMachine;
-import io.balsa.protocol.Target;
+import io.balsa.testkit.TestCluster;
+import io.balsa.testkit.TestClusterExtension;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Replies near and above {@code maximum-large-frame-size}, which is 4 MiB, to a client in another actor system. */
 @Tag("long")
@@ -35,40 +31,17 @@ final class LargeAnswerIT {
     private static final int TOO_LARGE = 5 << 20;
     private static final int LARGE = 3 << 20;
 
-    @TempDir
-    private Path folder;
+    @RegisterExtension
+    final TestClusterExtension node =
+            TestClusterExtension.of(TestCluster.of(Sizes::new).nodes(1).setting("raft.client.timeout", "1 m"));
 
     private Raft raft;
     private Connection client;
 
     @BeforeEach
-    void start() throws Exception {
-        String address = "pekko://raft@127.0.0.1:" + Ports.free() + "/user/raft";
-        raft = Raft.start(
-                ConfigFactory.parseMap(Map.of(
-                        "raft.cluster-id",
-                        "large",
-                        "raft.node-id",
-                        "node-1",
-                        "raft.rehearsal",
-                        "off",
-                        "raft.client.timeout",
-                        "1 m",
-                        "raft.data-dir",
-                        folder.toString(),
-                        "raft.peers.node-1",
-                        address)),
-                new Sizes());
-        client = Connection.open(
-                List.of(address),
-                new Target("large", "main"),
-                ConfigFactory.parseMap(Map.of("raft.client.timeout", "60 s")).withFallback(ConfigFactory.load()));
-    }
-
-    @AfterEach
-    void stop() {
-        client.close();
-        raft.close();
+    void connect(TestCluster cluster) {
+        raft = cluster.leader().raft();
+        client = cluster.client();
     }
 
     @Test

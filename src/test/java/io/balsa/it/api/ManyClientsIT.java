@@ -10,9 +10,10 @@ import io.balsa.client.RaftClient;
 import io.balsa.client.RequestQueue;
 import io.balsa.config.ClientSettings;
 import io.balsa.config.PekkoSettings;
-import io.balsa.it.fixture.EmbeddedCluster;
+import io.balsa.it.fixture.CountingMachine;
 import io.balsa.protocol.Target;
-import java.nio.file.Path;
+import io.balsa.testkit.TestCluster;
+import io.balsa.testkit.TestNode;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -21,7 +22,6 @@ import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Many client actors in one actor system, each with a session of its own. */
 @Tag("long")
@@ -37,12 +37,12 @@ final class ManyClientsIT {
     private final ActorTestKit kit = ActorTestKit.create("clients", CONFIG);
 
     @Test
-    void eachCommandIsAppliedOnceWhileTheLeaderStops(@TempDir Path folder) throws Exception {
-        try (EmbeddedCluster cluster = EmbeddedCluster.start(folder, 3)) {
+    void eachCommandIsAppliedOnceWhileTheLeaderStops() {
+        try (TestCluster cluster = TestCluster.start(CountingMachine::new)) {
             List<RequestQueue> clients =
                     Stream.generate(() -> client(cluster)).limit(CLIENTS).toList();
             IntStream.range(0, ROUNDS).forEach(round -> submitWhile(clients, () -> {}));
-            submitWhile(clients, cluster.leader()::close);
+            submitWhile(clients, cluster.leader()::stop);
             IntStream.range(0, ROUNDS).forEach(round -> submitWhile(clients, () -> {}));
 
             byte[] count = clients.get(0)
@@ -50,7 +50,7 @@ final class ManyClientsIT {
                     .thenApply(Applied::reply)
                     .toCompletableFuture()
                     .join();
-            assertThat(EmbeddedCluster.number(count)).isEqualTo(CLIENTS * (2 * ROUNDS + 1));
+            assertThat(CountingMachine.number(count)).isEqualTo(CLIENTS * (2 * ROUNDS + 1));
         }
     }
 
@@ -65,10 +65,11 @@ final class ManyClientsIT {
         }
     }
 
-    private RequestQueue client(EmbeddedCluster cluster) {
+    private RequestQueue client(TestCluster cluster) {
         ClientSettings settings = ClientSettings.of(CONFIG);
         RequestQueue queue = new RequestQueue(settings, System::nanoTime);
-        kit.spawn(RaftClient.create(RaftClient.Setup.remote(new Target("", ""), cluster.addresses(), settings), queue));
+        List<String> addresses = cluster.nodes().stream().map(TestNode::address).toList();
+        kit.spawn(RaftClient.create(RaftClient.Setup.remote(new Target("", ""), addresses, settings), queue));
         return queue;
     }
 }

@@ -5,14 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.balsa.Raft;
-import io.balsa.it.fixture.EmbeddedCluster;
+import io.balsa.it.fixture.CountingMachine;
+import io.balsa.testkit.TestCluster;
+import io.balsa.testkit.TestNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -83,31 +84,32 @@ final class TraceIT {
     private record Life(String leader, long index) {}
 
     /** Elects, commits and closes. */
-    private Life liveOnce(String file) throws IOException {
-        Map<String, Object> trace =
-                Map.of("raft.trace.file", folder.resolve(file).toString(), "raft.client.timeout", "1 m");
-        try (EmbeddedCluster cluster = EmbeddedCluster.start(folder.resolve("data"), 3, trace)) {
+    private Life liveOnce(String file) {
+        TestCluster.Builder traced = TestCluster.of(CountingMachine::new)
+                .setting("raft.trace.file", folder.resolve(file).toString())
+                .setting("raft.client.timeout", "1 m");
+        try (TestCluster cluster = traced.start()) {
             submit(cluster, COMMANDS);
             List<Life> lived = new ArrayList<>();
-            cluster.await(() -> {
-                Raft leader = cluster.leader();
-                lived.add(new Life(NODES.get(cluster.all().indexOf(leader)), submit(cluster, 1)));
-                return leader.isLeader();
+            cluster.await("one leader outlasts a command", () -> {
+                TestNode leader = cluster.leader();
+                lived.add(new Life(leader.id(), submit(cluster, 1)));
+                return leader.raft().isLeader();
             });
+            cluster.nodes().forEach(TestNode::stop);
             return lived.get(lived.size() - 1);
         }
     }
 
     /** Waits until all servers have applied the last command, and returns its index. */
-    private static long submit(EmbeddedCluster cluster, int commands) {
-        Raft raft = cluster.all().get(0);
+    private static long submit(TestCluster cluster, int commands) {
+        Raft raft = cluster.nodes().get(0).raft();
         long index = 0;
         for (int i = 0; i < commands; i++) {
             index = raft.submit(new byte[] {1}).toCompletableFuture().join().index();
         }
-        long last = index;
-        cluster.await(() -> cluster.all().stream().allMatch(each -> each.appliedIndex() >= last));
-        return last;
+        cluster.awaitApplied();
+        return index;
     }
 
     /** Returns how many different messages were received. Fails if one of them was not sent. */
@@ -120,7 +122,7 @@ final class TraceIT {
 
     private static void check(JsonNode header, String node) {
         assertThat(header.get("balsa-trace").asInt()).isEqualTo(1);
-        assertThat(header.get("cluster").asText()).isEqualTo("embedded");
+        assertThat(header.get("cluster").asText()).isEqualTo("test");
         assertThat(header.get("group").asText()).isEqualTo("main");
         assertThat(header.get("node").asText()).isEqualTo(node);
     }

@@ -3,19 +3,16 @@ package io.balsa.it.coordination;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.Raft;
 import io.balsa.coordination.Candidacy;
 import io.balsa.coordination.Coordination;
 import io.balsa.coordination.Held;
 import io.balsa.coordination.SharedMap;
 import io.balsa.coordination.TakenException;
 import io.balsa.coordination.Watch;
-import io.balsa.it.fixture.EmbeddedCluster;
-import java.io.IOException;
-import java.nio.file.Path;
+import io.balsa.it.fixture.CountingMachine;
+import io.balsa.testkit.TestCluster;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -25,24 +22,23 @@ import java.util.concurrent.locks.Lock;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** What programs share through a cluster, each program as a client of another node. */
 final class CoordinationIT {
     private static final Duration SOON = Duration.ofSeconds(3);
     private static final Duration LONG = Duration.ofSeconds(30);
 
-    private static EmbeddedCluster cluster;
+    private static TestCluster cluster;
     private static Coordination one;
     private static Coordination other;
 
     @BeforeAll
-    static void start(@TempDir Path folder) throws IOException {
-        cluster = EmbeddedCluster.start(folder, 3, Map.of("raft.client.timeout", "1 m"));
-        List<Raft> nodes = cluster.all();
-        cluster.leader();
-        one = Coordination.of(nodes.get(0));
-        other = Coordination.of(nodes.get(1), Duration.ofSeconds(6));
+    static void start() {
+        cluster = TestCluster.of(CountingMachine::new)
+                .setting("raft.client.timeout", "1 m")
+                .start();
+        one = Coordination.of(cluster.nodes().get(0).raft());
+        other = Coordination.of(cluster.nodes().get(1).raft(), Duration.ofSeconds(6));
     }
 
     @AfterAll
@@ -69,7 +65,7 @@ final class CoordinationIT {
 
     @Test
     void theNextInTheQueueGetsTheLockOfAProgramThatEnds() throws InterruptedException {
-        Coordination ending = Coordination.of(cluster.all().get(2));
+        Coordination ending = Coordination.of(cluster.nodes().get(2).raft());
         BlockingQueue<String> lost = new LinkedBlockingQueue<>();
         Held held = ending.lock("backup").acquire(LONG).onLost(lost::add);
         BlockingQueue<Long> next = new LinkedBlockingQueue<>();
@@ -118,14 +114,14 @@ final class CoordinationIT {
         flags.replace("beta", "1", "2");
         flags.remove("beta");
         flags.put("beta", "3", Duration.ofMillis(200));
-        cluster.await(() -> seen.size() >= 6);
+        cluster.await("six changes are seen", () -> seen.size() >= 6);
         watch.close();
         assertThat(seen).containsExactly("0", "1", "2", "gone", "3", "gone");
     }
 
     @Test
     void aValueEndsWithItsProgram() {
-        Coordination ending = Coordination.of(cluster.all().get(0));
+        Coordination ending = Coordination.of(cluster.nodes().get(0).raft());
         ending.map("nodes").putWhileAlive("a", "up");
         assertThat(other.map("nodes").get("a")).contains("up");
         ending.close();

@@ -6,15 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.client.UnavailableException;
 import io.balsa.coordination.Coordination;
 import io.balsa.coordination.shedlock.BalsaLockProvider;
-import io.balsa.it.fixture.EmbeddedCluster;
+import io.balsa.it.fixture.CountingMachine;
 import io.balsa.it.fixture.Waiting;
-import java.io.IOException;
-import java.nio.file.Path;
+import io.balsa.testkit.TestCluster;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -30,7 +28,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** What ShedLock asks of a lock provider, with two programs. */
 @Tag("long")
@@ -38,13 +35,16 @@ final class ShedLockIT {
     private static final Duration LONG = Duration.ofMinutes(5);
     private static final Duration SHORT = Duration.ofMillis(300);
 
-    private static EmbeddedCluster cluster;
+    private static final TestCluster.Builder NODE =
+            TestCluster.of(CountingMachine::new).nodes(1).setting("raft.client.timeout", "1 m");
+
+    private static TestCluster cluster;
     private static ExtensibleLockProvider one;
     private static ExtensibleLockProvider other;
 
     @BeforeAll
-    static void start(@TempDir Path folder) throws IOException {
-        cluster = EmbeddedCluster.start(folder, 1, Map.of("raft.client.timeout", "1 m"));
+    static void start() {
+        cluster = NODE.start();
         one = provider(cluster);
         other = provider(cluster);
     }
@@ -149,9 +149,9 @@ final class ShedLockIT {
     }
 
     @Test
-    void aClusterThatDoesNotAnswerIsNoTakenLock(@TempDir Path folder) throws IOException {
+    void aClusterThatDoesNotAnswerIsNoTakenLock() {
         ExtensibleLockProvider closed;
-        try (EmbeddedCluster ending = EmbeddedCluster.start(folder, 1, Map.of("raft.client.timeout", "1 m"))) {
+        try (TestCluster ending = NODE.start()) {
             closed = provider(ending);
             locked(closed, "report", LONG, Duration.ZERO).unlock();
         }
@@ -160,8 +160,8 @@ final class ShedLockIT {
                 .hasCauseInstanceOf(UnavailableException.class);
     }
 
-    private static ExtensibleLockProvider provider(EmbeddedCluster cluster) {
-        return new BalsaLockProvider(Coordination.of(cluster.all().get(0)));
+    private static ExtensibleLockProvider provider(TestCluster cluster) {
+        return new BalsaLockProvider(Coordination.of(cluster.leader().raft()));
     }
 
     private static LockConfiguration configuration(String name, Duration most, Duration least) {
@@ -193,6 +193,7 @@ final class ShedLockIT {
 
     /** Waits until the other program has got the lock. */
     private static void awaitOther(String name) {
-        cluster.await(() -> lock(other, name, LONG, Duration.ZERO).isPresent());
+        cluster.await(
+                name + " is free", () -> lock(other, name, LONG, Duration.ZERO).isPresent());
     }
 }

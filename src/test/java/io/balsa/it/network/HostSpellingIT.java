@@ -7,7 +7,7 @@ import com.typesafe.config.ConfigFactory;
 import io.balsa.Applied;
 import io.balsa.Raft;
 import io.balsa.client.Connection;
-import io.balsa.it.fixture.EmbeddedCluster;
+import io.balsa.it.fixture.CountingMachine;
 import io.balsa.it.fixture.Ports;
 import io.balsa.protocol.Target;
 import java.nio.charset.StandardCharsets;
@@ -88,6 +88,6 @@ final class HostSpellingIT {
         settings.put("raft.peers.n1", "pekko://raft@" + first + "/user/raft");
         settings.put("raft.peers.n2", "pekko://raft@" + second + "/user/raft");
         settings.keySet().removeAll(List.of(without));
-        return Raft.start(ConfigFactory.parseMap(settings), new EmbeddedCluster.Counter());
+        return Raft.start(ConfigFactory.parseMap(settings), new CountingMachine());
     }
 }

@@ -8,7 +8,7 @@ import io.balsa.Consistency;
 import io.balsa.client.LogGapException;
 import io.balsa.client.RefusedException;
 import io.balsa.client.UnavailableException;
-import io.balsa.it.fixture.EmbeddedCluster;
+import io.balsa.it.fixture.CountingMachine;
 import io.balsa.it.fixture.PekkoApplications;
 import io.balsa.it.fixture.Relays;
 import io.balsa.it.fixture.Waiting;
@@ -47,7 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class ActorsAndStreamsIT {
     private static final String SETTINGS = """
             raft {
-              extension.state-machine = "io.balsa.it.fixture.EmbeddedCluster$Counter"
+              extension.state-machine = "io.balsa.it.fixture.CountingMachine"
               subscription { max = 2, window = 64 KiB, timeout = 10 m }
               storage { segment-size = 2 MiB, tail-size = 2 MiB }
               snapshot { retain-size = 1 KiB, retain-entries = 1, keep = 1 }
@@ -88,7 +88,7 @@ final class ActorsAndStreamsIT {
                 system.scheduler());
 
         assertThat(applied.reply()).isEqualTo(ECHO);
-        assertThat(EmbeddedCluster.number(Waiting.join(count).reply())).isEqualTo(1);
+        assertThat(CountingMachine.number(Waiting.join(count).reply())).isEqualTo(1);
         assertThatThrownBy(() -> Waiting.join(ask(TOO_LARGE))).hasCauseInstanceOf(RefusedException.class);
     }
 
@@ -217,7 +217,7 @@ final class ActorsAndStreamsIT {
         List<Long> indexes = List.copyOf(seen);
         assertThat(indexes)
                 .isEqualTo(LongStream.rangeClosed(1, indexes.size()).boxed().toList());
-        assertThat(EmbeddedCluster.number(
+        assertThat(CountingMachine.number(
                         Waiting.join(balsa.connection().read(ECHO)).reply()))
                 .isEqualTo(1503);
     }

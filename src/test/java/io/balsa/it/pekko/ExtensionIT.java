@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.Raft;
 import io.balsa.config.BadConfigException;
 import io.balsa.coordination.Coordination;
-import io.balsa.it.fixture.EmbeddedCluster;
+import io.balsa.it.fixture.CountingMachine;
 import io.balsa.it.fixture.LogLines;
 import io.balsa.it.fixture.PekkoApplications;
 import io.balsa.it.fixture.Waiting;
@@ -31,8 +31,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("long")
 final class ExtensionIT {
     private static final byte[] COMMAND = {1};
-    private static final String COUNTER =
-            "raft.extension.state-machine = \"io.balsa.it.fixture.EmbeddedCluster$Counter\"\n";
+    private static final String COUNTER = "raft.extension.state-machine = \"io.balsa.it.fixture.CountingMachine\"\n";
     private static final String CLUSTER = "pekko.actor.provider = cluster\n";
 
     @TempDir
@@ -170,8 +169,8 @@ final class ExtensionIT {
     @Test
     void aNodeThatFailsEndsTheApplication() {
         try (PekkoApplications applications = new PekkoApplications(folder, 1, "")) {
-            ActorSystem<Void> system = applications.create(
-                    applications.setup(0).withSetup(BalsaSetup.create(EmbeddedCluster.Counter::new)));
+            ActorSystem<Void> system =
+                    applications.create(applications.setup(0).withSetup(BalsaSetup.create(CountingMachine::new)));
 
             Balsa.get(system).raft().submit(new byte[0]); // the counter reads the first byte
 
@@ -190,7 +189,7 @@ final class ExtensionIT {
     }
 
     private static long count(Balsa balsa) {
-        return EmbeddedCluster.number(
+        return CountingMachine.number(
                 Waiting.join(balsa.connection().read(COMMAND)).reply());
     }
 }

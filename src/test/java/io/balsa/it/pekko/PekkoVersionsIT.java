@@ -10,7 +10,7 @@ import io.balsa.client.Connection;
 import io.balsa.config.ActorSystemCheck;
 import io.balsa.config.NodeConfig;
 import io.balsa.config.system.IncompatibleLibrariesException;
-import io.balsa.it.fixture.EmbeddedCluster;
+import io.balsa.it.fixture.CountingMachine;
 import io.balsa.it.fixture.JavaPrograms;
 import io.balsa.it.fixture.Ports;
 import io.balsa.it.fixture.TlsClient;
@@ -84,7 +84,7 @@ final class PekkoVersionsIT {
         public static void main(String[] args) {
             ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "shop");
             Config config = system.settings().config();
-            attempt("node", () -> Raft.start(config, new EmbeddedCluster.Counter()));
+            attempt("node", () -> Raft.start(config, new CountingMachine()));
             attempt("client", PekkoVersionsIT::connect);
             attempt("extension", () -> Balsa.get(system));
             attempt("own node", () -> NodeConfig.of(config));
@@ -156,7 +156,7 @@ final class PekkoVersionsIT {
         return ConfigFactory.parseString("""
                         raft {
                           cluster-id = shop, node-id = n, data-dir = data, rehearsal = off, client.timeout = 1 m
-                          extension.state-machine = "io.balsa.it.fixture.EmbeddedCluster$Counter"
+                          extension.state-machine = "io.balsa.it.fixture.CountingMachine"
                           lease.lease-operation-timeout = 1 m
                         }
                         """)

@@ -1,0 +1,14 @@
+package io.balsa.node;
+
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.annotation.InternalApi;
+
+/**
+ * The parts of a node in a program that the test kit uses.
+ *
+ * @param system the actor system of the node
+ * @param failure completes with the cause when the node fails, before its actor system ends
+ */
+@InternalApi
+public record NodeInternals(ActorSystem<?> system, CompletionStage<Throwable> failure) {}

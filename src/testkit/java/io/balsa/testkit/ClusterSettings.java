@@ -1,0 +1,47 @@
+package io.balsa.testkit;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** The configuration of a test cluster: what the cluster needs, then the settings of the test, then defaults. */
+final class ClusterSettings {
+    private static final List<String> CHOSEN_BY_THE_CLUSTER =
+            List.of("raft.node-id", "raft.peers", "raft.data-dir", MessageFilter.SETTING);
+
+    /** Timing stays as in production: shorter election timeouts would cause elections on a busy machine. */
+    private static final Config DEFAULTS = ConfigFactory.parseString("""
+            raft.cluster-id = test
+            raft.warmup = off
+            raft.client.timeout = 30 s
+            raft.storage.segment-size = 1 MiB
+            pekko.loglevel = OFF
+            pekko.daemonic = on
+            pekko.coordinated-shutdown.run-by-jvm-shutdown-hook = off
+            # An actor system that ends waits this long for each peer that is down or cut off.
+            pekko.remote.artery.advanced.shutdown-flush-timeout = 50 ms
+            """);
+
+    private ClusterSettings() {}
+
+    /** Refuses the settings that a test cannot choose. */
+    static Config checked(Config settings) {
+        for (String key : CHOSEN_BY_THE_CLUSTER) {
+            if (!settings.withOnlyPath(key).isEmpty()) {
+                throw new IllegalArgumentException("a TestCluster chooses " + key + " itself: leave this setting out");
+            }
+        }
+        return settings;
+    }
+
+    static Config of(Config settings, Path folder, List<TestNode> nodes) {
+        Map<String, Object> chosen = new HashMap<>();
+        chosen.put("raft.data-dir", folder.toString());
+        chosen.put(MessageFilter.SETTING, true);
+        nodes.forEach(node -> chosen.put("raft.peers." + node.id(), node.address()));
+        return ConfigFactory.parseMap(chosen).withFallback(settings).withFallback(DEFAULTS);
+    }
+}

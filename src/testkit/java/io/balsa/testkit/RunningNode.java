@@ -1,0 +1,142 @@
+package io.balsa.testkit;
+
+import com.typesafe.config.Config;
+import io.balsa.Raft;
+import io.balsa.config.host.ActorSystemStarter;
+import io.balsa.machine.Applier;
+import io.balsa.machine.NamedMachines;
+import io.balsa.machine.StateMachine;
+import io.balsa.protocol.AdminRequest;
+import io.balsa.protocol.Target;
+import io.balsa.protocol.reply.AdminReply;
+import io.balsa.role.RaftNode;
+import io.balsa.threads.Waits;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.apache.pekko.actor.Address;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorRefResolver;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.AskPattern;
+
+/**
+ * A {@link TestNode} from one start to its end, like one process. Requests go straight to its actors, so they work in a
+ * partition, and whatever the test does with the node's client.
+ */
+final class RunningNode {
+    private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration END_TIMEOUT = Duration.ofSeconds(30);
+
+    private final StateMachine machine;
+    private final Raft raft;
+    private final ActorSystem<?> system;
+    private final Target target;
+    private final CompletableFuture<Throwable> failure;
+    private volatile boolean crashed;
+
+    /** Starts the node, and returns when it has recovered from its folder. */
+    RunningNode(Config config, StateMachine machine) {
+        this.machine = machine;
+        this.raft = Raft.start(config, machine);
+        this.system = raft.internals().system();
+        this.failure = raft.internals().failure().toCompletableFuture();
+        Config complete = system.settings().config();
+        this.target = new Target(complete.getString("raft.cluster-id"), complete.getString("raft.group"));
+    }
+
+    Raft raft() {
+        return raft;
+    }
+
+    boolean hosts(StateMachine other) {
+        return machine == other;
+    }
+
+    boolean isRunning() {
+        return !crashed && !failure.isDone() && !system.whenTerminated().isCompleted();
+    }
+
+    CompletableFuture<Throwable> failure() {
+        return failure;
+    }
+
+    void dropMessages(Address other, boolean drop) {
+        MessageFilter.set(system, other, drop);
+    }
+
+    /** Returns the status of the server; empty when it does not answer. */
+    Optional<AdminReply.Status> status() {
+        return ask(replyTo -> new AdminRequest.GetStatus(target, 1, replyTo)).map(AdminReply.Status.class::cast);
+    }
+
+    /** Asks this server to hand its leadership over, and waits until the attempt has ended. */
+    void transfer(String to) {
+        ask(replyTo -> new AdminRequest.Transfer(target, 1, replyTo, Optional.of(to)));
+    }
+
+    private Optional<AdminReply> ask(Function<ActorRef<AdminReply>, AdminRequest> request) {
+        if (!isRunning()) {
+            return Optional.empty();
+        }
+        try {
+            ActorRef<AdminRequest> server = actor(RaftNode.NAME);
+            CompletionStage<AdminReply> reply =
+                    AskPattern.ask(server, request::apply, ANSWER_TIMEOUT, system.scheduler());
+            CompletableFuture<Optional<AdminReply>> answer = new CompletableFuture<>();
+            reply.whenCompleteAsync((value, silent) -> answer.complete(Optional.ofNullable(value)), Runnable::run);
+            Waits.uninterruptibly(answer, ANSWER_TIMEOUT);
+            return answer.getNow(Optional.empty());
+        } catch (IllegalStateException schedulerHasEnded) {
+            return Optional.empty();
+        }
+    }
+
+    /** Runs an action on the thread of the state machine. The action must not throw. */
+    void betweenCommands(Runnable action) {
+        ActorRef<Applier.Command> applier = actor(RaftNode.NAME + "/applier");
+        applier.tell(new Applier.Inspect(action));
+    }
+
+    private <T> ActorRef<T> actor(String path) {
+        return ActorRefResolver.get(system).resolveActorRef(system.address() + "/user/" + path);
+    }
+
+    /** Returns the main machine if it has this class, and otherwise the only named one that has. */
+    <M> M machine(Class<M> type) {
+        NamedMachines machines = NamedMachines.of(machine);
+        List<M> found = type.isInstance(machines.main()) ? List.of(type.cast(machines.main())) : machines.all(type);
+        if (found.size() != 1) {
+            throw new IllegalArgumentException("the node has " + found.size() + " machines of " + type
+                    + ": name the class of exactly one of "
+                    + machines.all(Object.class).stream()
+                            .map(each -> each.getClass().getName())
+                            .toList());
+        }
+        return found.get(0);
+    }
+
+    /** Begins to end all actors, and asks none of them to hand anything over. */
+    void terminate() {
+        crashed = true;
+        system.terminate();
+    }
+
+    /** Does {@link #terminate}, and tells the requests of the node's client why. */
+    void abort(String reason) {
+        raft.connection().abort(reason);
+        terminate();
+    }
+
+    /** Waits for the end of the actors, also on an interrupted thread, and returns whether they have ended. */
+    boolean awaitEnd() {
+        boolean ended = Waits.uninterruptibly(ActorSystemStarter.whenEnded(system), END_TIMEOUT);
+        if (ended) {
+            raft.close();
+        }
+        return ended;
+    }
+}

@@ -1,0 +1,210 @@
+package io.balsa.testkit;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigValueFactory;
+import io.balsa.Raft;
+import io.balsa.machine.StateMachine;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.apache.pekko.actor.Address;
+
+/** One node of a {@link TestCluster}. It keeps its id, its port and its data folder when it restarts. */
+public final class TestNode {
+    private final TestCluster cluster;
+    private final String id;
+    private final ReservedPort port;
+    private Supplier<? extends StateMachine> machines;
+
+    /** Of the last start; null before the first one. */
+    private volatile RunningNode process;
+
+    /** Nodes reach each other when they have the same number here. */
+    private volatile int side;
+
+    TestNode(TestCluster cluster, String id, ReservedPort port, Supplier<? extends StateMachine> machines) {
+        this.cluster = cluster;
+        this.id = id;
+        this.port = port;
+        this.machines = machines;
+    }
+
+    /** Returns the id of this node: {@code node-1}, {@code node-2} and so on. */
+    public String id() {
+        return id;
+    }
+
+    /** Returns {@code host:port} of this node, as {@link io.balsa.client.Connection#open(String...)} takes it. */
+    public String address() {
+        return ReservedPort.HOST + ":" + port.number();
+    }
+
+    /** Returns false when this node has crashed, was stopped or has failed, until it restarts. */
+    public boolean isRunning() {
+        return process != null && process.isRunning();
+    }
+
+    /**
+     * Returns this node as a program that embeds it sees it. Its client is on this node's side of a partition, and ends
+     * with the node. After a restart this method returns a new object.
+     */
+    public Raft raft() {
+        return process.raft();
+    }
+
+    /**
+     * Ends this node as {@code kill -9} ends a process: it hands no leadership over, closes no session, and sends no
+     * further message to the other nodes. Its files keep all that it has written, so this is no power cut. Does nothing
+     * when the node is down.
+     */
+    public void crash() {
+        cluster.change(() -> {
+            if (isRunning()) {
+                cluster.nodes().stream()
+                        .filter(other -> other != this)
+                        .forEach(other -> process.dropMessages(other.systemAddress(), true));
+            }
+            process.terminate();
+            awaitEnd();
+        });
+    }
+
+    /** Stops this node as {@link Raft#close} does: a leader hands over first. Does nothing when the node is down. */
+    public void stop() {
+        cluster.change(() -> {
+            process.raft().close();
+            awaitEnd();
+        });
+    }
+
+    /**
+     * Starts this node again with a new state machine, after a {@link #stop} if it runs. Returns when the node has
+     * recovered from its folder; {@link TestCluster#awaitApplied} waits until it has caught up. The node stays on its
+     * side of a partition.
+     *
+     * @throws RuntimeException as {@link Raft#start} does; the node is down then
+     */
+    public void restart() {
+        cluster.change(() -> restart(machines));
+    }
+
+    /**
+     * Does {@link #restart()} with other code, as one step of a rolling upgrade.
+     *
+     * @param machines creates a new, empty state machine, now and for later restarts
+     */
+    public void restart(Supplier<? extends StateMachine> machines) {
+        Objects.requireNonNull(machines, "machines");
+        cluster.change(() -> {
+            stop();
+            start(machines);
+        });
+    }
+
+    /** Cuts this node off from all others, until {@link TestCluster#heal}. See {@link TestCluster#partition}. */
+    public void isolate() {
+        cluster.partition(this);
+    }
+
+    /**
+     * Reads the state machine of this node on the machine's own thread, between two commands. The node may be behind
+     * the others; call {@link TestCluster#awaitApplied} first.
+     *
+     * @param type the class of the main machine, or of exactly one of the named machines
+     * @param reader must not change the machine or wait for the cluster, and must return nothing that later commands
+     *     change. This method throws what the reader throws
+     * @throws IllegalArgumentException when the node has no such machine
+     * @throws IllegalStateException when the node is down
+     */
+    public <M, R> R inspect(Class<M> type, Function<? super M, R> reader) {
+        cluster.check();
+        RunningNode running = process;
+        if (!running.isRunning()) {
+            throw new IllegalStateException(id + " is down: restart it before you inspect its machine");
+        }
+        M machine = running.machine(type);
+        CompletableFuture<Supplier<R>> outcome = new CompletableFuture<>();
+        running.betweenCommands(() -> outcome.complete(outcomeOf(() -> reader.apply(machine))));
+        cluster.await("the machine of " + id + " is inspected", outcome::isDone);
+        return outcome.join().get();
+    }
+
+    /** Runs an action now, and returns its result or its exception for another thread. */
+    private static <R> Supplier<R> outcomeOf(Supplier<R> action) {
+        try {
+            R result = action.get();
+            return () -> result;
+        } catch (RuntimeException | Error thrown) {
+            return () -> {
+                throw thrown;
+            };
+        }
+    }
+
+    /**
+     * Returns why this node has ended by itself since its last start, for example an exception with that of {@code
+     * apply} as its cause. See {@link TestCluster.Builder#allowFailures}.
+     */
+    public Optional<Throwable> failure() {
+        return process().map(running -> running.failure().getNow(null));
+    }
+
+    @Override
+    public String toString() {
+        return id;
+    }
+
+    void start(Supplier<? extends StateMachine> code) {
+        cluster.check();
+        StateMachine machine = Objects.requireNonNull(code.get(), "the supplier of machines has returned null");
+        if (cluster.nodes().stream().flatMap(node -> node.process().stream()).anyMatch(node -> node.hosts(machine))) {
+            throw new IllegalArgumentException("each start of a node needs a new state machine, but the supplier has"
+                    + " returned the same object twice: pass a constructor, such as Bank::new");
+        }
+        Config config = cluster.config().withValue("raft.node-id", ConfigValueFactory.fromAnyRef(id));
+        process = new RunningNode(config, machine);
+        machines = code;
+        Future<?> unused = process.failure().thenAccept(cause -> cluster.failed(this, cause));
+        filterMessages();
+    }
+
+    Optional<RunningNode> process() {
+        return Optional.ofNullable(process);
+    }
+
+    int side() {
+        return side;
+    }
+
+    void moveTo(int newSide) {
+        side = newSide;
+    }
+
+    /** Makes this node drop the messages from and to the nodes of other sides, and no others. */
+    void filterMessages() {
+        if (isRunning()) {
+            cluster.nodes().forEach(other -> process.dropMessages(other.systemAddress(), other.side != side));
+        }
+    }
+
+    private Address systemAddress() {
+        return new Address("pekko", "raft", ReservedPort.HOST, port.number());
+    }
+
+    private void awaitEnd() {
+        if (!process.awaitEnd()) {
+            throw doesNotEnd();
+        }
+    }
+
+    AssertionError doesNotEnd() {
+        return new AssertionError(id + " does not end: look in a thread dump for a call of its machine that hangs");
+    }
+
+    void releasePort() {
+        port.close();
+    }
+}
