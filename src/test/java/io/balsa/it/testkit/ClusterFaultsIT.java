@@ -14,6 +14,7 @@ import io.balsa.protocol.reply.AdminReply;
 import io.balsa.testkit.TestCluster;
 import io.balsa.testkit.TestClusterExtension;
 import io.balsa.testkit.TestNode;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -21,6 +22,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The faults of a {@link TestCluster}. The tests share one cluster, which the extension repairs between them. */
 @Tag("long")
@@ -83,23 +85,25 @@ final class ClusterFaultsIT {
         }
     }
 
-    /** Without a handover the others wait for an election timeout of at least 500 ms since they heard the leader. */
     @Test
-    void aCrashHandsNothingOver() {
-        TestNode old = cluster.leader();
-        long index = join(old.raft().submit(ANY)).index();
-        long begin = System.nanoTime();
+    void aCrashHandsNothingOverAndAStopDoes(@TempDir Path traces) {
+        TestCluster.Builder traced = TestCluster.of(CountingMachine::new)
+                .setting("raft.trace.file", traces.resolve("%n").toString());
+        try (TestCluster own = traced.start()) {
+            TestNode crashed = own.leader();
+            long index = join(crashed.raft().submit(ANY)).index();
+            crashed.crash();
+            TestNode stopped = own.leader();
 
-        old.crash();
+            assertThat(own.followers()).hasSize(1).doesNotContain(crashed, stopped);
+            assertThatIllegalStateException().isThrownBy(() -> count(crashed)).withMessageContaining("restart it");
+            assertThat(join(own.client().admin().nodes().log(stopped.address(), index, index + 100)).entries())
+                    .noneMatch(entry -> entry.payload() instanceof Payload.CloseSession);
 
-        TestNode next = cluster.leader();
-        assertThat(Duration.ofNanos(System.nanoTime() - begin).toMillis() + 150).isGreaterThanOrEqualTo(500);
-        assertThat(old.isRunning()).isFalse();
-        assertThat(cluster.followers()).hasSize(1).doesNotContain(old, next);
-        assertThatIllegalStateException().isThrownBy(() -> count(old)).withMessageContaining("restart it");
-        assertThat(join(cluster.client().admin().nodes().log(next.address(), index, index + 100))
-                        .entries())
-                .noneMatch(entry -> entry.payload() instanceof Payload.CloseSession);
+            stopped.stop();
+            assertThat(traces.resolve(crashed.id())).content().contains("AppendEntries").doesNotContain("TimeoutNow");
+            assertThat(traces.resolve(stopped.id())).content().contains("TimeoutNow");
+        }
     }
 
     @Test
