@@ -12,7 +12,7 @@ final class ClusterSettings {
     private static final List<String> CHOSEN_BY_THE_CLUSTER =
             List.of("raft.node-id", "raft.peers", "raft.data-dir", MessageFilter.SETTING);
 
-    /** Timing stays as in production: shorter election timeouts would cause elections on a busy machine. */
+    /** Several nodes keep the timing of production: shorter timeouts would cause elections on a busy machine. */
     private static final Config DEFAULTS = ConfigFactory.parseString("""
             raft.cluster-id = test
             raft.warmup = off
@@ -25,12 +25,18 @@ final class ClusterSettings {
             pekko.remote.artery.advanced.shutdown-flush-timeout = 50 ms
             """);
 
+    /** A single node cannot lose an election, so it need not wait long for its first one. */
+    private static final Config SINGLE_NODE_TIMING = ConfigFactory.parseString(
+            "raft { heartbeat-interval = 50 ms, election-timeout { min = 150 ms, max = 200 ms } }");
+
+    private static final List<String> TIMING = List.of("raft.heartbeat-interval", "raft.election-timeout", "raft.link");
+
     private ClusterSettings() {}
 
     /** Refuses the settings that a test cannot choose. */
     static Config checked(Config settings) {
         for (String key : CHOSEN_BY_THE_CLUSTER) {
-            if (!settings.withOnlyPath(key).isEmpty()) {
+            if (has(settings, key)) {
                 throw new IllegalArgumentException("a TestCluster chooses " + key + " itself: leave this setting out");
             }
         }
@@ -42,6 +48,13 @@ final class ClusterSettings {
         chosen.put("raft.data-dir", folder.toString());
         chosen.put(MessageFilter.SETTING, true);
         nodes.forEach(node -> chosen.put("raft.peers." + node.id(), node.address()));
-        return ConfigFactory.parseMap(chosen).withFallback(settings).withFallback(DEFAULTS);
+        Config config = ConfigFactory.parseMap(chosen).withFallback(settings).withFallback(DEFAULTS);
+        boolean quick = nodes.size() == 1 && TIMING.stream().noneMatch(key -> has(settings, key));
+        return quick ? config.withFallback(SINGLE_NODE_TIMING) : config;
+    }
+
+    /** Also works for settings with substitutions that are not resolved yet. */
+    private static boolean has(Config settings, String key) {
+        return !settings.withOnlyPath(key).isEmpty();
     }
 }

@@ -1,8 +1,10 @@
 package io.balsa.testkit;
 
+import io.balsa.model.FormatLevel;
 import io.balsa.protocol.reply.AdminReply.FormatLevels;
 import io.balsa.protocol.reply.AdminReply.Peer;
 import io.balsa.protocol.reply.AdminReply.Status;
+import io.balsa.protocol.reply.MachineVersion;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -76,7 +78,22 @@ final class NodeStates {
         }
         List<Status> all = reached.stream().map(this::of).toList();
         int level = all.stream().mapToInt(own -> formats(own).agreed()).min().orElseThrow();
-        return all.stream().allMatch(own -> formats(own).cluster() >= level);
+        return all.stream().allMatch(own -> formats(own).cluster() >= level)
+                && (level < FormatLevel.FOURTH || playNewestCommonVersions(all));
+    }
+
+    private static boolean playNewestCommonVersions(List<Status> all) {
+        return all.stream().flatMap(own -> own.versions().stream()).allMatch(version -> all.stream()
+                .anyMatch(own -> newest(own, version.machine()) <= version.played()));
+    }
+
+    /** A machine without versions plays version 1. */
+    private static int newest(Status status, String machine) {
+        return status.versions().stream()
+                .filter(version -> version.machine().equals(machine))
+                .mapToInt(MachineVersion::newest)
+                .findFirst()
+                .orElse(1);
     }
 
     private static FormatLevels formats(Status status) {
@@ -105,6 +122,14 @@ final class NodeStates {
                 + ", committed " + status.commitIndex()
                 + ", applied " + status.applied()
                 + ", format level " + formats(status).cluster()
+                + status.versions().stream()
+                        .map(version -> ", " + describe(version))
+                        .collect(Collectors.joining())
                 + status.alarms().stream().map(alarm -> "; " + alarm.problem()).collect(Collectors.joining());
+    }
+
+    private static String describe(MachineVersion version) {
+        return version.machine() + " plays version " + version.played() + " of " + version.oldest() + " to "
+                + version.newest();
     }
 }

@@ -97,7 +97,7 @@ public final class TestCluster implements AutoCloseable {
          *
          * <p>A test cluster has some defaults of its own: {@code raft.cluster-id = test}, {@code raft.client.timeout =
          * 30 s}, log files of 1 MiB, no warm-up, and {@code pekko.loglevel = OFF}. With {@code INFO} the nodes log
-         * their elections.
+         * their elections. A single node has an election timeout of 150 to 200 ms, unless the test sets a timing.
          *
          * @throws IllegalArgumentException for {@code raft.node-id}, {@code raft.peers} and {@code raft.data-dir},
          *     which the cluster chooses

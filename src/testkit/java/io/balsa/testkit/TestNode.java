@@ -94,7 +94,7 @@ public final class TestNode {
     /**
      * Does {@link #restart()} with other code, as one step of a rolling upgrade.
      *
-     * @param machines creates a new, empty state machine, now and for later restarts
+     * @param machines creates a new, empty state machine, now and, if the node starts, for later restarts
      */
     public void restart(Supplier<? extends StateMachine> machines) {
         Objects.requireNonNull(machines, "machines");

@@ -97,11 +97,15 @@ final class ClusterFaultsIT {
 
             assertThat(own.followers()).hasSize(1).doesNotContain(crashed, stopped);
             assertThatIllegalStateException().isThrownBy(() -> count(crashed)).withMessageContaining("restart it");
-            assertThat(join(own.client().admin().nodes().log(stopped.address(), index, index + 100)).entries())
+            assertThat(join(own.client().admin().nodes().log(stopped.address(), index, index + 100))
+                            .entries())
                     .noneMatch(entry -> entry.payload() instanceof Payload.CloseSession);
 
             stopped.stop();
-            assertThat(traces.resolve(crashed.id())).content().contains("AppendEntries").doesNotContain("TimeoutNow");
+            assertThat(traces.resolve(crashed.id()))
+                    .content()
+                    .contains("AppendEntries")
+                    .doesNotContain("TimeoutNow");
             assertThat(traces.resolve(stopped.id())).content().contains("TimeoutNow");
         }
     }

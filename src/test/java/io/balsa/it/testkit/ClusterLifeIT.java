@@ -8,10 +8,13 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.config.BadConfigException;
+import io.balsa.example.Bank;
+import io.balsa.example.BankV2;
 import io.balsa.it.fixture.JavaPrograms;
 import io.balsa.model.FormatLevel;
 import io.balsa.testkit.TestCluster;
 import io.balsa.testkit.TestNode;
+import io.balsa.typed.TypedClient;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,6 +55,23 @@ final class ClusterLifeIT {
                 .formats()
                 .orElseThrow()
                 .cluster();
+    }
+
+    @Test
+    @Tag("long")
+    void theFirstCommandMeetsTheNewestVersionAndOlderCodeDoesNotStart() {
+        try (TestCluster cluster = TestCluster.start(BankV2::new)) {
+            join(TypedClient.of(cluster.leader().raft()).submit(new BankV2.Freeze("ann")));
+            cluster.awaitApplied();
+            TestNode node = cluster.followers().get(0);
+
+            assertThatThrownBy(() -> node.restart(Bank::new)).hasMessageContaining("version 2");
+            assertThat(node.isRunning()).isFalse();
+
+            node.restart();
+            cluster.awaitApplied();
+            assertThat(node.inspect(BankV2.class, BankV2::state).frozen()).containsExactly("ann");
+        }
     }
 
     @Test
