@@ -29,7 +29,7 @@ final class ClusterSettings {
     private static final Config SINGLE_NODE_TIMING = ConfigFactory.parseString(
             "raft { heartbeat-interval = 50 ms, election-timeout { min = 150 ms, max = 200 ms } }");
 
-    private static final List<String> TIMING = List.of("raft.heartbeat-interval", "raft.election-timeout", "raft.link");
+    private static final List<String> TIMING = List.of("raft.heartbeat-interval", "raft.election-timeout");
 
     private ClusterSettings() {}
 
