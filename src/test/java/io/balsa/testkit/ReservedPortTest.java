@@ -28,7 +28,7 @@ final class ReservedPortTest {
     @Test
     void aNodeCanListenAtItsPortAndThePortOfAServerIsNotGivenOut() throws IOException {
         ReservedPort port = ReservedPort.take();
-        try (ServerSocket server = new ServerSocket(port.number(), 1, InetAddress.getByName(ReservedPort.HOST))) {
+        try (ServerSocket server = new ServerSocket(port.number(), 1, InetAddress.getAllByName(ReservedPort.HOST)[0])) {
             port.close();
 
             assertThatIllegalStateException()

@@ -73,10 +73,12 @@ final class NodeStates {
         if (reached.size() < of(leader).peers().size()) {
             return true;
         }
-        if (!statuses.keySet().containsAll(reached)) {
-            return false;
-        }
-        List<Status> all = reached.stream().map(this::of).toList();
+        return statuses.keySet().containsAll(reached)
+                && areUpgraded(reached.stream().map(this::of).toList());
+    }
+
+    /** Returns whether all members use the newest format level and the newest versions that they have in common. */
+    static boolean areUpgraded(List<Status> all) {
         int level = all.stream().mapToInt(own -> formats(own).agreed()).min().orElseThrow();
         return all.stream().allMatch(own -> formats(own).cluster() >= level)
                 && (level < FormatLevel.FOURTH || playNewestCommonVersions(all));

@@ -2,6 +2,7 @@ package io.balsa.testkit;
 
 import java.io.IOException;
 import java.net.DatagramSocket;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.util.concurrent.ThreadLocalRandom;
@@ -25,7 +26,7 @@ public final class ReservedPort implements AutoCloseable {
     private final int number;
 
     private ReservedPort(int number) throws IOException {
-        InetSocketAddress address = new InetSocketAddress(HOST, number);
+        InetSocketAddress address = new InetSocketAddress(InetAddress.getAllByName(HOST)[0], number);
         this.number = number;
         this.mark = new DatagramSocket(address);
         try (ServerSocket trial = new ServerSocket()) {
