@@ -18,6 +18,7 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * Several state machines that share one group, with its log and its snapshots:
@@ -156,7 +157,8 @@ public class NamedMachines implements SessionMachine, Watchable, FormatLevelAwar
     }
 
     /** Returns the machines of a type, each once. */
-    final <T> List<T> all(Class<T> type) {
+    @InternalApi
+    public final <T> List<T> all(Class<T> type) {
         return distinct.stream().filter(type::isInstance).map(type::cast).toList();
     }
 
