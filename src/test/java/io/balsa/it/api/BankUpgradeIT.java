@@ -90,7 +90,10 @@ final class BankUpgradeIT {
         expectTheSecondVersion();
         programs.kill("node-1");
         start("node-1", 1);
-        programs.await("node-1", ".*to version 2, and this code plays only up to version 1.*");
+        Waiting.await("node-1 refuses to start", () -> programs.said("node-1")
+                .toString()
+                .contains("to version 2, and this code plays only up to version 1"));
+        assertThat(programs.said("node-1")).doesNotContain("started");
     }
 
     private void startAll() throws IOException {

@@ -1,0 +1,111 @@
+package io.balsa.typed;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+
+import io.balsa.coordination.Coordination;
+import io.balsa.coordination.SharedMap;
+import io.balsa.coordination.TypedMap;
+import io.balsa.testkit.TestClusterExtension;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+final class TypedMapTest {
+    @RegisterExtension
+    static final TestClusterExtension NODE = TestClusterExtension.singleNode();
+
+    private static final User ANN = new User("Ann", Set.of("b", "a"));
+    private static final User BOB = new User("Bob", Set.of());
+
+    record User(String name, Set<String> roles) {}
+
+    @AutoClose
+    private Coordination shared;
+
+    private SharedMap texts;
+    private TypedMap<User> users;
+
+    @BeforeEach
+    void open(TestInfo test) {
+        shared = Coordination.of(NODE.cluster().client());
+        texts = shared.map(test.getDisplayName());
+        users = texts.as(User.class);
+    }
+
+    @Test
+    void valuesAreStoredAsJson() {
+        users.put("ann", ANN);
+
+        assertThat(texts.get("ann")).contains("{\"name\":\"Ann\",\"roles\":[\"a\",\"b\"]}");
+        assertThat(users.putIfAbsent("ann", BOB)).isFalse();
+        assertThat(users.putIfAbsent("bob", BOB)).isTrue();
+        assertThat(users.getAsync("ann").toCompletableFuture().join()).contains(ANN);
+        assertThat(users.entries()).isEqualTo(Map.of("ann", ANN, "bob", BOB));
+        assertThat(users.remove("ann")).isTrue();
+        assertThat(users.get("ann")).isEmpty();
+    }
+
+    /** Otherwise a loop of get and replace would never end. */
+    @Test
+    void aValueThatAnotherProgramHasWrittenCanBeReplaced() {
+        texts.put("ann", "{ \"roles\": [\"b\", \"a\"], \"name\": \"Ann\", \"age\": 30 }");
+
+        assertThat(users.replace("ann", BOB, BOB)).isFalse();
+        assertThat(users.replace("eve", ANN, BOB)).isFalse();
+        assertThat(users.replace("ann", users.get("ann").orElseThrow(), BOB)).isTrue();
+        assertThat(users.entries()).isEqualTo(Map.of("ann", BOB));
+    }
+
+    @Test
+    void aWatchGetsTypedChangesAndPassesOverOtherTexts() {
+        List<Optional<User>> seen = new CopyOnWriteArrayList<>();
+        users.watchAll(change -> seen.add(change.value()));
+
+        users.put("ann", ANN);
+        texts.put("ann", "no JSON");
+        users.remove("ann");
+
+        NODE.cluster().await("two changes", () -> seen.size() == 2);
+        assertThat(seen).containsExactly(Optional.of(ANN), Optional.empty());
+    }
+
+    @Test
+    void aTextOfAnotherTypeIsNamedByItsKey() {
+        texts.put("ann", "null");
+
+        assertThatIllegalStateException().isThrownBy(users::entries).withMessageContaining("the key \"ann\"");
+    }
+
+    @Test
+    void aCodecThatWritesNoTextIsRejected() {
+        TypedMap<Integer> octets = texts.as(new Codec<Integer>() {
+            @Override
+            public void write(Integer value, OutputStream out) throws IOException {
+                out.write(value);
+            }
+
+            @Override
+            public Integer read(InputStream in) throws IOException {
+                return in.read();
+            }
+        });
+        octets.put("low", 65);
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> octets.put("high", 200))
+                .withMessageContaining("UTF-8");
+        assertThat(octets.entries()).isEqualTo(Map.of("low", 65));
+    }
+}
