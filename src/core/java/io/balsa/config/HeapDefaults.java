@@ -14,6 +14,14 @@ record HeapDefaults(long heap) {
     /** The heap besides {@link #BASE} for which {@code reference.conf} has the sizes of buffers. */
     private static final long AMPLE = 512 * MIB;
 
+    /** The heap for an HTTP connection with a waiting request; operations.md has the measurements. */
+    private static final long CONNECTION = 40 * 1024;
+
+    private static final long TLS_CONNECTION = 160 * 1024;
+
+    private static final long FEWEST_READS = 10_000;
+    private static final long HEAP_FOR_READ = 32 * 1024;
+
     static HeapDefaults ofThisProcess() {
         return new HeapDefaults(Runtime.getRuntime().maxMemory());
     }
@@ -30,6 +38,20 @@ record HeapDefaults(long heap) {
     /** Returns the size of a buffer that has {@code usual} bytes with ample heap. */
     long buffer(long usual) {
         return usual / MIB * Math.min(spare(), AMPLE) / (AMPLE / MIB);
+    }
+
+    /**
+     * Returns how many HTTP connections with a waiting request fit. They get a sixteenth of the heap that the buffers
+     * need, and a quarter of the rest.
+     */
+    long waitingConnections(boolean tls) {
+        long room = Math.min(spare(), AMPLE) / 16 + Math.max(spare() - AMPLE, 0) / 4;
+        return room / (tls ? TLS_CONNECTION : CONNECTION);
+    }
+
+    /** Returns the default of {@code raft.max-pending-reads}. {@code kv.UnchangedKeys} has room for as many. */
+    int pendingReads(int usual) {
+        return (int) Math.min(usual, Math.max(FEWEST_READS, heap / HEAP_FOR_READ));
     }
 
     private long spare() {

@@ -141,14 +141,23 @@ final class SettingsReader {
     }
 
     private HttpSettings.Limits httpLimits() {
+        int connections = configReader.count("raft.http.max-connections", 1_000_000);
+        WaitingRoom room = new WaitingRoom(
+                heap.waitingConnections(configReader.read("raft.http.tls", ValueType.SWITCH)),
+                WaitingRoom.filesOfThisProcess(),
+                configReader.count("raft.link.max-connections", 100_000));
+        String key = "raft.http.max-waiting";
+        int waiting = room.waiting(
+                configReader.count(key, 1_000_000), configReader.origin(key).isPresent(), connections);
         return new HttpSettings.Limits(
                 (int) configReader.size("raft.http.max-body-size", KIB, 1024 * MIB),
                 (int) configReader.size("raft.http.max-header-size", KIB, MIB),
                 configReader.count("raft.http.max-headers", 10_000),
                 configReader.count("raft.http.max-depth", 1000),
-                configReader.count("raft.http.max-connections", 1_000_000),
+                connections,
                 configReader.count("raft.http.max-event-streams", 1_000_000),
-                configReader.count("raft.http.max-waiting", 1_000_000),
+                waiting,
+                room.open(waiting, connections),
                 configReader.count("raft.http.event-buffer", 1_000_000),
                 millis("raft.http.body-timeout", 100),
                 millis("raft.http.idle-timeout", 1_000));
@@ -267,10 +276,12 @@ final class SettingsReader {
     }
 
     private Settings.Limits limits() {
+        String key = "raft.max-pending-reads";
+        int reads = configReader.count(key, 10_000_000);
         return new Settings.Limits(
                 maxCommandBytes(),
                 buffer("raft.max-pending", 64 * KIB),
-                configReader.count("raft.max-pending-reads", 10_000_000));
+                configReader.origin(key).isPresent() ? reads : heap.pendingReads(reads));
     }
 
     private Settings.Sessions sessions() {

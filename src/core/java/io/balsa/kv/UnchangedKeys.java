@@ -13,11 +13,15 @@ import java.util.Map;
  * share an interval, so the machine compares each change with the prefix only once.
  */
 final class UnchangedKeys {
-    /** Largest number of keys and prefixes. A new one replaces the least recently used one. */
-    static final int MAX_KEYS = 10_000;
+    /**
+     * Largest number of keys and prefixes. A new one replaces the least recently used one. It is the default of {@code
+     * raft.max-pending-reads}, so each waiting query has room.
+     */
+    static final int MAX_KEYS =
+            (int) Math.max(10_000, Math.min(50_000, Runtime.getRuntime().maxMemory() / (32 * 1024)));
 
     /** Largest size of all of them in bytes. */
-    private static final int MAX_BYTES = 2 * 1024 * 1024;
+    private static final int MAX_BYTES = MAX_KEYS * 210;
 
     /** Least recently used first. */
     private final Map<Keys, Interval> intervals = new LinkedHashMap<>(16, 0.75f, true);

@@ -106,10 +106,11 @@ final class QueriesAwaitingApply {
         }
     }
 
-    private void answer(ClientRequest.Query query) {
+    /** Returns the bytes of the answer. */
+    private long answer(ClientRequest.Query query) {
         if (suspended) {
             reject(query, Reason.NOT_LEADER);
-            return;
+            return 0;
         }
         byte[][] answers = new byte[query.queries().length][];
         long bytes = 0;
@@ -123,9 +124,10 @@ final class QueriesAwaitingApply {
         } catch (RuntimeException | StackOverflowError | LinkageError e) {
             log.warn("The state machine failed to answer a query, which is refused", e);
             reject(query, Reason.REFUSED);
-            return;
+            return 0;
         }
         reply(query, answers, bytes);
+        return bytes;
     }
 
     /**

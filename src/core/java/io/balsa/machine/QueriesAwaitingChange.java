@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
 
 /**
  * Queries whose clients wait until the state has changed. Each is answered when its condition holds, or when its time
@@ -27,22 +27,28 @@ final class QueriesAwaitingChange {
     /** Artery drops messages when more than 1024 wait for a connection, and the clients may share one. */
     private static final int ANSWERS_PER_TICK = 500;
 
+    /** While more than {@link #FEW} wait. One large value could otherwise be copied for all of them at once. */
+    private static final long BYTES_PER_TICK = 1024 * 1024;
+
+    private static final int FEW = 32;
+
     private final UnansweredQueries open;
-    private final Consumer<ClientRequest.Query> answer;
+    private final ToLongFunction<ClientRequest.Query> answer;
     private final Map<Client, Set<Long>> requests = new HashMap<>();
     private List<Waiting> waiting = new ArrayList<>();
     private long ticks;
     private int checksLeft = CHECKS_PER_TICK;
     private int answersLeft = ANSWERS_PER_TICK;
+    private long bytesLeft = BYTES_PER_TICK;
     private boolean changed;
 
     /** A query that waits at most until a tick. */
     private record Waiting(ClientRequest.Query query, BooleanSupplier ready, long lastTick) {}
 
     /**
-     * @param answer answers a query from the present state
+     * @param answer answers a query from the present state, and returns the bytes of the answer
      */
-    QueriesAwaitingChange(UnansweredQueries open, Consumer<ClientRequest.Query> answer) {
+    QueriesAwaitingChange(UnansweredQueries open, ToLongFunction<ClientRequest.Query> answer) {
         this.open = open;
         this.answer = answer;
     }
@@ -60,7 +66,7 @@ final class QueriesAwaitingChange {
     void add(ClientRequest.Query query, BooleanSupplier ready) {
         long wait = Math.min(query.waitMillis().orElse(0L), ClientRequest.Query.LONGEST_WAIT.toMillis());
         if (wait <= 0 || ready.getAsBoolean() || !open.startWaiting(query)) {
-            answer.accept(query);
+            var unused = answer.applyAsLong(query);
         } else {
             waiting.add(new Waiting(query, ready, ticks + wait / TICK.toMillis()));
             requests.computeIfAbsent(query.client(), first -> new HashSet<>()).add(query.request());
@@ -80,6 +86,7 @@ final class QueriesAwaitingChange {
         ticks++;
         checksLeft = CHECKS_PER_TICK;
         answersLeft = ANSWERS_PER_TICK;
+        bytesLeft = BYTES_PER_TICK;
         check();
     }
 
@@ -98,8 +105,8 @@ final class QueriesAwaitingChange {
         waiting = new ArrayList<>();
         for (Waiting one : before) {
             if (answersLeft > 0 && (ticks >= one.lastTick() || (changed && isReady(one)))) {
-                answersLeft--;
-                end(one.query());
+                bytesLeft -= end(one.query());
+                answersLeft = bytesLeft <= 0 && before.size() > FEW ? 0 : answersLeft - 1;
             } else {
                 waiting.add(one);
             }
@@ -107,12 +114,12 @@ final class QueriesAwaitingChange {
         changed &= answersLeft == 0;
     }
 
-    private void end(ClientRequest.Query query) {
+    private long end(ClientRequest.Query query) {
         requests.computeIfPresent(query.client(), (client, numbers) -> {
             numbers.remove(query.request());
             return numbers.isEmpty() ? null : numbers;
         });
         open.endWaiting(query);
-        answer.accept(query);
+        return answer.applyAsLong(query);
     }
 }

@@ -1,6 +1,5 @@
 package io.balsa.http;
 
-import io.balsa.config.system.SelfTest;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -9,7 +8,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
-import org.apache.pekko.http.impl.engine.server.ServerTerminationDeadlineReached;
 import org.apache.pekko.http.javadsl.model.AttributeKey;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpEntity;
@@ -31,8 +29,8 @@ import org.apache.pekko.stream.stage.TimerGraphStageLogic;
 import org.apache.pekko.util.ByteString;
 
 /**
- * A stream stage that answers the requests of one connection, one after the other, and tells the
- * {@link ConnectionTable} when one is under way. A streamed response is under way until it ends. A handler that
+ * A stream stage that answers the requests of one connection, one after the other, and tells its
+ * {@link OpenConnection} when one is under way. A streamed response is under way until it ends. A handler that
  * streams, or that waits before it answers, can use {@link #readerGone} to end when the client closes the connection.
  *
  * <p>The stage closes a connection on which no request has been under way for a while. Pekko's own idle timeout would
@@ -48,7 +46,6 @@ final class ConnectionStage extends GraphStage<FlowShape<HttpRequest, HttpRespon
     private final Inlet<HttpRequest> requests = Inlet.create("Connection.requests");
     private final Outlet<HttpResponse> responses = Outlet.create("Connection.responses");
     private final FlowShape<HttpRequest, HttpResponse> shape = FlowShape.of(requests, responses);
-    private final ConnectionTable table;
     private final Duration idleTimeout;
     private final Function<HttpRequest, CompletionStage<HttpResponse>> handler;
 
@@ -57,23 +54,24 @@ final class ConnectionStage extends GraphStage<FlowShape<HttpRequest, HttpRespon
      *     not read
      * @param handler answers a request; the connection is closed when it fails
      */
-    ConnectionStage(
-            ConnectionTable table, Duration idleTimeout, Function<HttpRequest, CompletionStage<HttpResponse>> handler) {
-        SelfTest.require(
-                "close idle HTTP connections", () -> new ServerTerminationDeadlineReached().getMessage() != null);
-        this.table = table;
+    ConnectionStage(Duration idleTimeout, Function<HttpRequest, CompletionStage<HttpResponse>> handler) {
         this.idleTimeout = idleTimeout;
         this.handler = handler;
     }
 
     /** The client of one request, as handlers see it. */
-    private record Reader(CompletableFuture<Done> gone) {}
+    private record Reader(OpenConnection connection, CompletableFuture<Done> gone) {}
 
     private record Answer(Reader reader, HttpResponse response) {}
 
     /** Returns a stage that completes when the client has closed the connection of this request. */
     static CompletionStage<?> readerGone(HttpRequest request) {
         return request.getAttribute(READER).orElseThrow().gone();
+    }
+
+    /** Moves a request from the ordinary places to those of waiting requests. Returns false if it is too large. */
+    static boolean startWaiting(HttpRequest request) {
+        return request.getAttribute(READER).orElseThrow().connection().startWaiting();
     }
 
     @Override
@@ -83,25 +81,29 @@ final class ConnectionStage extends GraphStage<FlowShape<HttpRequest, HttpRespon
 
     @Override
     public GraphStageLogic createLogic(Attributes attributes) {
-        return new Logic();
+        return new Logic(OpenConnection.of(attributes));
     }
 
     /** One connection. */
-    private final class Logic extends TimerGraphStageLogic implements ConnectionTable.Connection {
+    private final class Logic extends TimerGraphStageLogic {
         private static final String IDLE = "idle";
 
         private final AsyncCallback<Answer> answer = createAsyncCallback(this::answer);
         private final AsyncCallback<Throwable> fail = createAsyncCallback(this::failStage);
         private final AsyncCallback<Reader> finished = createAsyncCallback(this::finished);
         private final AsyncCallback<Done> close = createAsyncCallback(done -> closeWhenIdle());
+        private final AsyncCallback<Done> giveUp = createAsyncCallback(done -> giveUp());
+        private final OpenConnection connection;
 
         /** The readers of requests without an answer, and of answers that are still being streamed. */
         private final Set<Reader> underWay = new HashSet<>();
 
         private boolean closing;
+        private boolean unanswered;
 
-        Logic() {
+        Logic(OpenConnection connection) {
             super(shape);
+            this.connection = connection;
             setHandler(requests, new AbstractInHandler() {
                 @Override
                 public void onPush() throws Exception {
@@ -123,17 +125,14 @@ final class ConnectionStage extends GraphStage<FlowShape<HttpRequest, HttpRespon
 
         @Override
         public void preStart() {
-            table.opened(this);
+            connection.onClose(() -> close.invoke(Done.getInstance()));
+            connection.onGiveUp(() -> giveUp.invoke(Done.getInstance()));
             scheduleOnce(IDLE, idleTimeout);
         }
 
-        /**
-         * Closes an idle connection. Pekko closes it at once only after this failure, which it does not log. If the
-         * stage ended in order, Pekko would wait for a client that never finishes its TLS handshake.
-         */
         @Override
         public void onTimer(Object idle) {
-            failStage(new ServerTerminationDeadlineReached());
+            connection.close();
         }
 
         /**
@@ -153,10 +152,11 @@ final class ConnectionStage extends GraphStage<FlowShape<HttpRequest, HttpRespon
                 completeStage();
                 return;
             }
-            Reader reader = new Reader(new CompletableFuture<>());
+            Reader reader = new Reader(connection, new CompletableFuture<>());
             underWay.add(reader);
             cancelTimer(IDLE);
-            table.markBusy(this);
+            unanswered = true;
+            connection.begin(request);
             handler.apply(request.addAttribute(READER, reader)).whenComplete((response, failure) -> {
                 if (failure == null) {
                     answer.invoke(new Answer(reader, response));
@@ -167,6 +167,7 @@ final class ConnectionStage extends GraphStage<FlowShape<HttpRequest, HttpRespon
         }
 
         private void answer(Answer given) {
+            unanswered = false;
             HttpResponse response = given.response();
             if (response.entity() instanceof HttpEntity.Strict) {
                 push(responses, response);
@@ -195,7 +196,7 @@ final class ConnectionStage extends GraphStage<FlowShape<HttpRequest, HttpRespon
         private void finished(Reader reader) {
             underWay.remove(reader);
             if (underWay.isEmpty()) {
-                table.markIdle(this);
+                connection.idle();
                 scheduleOnce(IDLE, idleTimeout);
                 if (closing || isClosed(requests)) {
                     complete(responses);
@@ -210,13 +211,15 @@ final class ConnectionStage extends GraphStage<FlowShape<HttpRequest, HttpRespon
             }
         }
 
-        @Override
-        public void close() {
-            close.invoke(Done.getInstance());
+        private void giveUp() {
+            if (unanswered && isAvailable(responses)) {
+                push(responses, HttpResponse.create().withStatus(ProblemType.UNAVAILABLE.status()));
+            }
+            completeStage();
         }
 
         /**
-         * Closes the connection as soon as no request is under way. The table frees its place only when the stage has
+         * Closes the connection as soon as no request is under way. The table frees its place only when the {@link SocketStage} has
          * stopped.
          */
         private void closeWhenIdle() {
@@ -229,7 +232,7 @@ final class ConnectionStage extends GraphStage<FlowShape<HttpRequest, HttpRespon
         @Override
         public void postStop() {
             tellReaders();
-            table.closed(this);
+            connection.finish();
         }
 
         private void tellReaders() {

@@ -1,19 +1,22 @@
 package io.balsa.http;
 
+import io.balsa.config.HttpSettings;
 import java.util.HashSet;
-import java.util.Iterator;
 import java.util.LinkedHashSet;
-import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /**
  * The open connections of a server, with limits. Thread-safe.
  *
- * <p>Clients keep idle connections open, which could take all places. So before the table is full, it closes the
- * connection that has been idle for longest, and never one with a request under way.
+ * <p>A connection is idle, or has an ordinary request under way, or has a request that waits for a lock or a change.
+ * The last two have a limit each, and there are more places than both together. The difference is reserved for requests
+ * that must always be answered, those of {@code HealthRoutes}. Clients keep idle connections open, which could take all
+ * places. So before the table is full, it closes the connection that has been idle for longest.
  *
- * <p>Requests under way have a lower limit than connections. The difference is reserved for requests that must always
- * be answered, those of {@code HealthRoutes}.
+ * <p>Thousands of connections fit into the heap only while each is small. One that has received a large request, or
+ * whose client does not read its answer, may hold a megabyte. There may be about as many of each of these as ordinary
+ * requests.
  */
 final class ConnectionTable {
     /**
@@ -23,62 +26,150 @@ final class ConnectionTable {
     private static final int SPARE = 8;
 
     private final int limit;
+    private final int openLimit;
+    private final Set<Connection> all = new HashSet<>();
     private final Set<Connection> busy = new HashSet<>();
+    private final Set<Connection> waiting = new HashSet<>();
+    private final Set<Connection> largeWaiting = new HashSet<>();
 
-    /** Idle connections, the longest idle one first. */
+    /** These three have the oldest entry first. */
     private final Set<Connection> idle = new LinkedHashSet<>();
+
+    private final Set<Connection> large = new LinkedHashSet<>();
+    private final Set<Connection> blocked = new LinkedHashSet<>();
 
     /**
      * @param limit the most ordinary requests under way at a time
+     * @param openLimit the most ordinary and waiting requests together; see {@link HttpSettings.Limits#open}
      */
-    ConnectionTable(int limit) {
+    ConnectionTable(int limit, int openLimit) {
         this.limit = limit;
+        this.openLimit = openLimit;
     }
 
-    /** A connection that can be closed. */
+    /** A connection that can be closed. Its methods only send a message, and are called from any thread. */
     interface Connection {
-        /** Closes it once no request is under way; called from any thread. */
+        /** Closes it once no request is under way. */
         void close();
+
+        /** Answers the request under way with 503, because the node stops. */
+        void giveUp();
+
+        /** Closes it now, and drops what it has not sent. */
+        void abort();
     }
 
     /** Returns the most connections at a time. */
     int places() {
-        return limit + 2 * SPARE;
+        return openLimit + 2 * SPARE;
     }
 
-    /** Returns true if more requests are under way than the limit for ordinary requests. */
+    /** Returns true if more requests are under way than their limits allow. */
     synchronized boolean isCrowded() {
-        return busy.size() > limit;
+        return busy.size() > limit || busy.size() + waiting.size() > openLimit;
     }
 
-    void opened(Connection connection) {
-        add(connection).ifPresent(Connection::close);
+    synchronized boolean isEmpty() {
+        return all.isEmpty();
     }
 
-    /** Adds a connection. Returns the one to close if the table is nearly full. */
-    private synchronized Optional<Connection> add(Connection connection) {
+    synchronized void opened(Connection connection) {
+        all.add(connection);
         idle.add(connection);
-        if (idle.size() + busy.size() < limit + SPARE) {
-            return Optional.empty();
+        if (idle.size() + busy.size() + waiting.size() >= openLimit + SPARE) {
+            close(idle.iterator().next());
         }
-        Iterator<Connection> longest = idle.iterator();
-        Connection closing = longest.next();
-        longest.remove();
-        return Optional.of(closing);
     }
 
     synchronized void markBusy(Connection connection) {
-        idle.remove(connection);
-        busy.add(connection);
+        if (all.contains(connection)) {
+            leaveState(connection);
+            busy.add(connection);
+        }
+    }
+
+    /** Frees the ordinary place of a request that begins to wait. Returns false if too many large ones wait. */
+    synchronized boolean markWaiting(Connection connection) {
+        if (!busy.contains(connection)) {
+            return true;
+        }
+        if (large.contains(connection) && !addLargeWaiting(connection)) {
+            return false;
+        }
+        busy.remove(connection);
+        waiting.add(connection);
+        return true;
     }
 
     synchronized void markIdle(Connection connection) {
-        busy.remove(connection);
-        idle.add(connection);
+        if (all.contains(connection)) {
+            leaveState(connection);
+            idle.add(connection);
+        }
+        if (large.remove(connection)) {
+            markLarge(connection);
+        }
+    }
+
+    /** Notes that a connection holds many received bytes. If too many do, closes the one that is idle for longest. */
+    synchronized void markLarge(Connection connection) {
+        if (!all.contains(connection) || !large.add(connection)) {
+            return;
+        }
+        if (waiting.contains(connection) && !addLargeWaiting(connection)) {
+            connection.abort();
+        } else if (large.size() - largeWaiting.size() >= limit + SPARE) {
+            large.stream().filter(idle::contains).findFirst().ifPresent(this::close);
+        }
+    }
+
+    synchronized void markSmall(Connection connection) {
+        large.remove(connection);
+    }
+
+    /**
+     * Notes that a connection holds bytes which its client has not read. If too many do, aborts the one that has done
+     * so for longest, unless that one streams its answer.
+     */
+    synchronized void markBlocked(Connection connection) {
+        blocked.add(connection);
+        if (blocked.size() > limit + 2 * SPARE) {
+            blocked.stream().filter(one -> !busy.contains(one)).findFirst().ifPresent(slowest -> {
+                blocked.remove(slowest);
+                slowest.abort();
+            });
+        }
+    }
+
+    synchronized void markUnblocked(Connection connection) {
+        blocked.remove(connection);
     }
 
     synchronized void closed(Connection connection) {
+        leaveState(connection);
+        all.remove(connection);
+        large.remove(connection);
+        blocked.remove(connection);
+    }
+
+    synchronized void forEach(Consumer<Connection> action) {
+        all.forEach(action);
+    }
+
+    private boolean addLargeWaiting(Connection connection) {
+        return largeWaiting.size() < limit && largeWaiting.add(connection);
+    }
+
+    private void close(Connection connection) {
+        idle.remove(connection);
+        large.remove(connection);
+        connection.close();
+    }
+
+    private void leaveState(Connection connection) {
         idle.remove(connection);
         busy.remove(connection);
+        waiting.remove(connection);
+        largeWaiting.remove(connection);
     }
 }

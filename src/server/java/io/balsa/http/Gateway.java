@@ -50,13 +50,18 @@ final class Gateway {
     private static final long RENEWAL = 1_000_000_000_000_000_000L;
 
     private final Connection connection;
+    private final Connection waiting;
     private final Settings settings;
     private final ClientSettings client;
     private final Executor executor;
     private final SortedMap<String, String> members = new TreeMap<>();
 
-    Gateway(Connection connection, NodeConfig config, Executor executor) {
+    /**
+     * @param waiting another client, for the queries that wait for a change
+     */
+    Gateway(Connection connection, Connection waiting, NodeConfig config, Executor executor) {
         this.connection = connection;
+        this.waiting = waiting;
         this.settings = config.settings();
         this.client = config.client();
         this.executor = executor;
@@ -90,7 +95,7 @@ final class Gateway {
 
     /** Queries one of the {@link CoordinationMachines}, and waits for the change that the query names. */
     CompletionStage<Applied> await(String machine, byte[] query, Duration wait) {
-        return supported(connection.machine(machine).await(query, wait));
+        return supported((wait.isZero() ? connection : waiting).machine(machine).await(query, wait));
     }
 
     /** Queries the main state machine. The answer has the last index that was applied to the queried state. */

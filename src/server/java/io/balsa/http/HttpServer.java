@@ -14,9 +14,7 @@ import io.balsa.node.HttpProvider;
 import io.balsa.protocol.RaftMessage;
 import io.balsa.protocol.Target;
 import io.balsa.role.NodeView;
-import io.balsa.tls.Credentials;
-import io.balsa.tls.RateLimitedLogger;
-import io.balsa.tls.TlsSettings;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +22,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
-import javax.net.ssl.SSLEngine;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -35,13 +32,8 @@ import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.http.javadsl.ConnectionContext;
-import org.apache.pekko.http.javadsl.Http;
-import org.apache.pekko.http.javadsl.ServerBinding;
-import org.apache.pekko.http.javadsl.ServerBuilder;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.settings.ServerSettings;
-import org.apache.pekko.stream.javadsl.Flow;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -57,8 +49,8 @@ public final class HttpServer {
 
     private static final String DISPATCHER = "raft.http-dispatcher";
 
-    /** How long requests under way may take when the node stops. */
-    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
+    /** The client for queries that wait. Thousands of them would slow down every request of the other client. */
+    private static final String WAITING_CLIENT = "waiting-client";
 
     private static final Logger LOG = LoggerFactory.getLogger(HttpServer.class);
 
@@ -79,7 +71,7 @@ public final class HttpServer {
     /** Messages from the server's own parts. */
     sealed interface Event {}
 
-    private record Listening(ServerBinding binding) implements Event {}
+    private record Listening(InetSocketAddress address) implements Event {}
 
     private record Failed(Throwable reason) implements Event {}
 
@@ -110,52 +102,39 @@ public final class HttpServer {
     public static Behavior<?> create(Setup setup, ActorRef<RaftMessage> server) {
         return Behaviors.<Event>setup(context -> {
             RequestQueue requestQueue = new RequestQueue(setup.config().client(), System::nanoTime);
-            Connection connection = requestQueue.connection(client(context, setup.config(), server, requestQueue));
-            Gateway gateway = gateway(context, setup, connection, requestQueue);
+            Connection connection = connect(context, setup.config(), server, requestQueue, RaftClient.NAME);
+            RequestQueue waitingQueue = new RequestQueue(setup.config().client(), System::nanoTime);
+            Connection waiting = connect(context, setup.config(), server, waitingQueue, WAITING_CLIENT);
+            setup.listener().meters().pendingBytes(requestQueue::pendingBytes);
+            Gateway gateway = gateway(context, setup, connection, waiting);
             HttpAddresses httpAddresses = new HttpAddresses(setup.config(), gateway::members);
             HttpSettings http = setup.config().http();
-            ConnectionTable connections = new ConnectionTable(http.limits().connections());
+            ConnectionTable connections = new ConnectionTable(
+                    http.limits().connections(), http.limits().open());
             List<Route> routes = routes(setup, gateway, httpAddresses, connections::isCrowded);
             Router router = new Router(context.getSystem(), setup, routes, httpAddresses::isOwn);
             ConnectionStage stage = new ConnectionStage(
-                    connections,
-                    http.limits().idleTimeout(),
-                    new CrossOriginPolicy(httpAddresses).around(router::handle));
+                    http.limits().idleTimeout(), new CrossOriginPolicy(httpAddresses).around(router::handle));
+            ServerSettings settings = ServerSettings.create(pekkoConfig(setup.config(), context.getSystem()));
             context.pipeToSelf(
-                    PekkoStages.direct(builder(setup.config(), connections.places(), context.getSystem())
-                            .bindFlow(Flow.fromGraph(stage))),
-                    (binding, failure) -> failure == null ? new Listening(binding) : new Failed(failure));
-            return behavior(context, setup, connection);
+                    new HttpPort(context.getSystem(), http, connections).listen(settings, stage),
+                    (address, failure) -> failure == null ? new Listening(address) : new Failed(failure));
+            return behavior(context, setup, List.of(connection, waiting));
         });
     }
 
-    private static ServerBuilder builder(NodeConfig config, int connections, ActorSystem<?> system) {
-        HttpSettings http = config.http();
-        ServerBuilder builder = Http.get(system)
-                .newServerAt(http.host(), http.port())
-                .withSettings(ServerSettings.create(pekkoConfig(config, connections, system)));
-        if (!http.access().tls()) {
-            return builder;
-        }
-        TlsSettings tls = TlsSettings.of(system.settings().config());
-        Credentials credentials = new Credentials(tls, new RateLimitedLogger(HttpServer.class.getName()));
-        return builder.enableHttps(ConnectionContext.httpsServer(() -> {
-            SSLEngine engine = credentials.server();
-            engine.setWantClientAuth(true);
-            return engine;
-        }));
-    }
-
-    private static Behavior<Event> behavior(ActorContext<Event> context, Setup setup, Connection connection) {
+    private static Behavior<Event> behavior(ActorContext<Event> context, Setup setup, List<Connection> clients) {
         ActorSystem<?> system = context.getSystem();
         return Behaviors.receive(Event.class)
                 .onMessage(Listening.class, listening -> {
-                    listening.binding().addToCoordinatedShutdown(CLOSE_TIMEOUT, system);
                     LOG.info(
                             "{} serves {} at {}",
                             setup.config().settings().nodeId(),
                             setup.config().http().access().tls() ? "HTTPS" : "HTTP",
-                            listening.binding().localAddress());
+                            listening.address());
+                    LOG.info(
+                            "{} HTTP requests may wait for a lock or a change",
+                            setup.config().http().limits().waiting());
                     Adapter.toClassic(system).eventStream().publish(new Started());
                     return Behaviors.same();
                 })
@@ -164,14 +143,18 @@ public final class HttpServer {
                 })
                 .onSignal(PostStop.class, stopped -> {
                     setup.listener().ring().close();
-                    connection.close();
+                    clients.forEach(Connection::close);
                     return Behaviors.same();
                 })
                 .build();
     }
 
-    private static ActorRef<RaftClient.Command> client(
-            ActorContext<Event> context, NodeConfig config, ActorRef<RaftMessage> server, RequestQueue requestQueue) {
+    private static Connection connect(
+            ActorContext<Event> context,
+            NodeConfig config,
+            ActorRef<RaftMessage> server,
+            RequestQueue requestQueue,
+            String name) {
         Settings settings = config.settings();
         LocalFirstDialer dialer = new LocalFirstDialer(settings, server);
         Target target = new Target(settings.clusterId(), settings.group());
@@ -182,22 +165,24 @@ public final class HttpServer {
                 System::nanoTime,
                 dialer,
                 InFlightRequests.randomFirstNumber());
-        ActorRef<RaftClient.Command> client = context.spawn(
-                RaftClient.create(setup, requestQueue), RaftClient.NAME, DispatcherSelector.fromConfig(DISPATCHER));
+        ActorRef<RaftClient.Command> client =
+                context.spawn(RaftClient.create(setup, requestQueue), name, DispatcherSelector.fromConfig(DISPATCHER));
         context.watch(client);
-        return client;
+        return requestQueue.connection(client);
     }
 
     private static Gateway gateway(
-            ActorContext<Event> context, Setup setup, Connection connection, RequestQueue requestQueue) {
+            ActorContext<Event> context, Setup setup, Connection connection, Connection waiting) {
         ActorSystem<?> system = context.getSystem();
-        setup.listener().meters().pendingBytes(requestQueue::pendingBytes);
         CoordinatedShutdown.get(system).addTask(CoordinatedShutdown.PhaseServiceUnbind(), "end events", () -> {
             setup.listener().ring().close();
             return CompletableFuture.completedFuture(Done.getInstance());
         });
         return new Gateway(
-                connection, setup.config(), system.dispatchers().lookup(DispatcherSelector.fromConfig(DISPATCHER)));
+                connection,
+                waiting,
+                setup.config(),
+                system.dispatchers().lookup(DispatcherSelector.fromConfig(DISPATCHER)));
     }
 
     /**
@@ -272,19 +257,16 @@ public final class HttpServer {
 
     /**
      * Returns the settings for Pekko HTTP. Its own request timeout is off: each request has limits of its own, which
-     * end with a {@link HttpProblem}. Its idle timeout is longer than a request can wait, because
-     * {@link ConnectionStage} closes idle connections.
+     * end with a {@link HttpProblem}. The parser of a connection caches only the few values that are slow to parse.
      */
-    private static Config pekkoConfig(NodeConfig config, int connections, ActorSystem<?> system) {
+    private static Config pekkoConfig(NodeConfig config, ActorSystem<?> system) {
         HttpSettings.Limits limits = config.http().limits();
-        Duration longest = WaitingRequests.LONGEST
-                .plus(config.client().timeout().multipliedBy(3))
-                .plus(limits.idleTimeout());
+        Map<String, Integer> cached =
+                Map.of("default", 0, "User-Agent", 0, "Host", 1, "Content-Type", 2, "Connection", 3);
         return ConfigFactory.parseMap(Map.ofEntries(
                         Map.entry("pekko.http.server.server-header", "balsa"),
-                        Map.entry("pekko.http.server.max-connections", connections),
                         Map.entry("pekko.http.server.request-timeout", "infinite"),
-                        Map.entry("pekko.http.server.idle-timeout", longest.toMillis() + " ms"),
+                        Map.entry("pekko.http.server.parsing.header-cache", cached),
                         Map.entry("pekko.http.server.transparent-head-requests", "off"),
                         Map.entry("pekko.http.server.raw-request-uri-header", "on"),
                         // HTTP/1.0 needs no Host, and load balancers send none.

@@ -55,7 +55,7 @@ final class KeyValueRoutes {
         byte[] query = new KvQuery.Get(key).encode();
         Freshness freshness = freshness(routed);
         return changed(routed, key)
-                .thenCompose(change -> gateway.read(query, freshness))
+                .thenCompose(change -> waiting.read(routed, () -> gateway.read(query, freshness)))
                 .thenApply(applied -> {
                     byte[] value = answer(applied).value();
                     String tag = EntityTags.tag(value);

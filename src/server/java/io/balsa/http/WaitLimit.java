@@ -5,43 +5,81 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 
 /**
  * How long a request waits: until its time is over, or its client has closed the connection.
  *
  * <p>The leader answers a waiting query when there is a change. This node cannot take such a query back, so a longer
- * wait consists of several queries. After a client has gone, the leader keeps the last one for
- * {@link #LONGEST_QUERY} at most.
+ * wait consists of several queries. After a client has gone, the leader keeps the last one until its time is
+ * over. The more requests wait, the longer are their queries and pauses, so that the leader gets about the same number
+ * of messages.
  */
 final class WaitLimit {
-    private static final Duration LONGEST_QUERY = Duration.ofSeconds(10);
+    /** The time of a query while few requests wait, and the longest one. */
+    private static final Duration USUAL_QUERY = Duration.ofSeconds(10);
+
+    private static final Duration LONGEST_QUERY = Duration.ofSeconds(60);
+    private static final Duration QUERY_FOR_EACH = Duration.ofMillis(10);
 
     /** A leader with too many waiting queries answers at once. The pause keeps this node from asking all the time. */
     private static final Duration PAUSE = Duration.ofMillis(100);
 
+    private static final Duration PAUSE_FOR_EACH = Duration.ofMillis(1);
+
+    /** Up to so many requests ask without taking {@link Turns}. */
+    private static final int FEW = 32;
+
     private final long end;
     private final CompletionStage<?> clientGone;
+    private final Load load;
+
+    /**
+     * What the waiting requests of a node share.
+     *
+     * @param requests returns their number
+     * @param queries counts the queries that wait at the leader, also those of clients that have gone
+     * @param turns for queries that the leader answers at once
+     */
+    record Load(IntSupplier requests, AtomicInteger queries, Turns turns) {
+        static Load none() {
+            return new Load(() -> 0, new AtomicInteger(), new Turns(1));
+        }
+    }
 
     /**
      * @param clientGone completes when the client has closed the connection
      */
-    WaitLimit(Duration wait, CompletionStage<?> clientGone) {
+    WaitLimit(Duration wait, CompletionStage<?> clientGone, Load load) {
         this.end = System.nanoTime() + wait.toNanos();
         this.clientGone = clientGone;
+        this.load = load;
     }
 
     /**
-     * Repeats a query until it has the wanted answer.
+     * Repeats a query until it has the wanted answer. While many requests wait, the first query takes its turn and does
+     * not wait, because the answers for all of them may be ready.
      *
      * @param query sends the query; the leader may wait for the given time before it answers
      * @return the wanted answer, or the last one when the wait is over
      */
     <T> CompletionStage<T> until(Predicate<T> wanted, Function<Duration, CompletionStage<T>> query) {
         Question<T> question = new Question<>(wanted, query, new CompletableFuture<>());
-        ask(question);
-        clientGone.thenRun(() -> ask(question));
+        if (load.requests().getAsInt() <= FEW) {
+            ask(question);
+            clientGone.thenRun(() -> ask(question));
+            return question.answer();
+        }
+        askInTurn(question).whenComplete((result, failure) -> {
+            if (left().isZero() || question.isFinal(result, failure)) {
+                question.complete(result, failure);
+            }
+            ask(question);
+            clientGone.thenRun(() -> ask(question));
+        });
         return question.answer();
     }
 
@@ -59,6 +97,14 @@ final class WaitLimit {
                 return true; // The answer is a refusal, which the caller finds when it reads the answer.
             }
         }
+
+        void complete(T result, Throwable failure) {
+            if (failure == null) {
+                answer.complete(result);
+            } else {
+                answer.completeExceptionally(failure);
+            }
+        }
     }
 
     private <T> void ask(Question<T> question) {
@@ -66,15 +112,30 @@ final class WaitLimit {
             return;
         }
         Duration left = left();
-        question.query().apply(left).whenComplete((result, failure) -> {
-            if (!left.isZero() && !question.isFinal(result, failure)) {
-                Future<?> unused = TimerThread.after(PAUSE, () -> ask(question));
-            } else if (failure == null) {
-                question.answer().complete(result);
+        long begin = System.nanoTime();
+        (left.isZero() ? askInTurn(question) : askAndWait(question, left)).whenComplete((result, failure) -> {
+            if (left.isZero() || question.isFinal(result, failure)) {
+                question.complete(result, failure);
             } else {
-                question.answer().completeExceptionally(failure);
+                boolean early = System.nanoTime() - begin < left.toNanos() / 2;
+                Future<?> unused = TimerThread.after(early ? longPause() : PAUSE, () -> ask(question));
             }
         });
+    }
+
+    private <T> CompletionStage<T> askInTurn(Question<T> question) {
+        return load.turns().run(() -> question.query().apply(Duration.ZERO));
+    }
+
+    private <T> CompletionStage<T> askAndWait(Question<T> question, Duration wait) {
+        CompletionStage<T> answer = question.query().apply(wait);
+        load.queries().incrementAndGet();
+        return answer.whenComplete((result, failure) -> load.queries().decrementAndGet());
+    }
+
+    /** Returns the pause after a query that the leader did not keep. */
+    Duration longPause() {
+        return longer(PAUSE, shorter(PAUSE_FOR_EACH.multipliedBy(load.requests().getAsInt()), left()));
     }
 
     /** Returns how long the next query may wait. */
@@ -83,6 +144,16 @@ final class WaitLimit {
         if (left.isNegative() || clientGone.toCompletableFuture().isDone()) {
             return Duration.ZERO;
         }
-        return left.compareTo(LONGEST_QUERY) < 0 ? left : LONGEST_QUERY;
+        Duration query =
+                longer(USUAL_QUERY, QUERY_FOR_EACH.multipliedBy(load.requests().getAsInt()));
+        return shorter(left, shorter(query, LONGEST_QUERY));
+    }
+
+    private static Duration shorter(Duration one, Duration other) {
+        return one.compareTo(other) < 0 ? one : other;
+    }
+
+    private static Duration longer(Duration one, Duration other) {
+        return one.compareTo(other) > 0 ? one : other;
     }
 }

@@ -2,16 +2,18 @@ package io.balsa.http;
 
 import io.balsa.protocol.ClientRequest;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 
 /**
  * The requests that wait for a lock or a change. Each of them keeps a connection for minutes, so their number has a
- * limit.
+ * limit. They take no places of ordinary requests.
  */
 final class WaitingRequests {
     /** The longest time that a request may wait. */
@@ -20,8 +22,15 @@ final class WaitingRequests {
     private static final String AFTER = "after";
     private static final String WAIT = "wait";
 
+    /** How many reads of waiting requests the cluster answers at a time. */
+    private static final int READS_AT_ONCE = 32;
+
+    /** Room for the queries of clients that have gone, in addition to one for each request that may wait. */
+    private static final int SPARE_QUERIES = 1000;
+
     private final int most;
     private final AtomicInteger count = new AtomicInteger();
+    private final WaitLimit.Load load = new WaitLimit.Load(count::get, new AtomicInteger(), new Turns(READS_AT_ONCE));
 
     /**
      * @param most {@code raft.http.max-waiting}
@@ -75,15 +84,41 @@ final class WaitingRequests {
     <T> CompletionStage<T> handle(RoutedRequest routed, Function<WaitLimit, CompletionStage<T>> handler) {
         Duration wait = wait(routed);
         if (wait.isZero()) {
-            return handler.apply(new WaitLimit(wait, new CompletableFuture<>()));
+            return handler.apply(new WaitLimit(wait, new CompletableFuture<>(), WaitLimit.Load.none()));
         }
-        if (count.incrementAndGet() > most) {
+        Optional<String> refusal = refusal(count.incrementAndGet(), routed.request());
+        if (refusal.isPresent()) {
             count.decrementAndGet();
-            throw HttpProblem.of(
-                    ProblemType.UNAVAILABLE, "as many requests as raft.http.max-waiting wait for a lock or a change");
+            throw HttpProblem.of(ProblemType.UNAVAILABLE, refusal.get());
         }
-        return CompletableFuture.completedFuture(new WaitLimit(wait, ConnectionStage.readerGone(routed.request())))
+        WaitLimit limit = new WaitLimit(wait, ConnectionStage.readerGone(routed.request()), load);
+        return CompletableFuture.completedFuture(limit)
                 .thenCompose(handler)
                 .whenComplete((answer, failure) -> count.decrementAndGet());
+    }
+
+    /** Runs the read with which a request ends. If the request could wait, thousands may end together. */
+    <T> CompletionStage<T> read(RoutedRequest routed, Supplier<CompletionStage<T>> read) {
+        if (wait(routed).isZero()) {
+            return read.get();
+        }
+        count.incrementAndGet();
+        return load.turns().run(read).whenComplete((answer, failure) -> count.decrementAndGet());
+    }
+
+    /** Returns why a request may not wait. Otherwise frees its ordinary place. */
+    private Optional<String> refusal(int number, HttpRequest request) {
+        if (number > most) {
+            return Optional.of(
+                    most + " requests wait for a lock or a change, as many as raft.http.max-waiting, the heap"
+                            + " and the limit of open files allow; ask another node");
+        }
+        if (load.queries().get() >= 2 * most + SPARE_QUERIES) {
+            return Optional.of("too many clients have closed their connections while they waited; ask another node");
+        }
+        return ConnectionStage.startWaiting(request)
+                ? Optional.empty()
+                : Optional.of("as many large requests as raft.http.max-connections wait; send at most "
+                        + OpenConnection.SMALL_BYTES + " bytes, on a new connection");
     }
 }

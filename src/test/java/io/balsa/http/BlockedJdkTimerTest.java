@@ -42,7 +42,8 @@ final class BlockedJdkTimerTest {
     void aWaitingRequestAsksAgain() {
         AtomicInteger queries = new AtomicInteger();
 
-        CompletionStage<Integer> second = new WaitLimit(Duration.ofMinutes(1), new CompletableFuture<>())
+        CompletionStage<Integer> second = new WaitLimit(
+                        Duration.ofMinutes(1), new CompletableFuture<>(), WaitLimit.Load.none())
                 .until(answer -> answer == 2, wait -> CompletableFuture.completedStage(queries.incrementAndGet()));
 
         assertThat(second).succeedsWithin(LIMIT).isEqualTo(2);

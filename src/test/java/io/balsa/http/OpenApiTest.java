@@ -148,7 +148,7 @@ final class OpenApiTest {
                 "raft.peers.n", "pekko://raft@127.0.0.1:7051/user/raft",
                 "raft.http.courtesy", "on")));
         HttpServer.Setup setup = new HttpServer.Setup(config, new NodeView(), EventListener.of(config), true);
-        Gateway unasked = new Gateway(null, config, Runnable::run);
+        Gateway unasked = new Gateway(null, null, config, Runnable::run);
         return HttpServer.routes(setup, unasked, new HttpAddresses(config, unasked::members), () -> false);
     }
 

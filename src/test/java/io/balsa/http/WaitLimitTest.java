@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 /** A wait consists of several queries, and ends with the wanted answer, its time, or its client. */
@@ -16,6 +17,9 @@ final class WaitLimitTest {
     private static final Duration LONG = Duration.ofMinutes(5);
 
     private final CompletableFuture<Void> clientGone = new CompletableFuture<>();
+
+    private final AtomicInteger requests = new AtomicInteger(1);
+    private final WaitLimit.Load load = new WaitLimit.Load(requests::get, new AtomicInteger(), new Turns(1));
 
     /** How long each query was allowed to wait. */
     private final List<Duration> waits = new CopyOnWriteArrayList<>();
@@ -59,7 +63,7 @@ final class WaitLimitTest {
     void anAnswerThatIsARefusalEndsTheWait() {
         HttpProblem refusal = HttpProblem.of(ProblemType.BAD_REQUEST, "the key is too long");
 
-        CompletionStage<Integer> answer = new WaitLimit(LONG, clientGone)
+        CompletionStage<Integer> answer = new WaitLimit(LONG, clientGone, load)
                 .until(
                         refused -> {
                             throw refusal;
@@ -69,10 +73,32 @@ final class WaitLimitTest {
         assertThat(joined(answer)).isEqualTo(7);
     }
 
+    @Test
+    void oneOfManyLooksFirstAndThenAsksRarely() {
+        requests.set(10_000);
+
+        new WaitLimit(LONG, clientGone, load).until(answer -> answer > 0, time -> {
+            waits.add(time);
+            return time.isZero() ? CompletableFuture.completedStage(0) : new CompletableFuture<Integer>();
+        });
+
+        assertThat(waits).containsExactly(Duration.ZERO, Duration.ofMinutes(1));
+        assertThat(load.queries()).hasValue(1);
+    }
+
+    @Test
+    void manyPauseLongerAtAFullLeaderButNotBeyondTheirTime() {
+        requests.set(10_000);
+
+        assertThat(new WaitLimit(LONG, clientGone, load).longPause()).isEqualTo(Duration.ofSeconds(10));
+        assertThat(new WaitLimit(Duration.ofSeconds(1), clientGone, load).longPause())
+                .isLessThanOrEqualTo(Duration.ofSeconds(1));
+    }
+
     /** Waits for the third answer. The first query has the given result; the others are answered with their number. */
     private CompletionStage<Integer> until(Duration wait, CompletionStage<Integer> first) {
         waits.clear();
-        return new WaitLimit(wait, clientGone).until(answer -> answer >= 3, time -> {
+        return new WaitLimit(wait, clientGone, load).until(answer -> answer >= 3, time -> {
             waits.add(time);
             return waits.size() == 1 ? first.thenApply(zero -> 1) : CompletableFuture.completedStage(waits.size());
         });

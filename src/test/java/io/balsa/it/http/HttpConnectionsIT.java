@@ -36,6 +36,8 @@ final class HttpConnectionsIT {
         Map<String, Object> limits = Map.of(
                 "raft.http.max-connections",
                 LIMIT,
+                "raft.http.max-waiting",
+                1,
                 "raft.http.max-event-streams",
                 LIMIT,
                 "raft.http.body-timeout",

@@ -1,0 +1,125 @@
+package io.balsa.http;
+
+import io.balsa.config.HttpSettings;
+import io.balsa.threads.TimerThread;
+import io.balsa.tls.Credentials;
+import io.balsa.tls.RateLimitedLogger;
+import io.balsa.tls.TlsSettings;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLEngine;
+import org.apache.pekko.Done;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.actor.CoordinatedShutdown;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.http.javadsl.Http;
+import org.apache.pekko.http.javadsl.settings.ServerSettings;
+import org.apache.pekko.stream.Attributes;
+import org.apache.pekko.stream.TLSClosing;
+import org.apache.pekko.stream.TLSProtocol.SessionBytes;
+import org.apache.pekko.stream.TLSProtocol.SslTlsInbound;
+import org.apache.pekko.stream.TLSProtocol.SslTlsOutbound;
+import org.apache.pekko.stream.javadsl.BidiFlow;
+import org.apache.pekko.stream.javadsl.Flow;
+import org.apache.pekko.stream.javadsl.Sink;
+import org.apache.pekko.stream.javadsl.TLS;
+import org.apache.pekko.stream.javadsl.TLSPlacebo;
+import org.apache.pekko.stream.javadsl.Tcp;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * Listens at the HTTP port. Each connection is a stream from a {@link SocketStage} through TLS and Pekko's HTTP layer
+ * to a {@link ConnectionStage}.
+ *
+ * <p>Pekko's own binding has no place for a stage that sees the bytes of a connection. Without one, each of thousands
+ * of connections could hold the largest head of a request.
+ */
+final class HttpPort {
+    /** How long requests under way may take when the node stops. */
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
+
+    private static final Duration CLOSE_POLL = Duration.ofMillis(10);
+
+    /** Room for a TLS handshake with the certificate of a client. */
+    private static final int HANDSHAKE_BYTES = 8192;
+
+    private final ActorSystem<?> system;
+    private final HttpSettings http;
+    private final ConnectionTable table;
+
+    HttpPort(ActorSystem<?> system, HttpSettings http, ConnectionTable table) {
+        this.system = system;
+        this.http = http;
+        this.table = table;
+    }
+
+    /** Listens until the actor system ends. The kernel may queue a connection for each place, as far as it allows. */
+    CompletionStage<InetSocketAddress> listen(ServerSettings settings, ConnectionStage requests) {
+        Flow<ByteString, ByteString, NotUsed> server = Flow.fromGraph(requests)
+                .join(Http.get(system)
+                        .serverLayer(settings)
+                        .atop(encryption())
+                        .atop(BidiFlow.fromGraph(
+                                new SocketStage(table, http.limits().idleTimeout()))));
+        int backlog = Math.max(settings.getBacklog(), table.places());
+        CompletionStage<Tcp.ServerBinding> bound = Tcp.get(system)
+                .bind(http.host(), http.port(), backlog, settings.getSocketOptions(), false, Optional.empty())
+                .mapAsyncUnordered(table.places(), socket -> serve(socket, server))
+                .to(Sink.ignore())
+                .run(system);
+        return PekkoStages.direct(bound).thenApply(binding -> {
+            closeAtShutdown(binding);
+            return binding.localAddress();
+        });
+    }
+
+    private CompletionStage<Done> serve(Tcp.IncomingConnection socket, Flow<ByteString, ByteString, NotUsed> server) {
+        OpenConnection connection = new OpenConnection(table, http.access().tls() ? HANDSHAKE_BYTES : 0);
+        try {
+            socket.handleWith(server.addAttributes(Attributes.apply(connection)), system);
+            return connection.ended();
+        } catch (RuntimeException failure) {
+            system.log().warn("An HTTP connection could not be served", failure);
+            return CompletableFuture.completedFuture(Done.getInstance());
+        }
+    }
+
+    private BidiFlow<SslTlsOutbound, ByteString, ByteString, SslTlsInbound, NotUsed> encryption() {
+        if (!http.access().tls()) {
+            Flow<SessionBytes, SslTlsInbound, NotUsed> inbound = Flow.upcast(Flow.<SessionBytes>create());
+            return BidiFlow.fromFlows(Flow.<SslTlsOutbound>create(), inbound).atop(TLSPlacebo.getInstance());
+        }
+        TlsSettings tls = TlsSettings.of(system.settings().config());
+        Credentials credentials = new Credentials(tls, new RateLimitedLogger(HttpServer.class.getName()));
+        Supplier<SSLEngine> engines = () -> {
+            SSLEngine engine = credentials.server();
+            engine.setWantClientAuth(true);
+            return engine;
+        };
+        return TLS.create(engines, TLSClosing.eagerClose());
+    }
+
+    private void closeAtShutdown(Tcp.ServerBinding binding) {
+        CoordinatedShutdown shutdown = CoordinatedShutdown.get(system);
+        shutdown.addTask(
+                CoordinatedShutdown.PhaseServiceUnbind(), "unbind HTTP", () -> PekkoStages.direct(binding.unbind())
+                        .thenApply(unbound -> Done.getInstance()));
+        shutdown.addTask(CoordinatedShutdown.PhaseServiceRequestsDone(), "close HTTP connections", () -> {
+            table.forEach(ConnectionTable.Connection::close);
+            return untilEmpty(CLOSE_TIMEOUT).thenCompose(late -> {
+                table.forEach(ConnectionTable.Connection::giveUp);
+                return untilEmpty(CLOSE_TIMEOUT.dividedBy(4));
+            });
+        });
+    }
+
+    private CompletionStage<Done> untilEmpty(Duration left) {
+        return table.isEmpty() || left.isNegative()
+                ? CompletableFuture.completedFuture(Done.getInstance())
+                : TimerThread.pause(CLOSE_POLL).thenCompose(later -> untilEmpty(left.minus(CLOSE_POLL)));
+    }
+}

@@ -1,0 +1,134 @@
+package io.balsa.http;
+
+import java.util.HashSet;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.pekko.Done;
+import org.apache.pekko.http.javadsl.model.HttpHeader;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.stream.Attributes;
+
+/**
+ * One connection, as its {@link SocketStage} and its {@link ConnectionStage} share it. They find it among the
+ * attributes of their stream, and may run on different threads. It tells the {@link ConnectionTable} whether the
+ * connection is large.
+ */
+final class OpenConnection implements ConnectionTable.Connection, Attributes.Attribute {
+    /** A request with more bytes makes its connection large. */
+    static final int SMALL_BYTES = 4096;
+
+    /** The parser of a connection keeps the name of every header that it has seen. */
+    private static final int SMALL_NAMES = 32;
+
+    private final ConnectionTable table;
+    private final CompletableFuture<Done> closing = new CompletableFuture<>();
+    private final CompletableFuture<Done> givingUp = new CompletableFuture<>();
+    private final CompletableFuture<Done> aborting = new CompletableFuture<>();
+    private final CompletableFuture<Done> ended = new CompletableFuture<>();
+
+    /** The bytes since a request last began or ended. */
+    private final AtomicLong received = new AtomicLong();
+
+    private final Set<String> headerNames = new HashSet<>();
+
+    /** The buffers of the parser grow with the largest head, and never shrink. */
+    private boolean hadLargeHead;
+
+    private volatile boolean underWay;
+
+    /**
+     * @param handshakeBytes what the connection may receive before its first request
+     */
+    OpenConnection(ConnectionTable table, int handshakeBytes) {
+        this.table = table;
+        received.set(-handshakeBytes);
+    }
+
+    static OpenConnection of(Attributes attributes) {
+        return attributes.getAttribute(OpenConnection.class).orElseThrow();
+    }
+
+    void received(int bytes) {
+        if (received.addAndGet(bytes) > SMALL_BYTES) {
+            table.markLarge(this);
+        }
+    }
+
+    /** Notes that a request begins. A small request that has arrived by itself makes the connection small again. */
+    void begin(HttpRequest request) {
+        underWay = true;
+        long bytes = received.getAndSet(0);
+        hadLargeHead = hadLargeHead || isLargeHead(request);
+        table.markBusy(this);
+        if (hadLargeHead) {
+            table.markLarge(this);
+        } else if (bytes > 0 && bytes <= SMALL_BYTES) {
+            table.markSmall(this);
+        }
+    }
+
+    /** Notes that the request begins to wait. Returns false if it is too large for that now. */
+    boolean startWaiting() {
+        return table.markWaiting(this);
+    }
+
+    /** Notes that no request is under way any more. */
+    void idle() {
+        underWay = false;
+        received.set(0);
+        table.markIdle(this);
+    }
+
+    /** Notes that there will be no more requests. The last answer may still be on its way. */
+    void finish() {
+        underWay = false;
+        close();
+    }
+
+    boolean isUnderWay() {
+        return underWay;
+    }
+
+    /** The target of a request is among its headers, as {@code Raw-Request-URI}. */
+    private boolean isLargeHead(HttpRequest request) {
+        long bytes = 0;
+        for (HttpHeader header : request.getHeaders()) {
+            bytes += header.name().length() + header.value().length();
+            headerNames.add(header.name());
+        }
+        return bytes > SMALL_BYTES || headerNames.size() > SMALL_NAMES;
+    }
+
+    @Override
+    public void close() {
+        closing.complete(Done.getInstance());
+    }
+
+    @Override
+    public void giveUp() {
+        givingUp.complete(Done.getInstance());
+    }
+
+    @Override
+    public void abort() {
+        aborting.complete(Done.getInstance());
+    }
+
+    void onClose(Runnable action) {
+        var unused = closing.thenRun(action);
+    }
+
+    void onGiveUp(Runnable action) {
+        var unused = givingUp.thenRun(action);
+    }
+
+    void onAbort(Runnable action) {
+        var unused = aborting.thenRun(action);
+    }
+
+    /** Returns a future that the {@link SocketStage} completes when it has stopped. */
+    CompletableFuture<Done> ended() {
+        return ended;
+    }
+}

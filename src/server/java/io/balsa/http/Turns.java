@@ -1,0 +1,66 @@
+package io.balsa.http;
+
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/**
+ * Lets a few reads run at a time, and the others in their order. Thousands of waiting requests may begin or end
+ * together, and the answer to each may have a megabyte. Thread-safe.
+ */
+final class Turns {
+    private final Queue<CompletableFuture<Void>> queue = new ArrayDeque<>();
+    private int free;
+
+    Turns(int atOnce) {
+        this.free = atOnce;
+    }
+
+    /**
+     * Runs a read in its turn. If a read finds the cluster unavailable, the queued ones fail with it: each of them
+     * would otherwise wait for its own timeout, one after the other.
+     *
+     * @param read its stage must complete on an executor, or a long queue would overflow the stack
+     */
+    <T> CompletionStage<T> run(Supplier<CompletionStage<T>> read) {
+        return take().thenCompose(turn -> CompletableFuture.completedFuture(turn)
+                .thenCompose(now -> read.get())
+                .whenComplete((answer, failure) -> end(failure)));
+    }
+
+    private synchronized CompletableFuture<Void> take() {
+        if (free > 0) {
+            free--;
+            return CompletableFuture.completedFuture(null);
+        }
+        CompletableFuture<Void> turn = new CompletableFuture<>();
+        queue.add(turn);
+        return turn;
+    }
+
+    private void end(Throwable failure) {
+        if (failure != null && HttpProblem.of(failure).type().isPassing()) {
+            takeQueued().forEach(turn -> turn.completeExceptionally(failure));
+        }
+        CompletableFuture<Void> next = next();
+        if (next != null) {
+            next.complete(null);
+        }
+    }
+
+    private synchronized List<CompletableFuture<Void>> takeQueued() {
+        List<CompletableFuture<Void>> queued = List.copyOf(queue);
+        queue.clear();
+        return queued;
+    }
+
+    private synchronized CompletableFuture<Void> next() {
+        if (queue.isEmpty()) {
+            free++;
+        }
+        return queue.poll();
+    }
+}
