@@ -52,6 +52,8 @@ public final class HttpServer {
     /** The client for queries that wait. Thousands of them would slow down every request of the other client. */
     private static final String WAITING_CLIENT = "waiting-client";
 
+    private static final String WAITING_DISPATCHER = "raft.client-dispatcher";
+
     private static final Logger LOG = LoggerFactory.getLogger(HttpServer.class);
 
     private HttpServer() {}
@@ -166,7 +168,7 @@ public final class HttpServer {
                 dialer,
                 InFlightRequests.randomFirstNumber());
         ActorRef<RaftClient.Command> client =
-                context.spawn(RaftClient.create(setup, requestQueue), name, DispatcherSelector.fromConfig(DISPATCHER));
+                context.spawn(RaftClient.create(setup, requestQueue), name, DispatcherSelector.fromConfig(name.equals(WAITING_CLIENT) ? WAITING_DISPATCHER : DISPATCHER));
         context.watch(client);
         return requestQueue.connection(client);
     }

@@ -1,5 +1,7 @@
 package io.balsa.http;
 
+import io.balsa.threads.TimerThread;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
@@ -12,8 +14,11 @@ import java.util.function.Supplier;
  * together, and the answer to each may have a megabyte. Thread-safe.
  */
 final class Turns {
+    private static final Duration BEAT = Duration.ofMillis(100);
+
     private final Queue<CompletableFuture<Void>> queue = new ArrayDeque<>();
     private int free;
+    private CompletableFuture<Void> beat = CompletableFuture.completedFuture(null);
 
     Turns(int atOnce) {
         this.free = atOnce;
@@ -29,6 +34,14 @@ final class Turns {
         return take().thenCompose(turn -> CompletableFuture.completedFuture(turn)
                 .thenCompose(now -> read.get())
                 .whenComplete((answer, failure) -> end(failure)));
+    }
+
+    /** Returns a stage that completes within {@link #BEAT}, the same one for all callers until then. */
+    synchronized CompletionStage<Void> nextBeat() {
+        if (beat.isDone()) {
+            beat = TimerThread.pause(BEAT);
+        }
+        return beat;
     }
 
     private synchronized CompletableFuture<Void> take() {

@@ -33,6 +33,11 @@ final class WaitLimit {
     /** Up to so many requests ask without taking {@link Turns}. */
     private static final int FEW = 32;
 
+    /** Above so many, queries that wait are sent together: the client looks through all open ones for each sending. */
+    private static final int MANY = 256;
+
+    private static final CompletionStage<?> NOW = CompletableFuture.completedFuture(null);
+
     private final long end;
     private final CompletionStage<?> clientGone;
     private final Load load;
@@ -128,9 +133,10 @@ final class WaitLimit {
     }
 
     private <T> CompletionStage<T> askAndWait(Question<T> question, Duration wait) {
-        CompletionStage<T> answer = question.query().apply(wait);
         load.queries().incrementAndGet();
-        return answer.whenComplete((result, failure) -> load.queries().decrementAndGet());
+        CompletionStage<?> start = load.requests().getAsInt() > MANY ? load.turns().nextBeat() : NOW;
+        return start.thenCompose(now -> question.query().apply(wait))
+                .whenComplete((result, failure) -> load.queries().decrementAndGet());
     }
 
     /** Returns the pause after a query that the leader did not keep. */

@@ -6,8 +6,9 @@
  * subject. They reach the cluster through {@code Gateway}, so any node serves any request. A handler that throws
  * {@code HttpProblem} answers with a problem document.
  *
- * <p>{@code ConnectionStage} and {@code ConnectionTable} limit the connections. {@code Authenticator} and {@code
- * AuditLog} control access. {@code Page} serves the dashboard, and {@code CrossOriginPolicy} decides which pages may
+ * <p>{@code HttpPort} accepts connections, and {@code ConnectionTable} limits them.
+ * {@code Authenticator} and {@code AuditLog} control access.
+ * {@code Page} serves the dashboard, and {@code CrossOriginPolicy} decides which pages may
  * read a response. {@link io.balsa.http.EventListener} passes the events of the node to {@code EventRing} (the event
  * stream), {@code Health} (readiness) and {@code NodeMeters} (metrics).
  *

@@ -77,13 +77,13 @@ final class WaitLimitTest {
     void oneOfManyLooksFirstAndThenAsksRarely() {
         requests.set(10_000);
 
-        new WaitLimit(LONG, clientGone, load).until(answer -> answer > 0, time -> {
+        CompletionStage<Integer> answer = new WaitLimit(LONG, clientGone, load).until(count -> count > 1, time -> {
             waits.add(time);
-            return time.isZero() ? CompletableFuture.completedStage(0) : new CompletableFuture<Integer>();
+            return CompletableFuture.completedStage(waits.size());
         });
 
+        assertThat(joined(answer)).isEqualTo(2);
         assertThat(waits).containsExactly(Duration.ZERO, Duration.ofMinutes(1));
-        assertThat(load.queries()).hasValue(1);
     }
 
     @Test

@@ -7,6 +7,7 @@ import io.balsa.protocol.WaitingList;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +23,10 @@ public final class InFlightRequests {
     private final Client client;
     private final Set<PendingRequest> open = new LinkedHashSet<>();
     private final Map<Long, Attempt> attempts = new HashMap<>();
+
+    /** The servers that may have an open request. Thousands of requests are not searched for the others. */
+    private final Set<Endpoint> used = new HashSet<>();
+
     private long requests;
 
     /** One message to one server for a request. */
@@ -56,6 +61,7 @@ public final class InFlightRequests {
     void send(PendingRequest pending, Endpoint endpoint, Target target, long now) {
         long request = ++requests;
         pending.sent(request, endpoint, now);
+        used.add(endpoint);
         attempts.put(request, new Attempt(pending, endpoint, pending.attempts(), now));
         endpoint.send(pending.message(new PendingRequest.RequestHeader(target, request, client)), pending.bytes());
     }
@@ -101,6 +107,9 @@ public final class InFlightRequests {
      * @param quietTime how long it may be silent when a request lets it wait for a change
      */
     OptionalLong silentSince(Endpoint endpoint, long quietTime) {
+        if (!used.contains(endpoint)) {
+            return OptionalLong.empty();
+        }
         long earliest = Long.MAX_VALUE;
         for (PendingRequest pending : open) {
             if (pending.isWith(endpoint)) {
@@ -108,6 +117,10 @@ public final class InFlightRequests {
                 earliest = Math.min(earliest, Math.max(pending.sentAt(), endpoint.heardAt()) + allowed);
             }
         }
-        return earliest == Long.MAX_VALUE ? OptionalLong.empty() : OptionalLong.of(earliest);
+        if (earliest == Long.MAX_VALUE) {
+            used.remove(endpoint);
+            return OptionalLong.empty();
+        }
+        return OptionalLong.of(earliest);
     }
 }

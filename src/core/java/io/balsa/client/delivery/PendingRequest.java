@@ -103,7 +103,7 @@ public abstract class PendingRequest {
     }
 
     final boolean isWith(Endpoint endpoint) {
-        return !waiting && server.equals(Optional.of(endpoint));
+        return !waiting && server.isPresent() && server.get().equals(endpoint);
     }
 
     final long sentAt() {

@@ -35,7 +35,11 @@ import org.junit.jupiter.api.io.TempDir;
 final class HttpCrowdIT {
     private static final int DEFAULT_LIMIT = 10_000;
     private static final int WAITING = Integer.getInteger("balsa.http.waiting", 300);
-    private static final Duration IDLE = Duration.ofMillis(WAITING * 7L);
+    private static final Duration IDLE = Duration.ofMillis(WAITING * 2L);
+
+    /** The test asks for metrics through the same queue of the kernel, so it keeps that queue short. */
+    private static final int AT_ONCE = 500;
+
     private static final String KEY = "/api/v1/kv/k";
     private static final String HOST = "Host: localhost";
 
@@ -48,11 +52,11 @@ final class HttpCrowdIT {
     private String leader;
     private String follower;
 
-    /** The longer election timeout keeps a busy machine from changing the leader. The long run has the default. */
+    /** The longer election timeout keeps a busy machine from changing the leader. */
     @BeforeEach
     void start() throws Exception {
-        String[] small = {"http.max-waiting = " + WAITING, "election-timeout { min = 1500 ms, max = 3 s }"};
-        nodes = new NodeProcesses(folder, WAITING == DEFAULT_LIMIT ? new String[0] : small);
+        String limit = WAITING == DEFAULT_LIMIT ? "" : "http.max-waiting = " + WAITING;
+        nodes = new NodeProcesses(folder, limit, "election-timeout { min = 2 s, max = 3 s }");
         for (String id : nodes.ids()) {
             ports.put(id, Ports.free());
             nodes.set(id, "raft.http.port = " + ports.get(id));
@@ -123,10 +127,12 @@ final class HttpCrowdIT {
 
     private void join(long index) throws Exception {
         long begin = System.nanoTime();
-        for (int i = 0; i < WAITING; i++) {
+        while (crowd.size() < WAITING) {
             crowd.add(RawHttp.send(ports.get(follower), watch(index)));
+            if (crowd.size() % AT_ONCE == 0 || crowd.size() == WAITING) {
+                nodes.await("all wait", () -> waiting() == crowd.size());
+            }
         }
-        nodes.await("all wait", () -> waiting() == WAITING);
         report("ms until all wait", (System.nanoTime() - begin) / 1_000_000);
     }
 

@@ -1,0 +1,46 @@
+package io.balsa.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.client.UnavailableException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+/** Reads run a few at a time. */
+final class TurnsTest {
+    private final Turns turns = new Turns(1);
+    private final List<CompletableFuture<String>> begun = new ArrayList<>();
+
+    @Test
+    void aReadBeginsWhenAnEarlierOneHasEnded() {
+        List<CompletableFuture<String>> answers = List.of(read(), read(), read());
+        assertThat(begun).hasSize(1);
+
+        begun.get(0).completeExceptionally(HttpProblem.of(ProblemType.BAD_REQUEST, "only this one"));
+        begun.get(1).complete("second");
+
+        assertThat(begun).hasSize(3);
+        assertThat(answers.get(1)).isCompletedWithValue("second");
+    }
+
+    @Test
+    void queuedReadsDoNotWaitInTurnForAnUnavailableCluster() {
+        List<CompletableFuture<String>> answers = List.of(read(), read(), read());
+
+        begun.get(0).completeExceptionally(new UnavailableException("no leader"));
+
+        assertThat(answers).allMatch(CompletableFuture::isCompletedExceptionally);
+        assertThat(read()).isNotDone();
+        assertThat(begun).as("the turn is free again").hasSize(2);
+    }
+
+    private CompletableFuture<String> read() {
+        return turns.run(() -> {
+                    begun.add(new CompletableFuture<>());
+                    return begun.get(begun.size() - 1);
+                })
+                .toCompletableFuture();
+    }
+}
