@@ -48,7 +48,8 @@ public record HttpSettings(
      * @param depth {@code raft.http.max-depth}: nested objects and lists in a body
      * @param connections {@code raft.http.max-connections}
      * @param eventStreams {@code raft.http.max-event-streams}: how many connections may be event streams
-     * @param waiting {@code raft.http.max-waiting}: how many more requests may wait for a change, as far as heap and open files allow
+     * @param waiting {@code raft.http.max-waiting}: how many more requests may wait for a change, as far as heap and
+     *     open files allow
      * @param open how many ordinary and waiting requests may be under way together; at least {@code connections}
      * @param events {@code raft.http.event-buffer}: how many of the newest events are kept
      * @param bodyTimeout {@code raft.http.body-timeout}: how long a body may take to arrive

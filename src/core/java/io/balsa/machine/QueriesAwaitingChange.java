@@ -27,10 +27,8 @@ final class QueriesAwaitingChange {
     /** Artery drops messages when more than 1024 wait for a connection, and the clients may share one. */
     private static final int ANSWERS_PER_TICK = 500;
 
-    /** While more than {@link #FEW} wait. One large value could otherwise be copied for all of them at once. */
+    /** While more than a few wait. One large value could otherwise be copied for all of them at once. */
     private static final long BYTES_PER_TICK = 1024 * 1024;
-
-    private static final int FEW = 32;
 
     private final UnansweredQueries open;
     private final ToLongFunction<ClientRequest.Query> answer;
@@ -106,7 +104,7 @@ final class QueriesAwaitingChange {
         for (Waiting one : before) {
             if (answersLeft > 0 && (ticks >= one.lastTick() || (changed && isReady(one)))) {
                 bytesLeft -= end(one.query());
-                answersLeft = bytesLeft <= 0 && before.size() > FEW ? 0 : answersLeft - 1;
+                answersLeft = bytesLeft <= 0 && before.size() > open.largeAnswers() ? 0 : answersLeft - 1;
             } else {
                 waiting.add(one);
             }

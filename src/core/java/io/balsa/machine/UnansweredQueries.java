@@ -62,6 +62,11 @@ public final class UnansweredQueries {
         return true;
     }
 
+    /** Returns how many answers of a megabyte, each with a copy, may be in memory together. */
+    long largeAnswers() {
+        return Math.max(4, mostBytes / (2 * 1024 * 1024));
+    }
+
     void endWaiting(ClientRequest.Query query) {
         waiting.decrementAndGet();
         waitingBytes.addAndGet(-size(query));

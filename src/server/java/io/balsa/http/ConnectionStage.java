@@ -169,10 +169,12 @@ final class ConnectionStage extends GraphStage<FlowShape<HttpRequest, HttpRespon
         private void answer(Answer given) {
             unanswered = false;
             HttpResponse response = given.response();
-            if (response.entity() instanceof HttpEntity.Strict) {
+            if (response.entity() instanceof HttpEntity.Strict whole) {
+                connection.answerBytes(whole.getData().size());
                 push(responses, response);
                 finished(given.reader());
             } else {
+                connection.answerBytes(0);
                 push(responses, response.transformEntityDataBytes(watched(given)));
             }
         }
@@ -219,8 +221,8 @@ final class ConnectionStage extends GraphStage<FlowShape<HttpRequest, HttpRespon
         }
 
         /**
-         * Closes the connection as soon as no request is under way. The table frees its place only when the {@link SocketStage} has
-         * stopped.
+         * Closes the connection as soon as no request is under way. The table frees its place only when the socket is
+         * closed.
          */
         private void closeWhenIdle() {
             closing = true;

@@ -2,7 +2,10 @@ package io.balsa.http;
 
 import io.balsa.config.HttpSettings;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -27,6 +30,7 @@ final class ConnectionTable {
 
     private final int limit;
     private final int openLimit;
+    private final long unreadLimit;
     private final Set<Connection> all = new HashSet<>();
     private final Set<Connection> busy = new HashSet<>();
     private final Set<Connection> waiting = new HashSet<>();
@@ -36,13 +40,17 @@ final class ConnectionTable {
     private final Set<Connection> idle = new LinkedHashSet<>();
 
     private final Set<Connection> large = new LinkedHashSet<>();
-    private final Set<Connection> blocked = new LinkedHashSet<>();
+    private final Map<Connection, Long> blocked = new LinkedHashMap<>();
+
+    private long blockedBytes;
 
     /**
      * @param limit the most ordinary requests under way at a time
      * @param openLimit the most ordinary and waiting requests together; see {@link HttpSettings.Limits#open}
+     * @param unreadLimit the most bytes of answers whose clients are slow to read them
      */
-    ConnectionTable(int limit, int openLimit) {
+    ConnectionTable(int limit, int openLimit, long unreadLimit) {
+        this.unreadLimit = unreadLimit;
         this.limit = limit;
         this.openLimit = openLimit;
     }
@@ -128,28 +136,35 @@ final class ConnectionTable {
     }
 
     /**
-     * Notes that a connection holds bytes which its client has not read. If too many do, aborts the one that has done
-     * so for longest, unless that one streams its answer.
+     * Notes that a connection holds an answer which its client has not read. While too many do, or the answers are too
+     * large, aborts the other one that has done so for longest, unless that one streams its answer.
      */
-    synchronized void markBlocked(Connection connection) {
-        blocked.add(connection);
-        if (blocked.size() > limit + 2 * SPARE) {
-            blocked.stream().filter(one -> !busy.contains(one)).findFirst().ifPresent(slowest -> {
-                blocked.remove(slowest);
-                slowest.abort();
-            });
+    synchronized void markBlocked(Connection connection, long bytes) {
+        markUnblocked(connection);
+        blocked.put(connection, bytes);
+        blockedBytes += bytes;
+        while (blocked.size() > limit + 2 * SPARE || blockedBytes > unreadLimit) {
+            Optional<Connection> slowest = blocked.keySet().stream()
+                    .filter(one -> !one.equals(connection) && !busy.contains(one))
+                    .findFirst();
+            if (slowest.isEmpty()) {
+                return;
+            }
+            markUnblocked(slowest.get());
+            slowest.get().abort();
         }
     }
 
     synchronized void markUnblocked(Connection connection) {
-        blocked.remove(connection);
+        Long bytes = blocked.remove(connection);
+        blockedBytes -= bytes == null ? 0 : bytes;
     }
 
     synchronized void closed(Connection connection) {
         leaveState(connection);
         all.remove(connection);
         large.remove(connection);
-        blocked.remove(connection);
+        markUnblocked(connection);
     }
 
     synchronized void forEach(Consumer<Connection> action) {

@@ -112,7 +112,9 @@ public final class HttpServer {
             HttpAddresses httpAddresses = new HttpAddresses(setup.config(), gateway::members);
             HttpSettings http = setup.config().http();
             ConnectionTable connections = new ConnectionTable(
-                    http.limits().connections(), http.limits().open());
+                    http.limits().connections(),
+                    http.limits().open(),
+                    setup.config().client().maxPendingBytes());
             List<Route> routes = routes(setup, gateway, httpAddresses, connections::isCrowded);
             Router router = new Router(context.getSystem(), setup, routes, httpAddresses::isOwn);
             ConnectionStage stage = new ConnectionStage(
@@ -167,8 +169,10 @@ public final class HttpServer {
                 System::nanoTime,
                 dialer,
                 InFlightRequests.randomFirstNumber());
-        ActorRef<RaftClient.Command> client =
-                context.spawn(RaftClient.create(setup, requestQueue), name, DispatcherSelector.fromConfig(name.equals(WAITING_CLIENT) ? WAITING_DISPATCHER : DISPATCHER));
+        ActorRef<RaftClient.Command> client = context.spawn(
+                RaftClient.create(setup, requestQueue),
+                name,
+                DispatcherSelector.fromConfig(name.equals(WAITING_CLIENT) ? WAITING_DISPATCHER : DISPATCHER));
         context.watch(client);
         return requestQueue.connection(client);
     }
@@ -199,7 +203,8 @@ public final class HttpServer {
         Duration keepAlive = limits.idleTimeout().dividedBy(3);
         EventRoutes events = new EventRoutes(setup.listener().ring(), limits.eventStreams(), keepAlive);
         meters.streams(events::streams);
-        WaitingRequests waiting = new WaitingRequests(limits.waiting());
+        WaitingRequests waiting =
+                new WaitingRequests(limits.waiting(), config.client().maxPendingBytes());
         meters.waiting(waiting::count);
         meters.measures(setup.view().measures());
         Stream<Route> ordinary = Stream.of(

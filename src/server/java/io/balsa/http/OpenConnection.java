@@ -36,6 +36,7 @@ final class OpenConnection implements ConnectionTable.Connection, Attributes.Att
     private boolean hadLargeHead;
 
     private volatile boolean underWay;
+    private volatile long answerBytes;
 
     /**
      * @param handshakeBytes what the connection may receive before its first request
@@ -71,6 +72,15 @@ final class OpenConnection implements ConnectionTable.Connection, Attributes.Att
     /** Notes that the request begins to wait. Returns false if it is too large for that now. */
     boolean startWaiting() {
         return table.markWaiting(this);
+    }
+
+    /** Notes the size of an answer that is in memory as a whole; 0 for a streamed one. */
+    void answerBytes(long bytes) {
+        answerBytes = bytes;
+    }
+
+    long answerBytes() {
+        return answerBytes;
     }
 
     /** Notes that no request is under way any more. */

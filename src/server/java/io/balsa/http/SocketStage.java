@@ -143,7 +143,7 @@ final class SocketStage extends GraphStage<BidiShape<ByteString, ByteString, Byt
 
         private void setBlocked(boolean now) {
             if (now && !blocked) {
-                table.markBlocked(connection);
+                table.markBlocked(connection, Math.max(unsent.size(), connection.answerBytes()));
             } else if (!now && blocked) {
                 table.markUnblocked(connection);
             }

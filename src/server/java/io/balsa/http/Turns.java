@@ -17,11 +17,17 @@ final class Turns {
     private static final Duration BEAT = Duration.ofMillis(100);
 
     private final Queue<CompletableFuture<Void>> queue = new ArrayDeque<>();
+    private final int atOnce;
     private int free;
     private CompletableFuture<Void> beat = CompletableFuture.completedFuture(null);
 
     Turns(int atOnce) {
+        this.atOnce = atOnce;
         this.free = atOnce;
+    }
+
+    int atOnce() {
+        return atOnce;
     }
 
     /**
@@ -31,7 +37,7 @@ final class Turns {
      * @param read its stage must complete on an executor, or a long queue would overflow the stack
      */
     <T> CompletionStage<T> run(Supplier<CompletionStage<T>> read) {
-        return take().thenCompose(turn -> CompletableFuture.completedFuture(turn)
+        return take().thenCompose(turn -> CompletableFuture.completedFuture(null)
                 .thenCompose(now -> read.get())
                 .whenComplete((answer, failure) -> end(failure)));
     }

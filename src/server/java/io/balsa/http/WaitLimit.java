@@ -2,10 +2,12 @@ package io.balsa.http;
 
 import io.balsa.threads.TimerThread;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.Predicate;
@@ -29,9 +31,6 @@ final class WaitLimit {
     private static final Duration PAUSE = Duration.ofMillis(100);
 
     private static final Duration PAUSE_FOR_EACH = Duration.ofMillis(1);
-
-    /** Up to so many requests ask without taking {@link Turns}. */
-    private static final int FEW = 32;
 
     /** Above so many, queries that wait are sent together: the client looks through all open ones for each sending. */
     private static final int MANY = 256;
@@ -73,9 +72,9 @@ final class WaitLimit {
      */
     <T> CompletionStage<T> until(Predicate<T> wanted, Function<Duration, CompletionStage<T>> query) {
         Question<T> question = new Question<>(wanted, query, new CompletableFuture<>());
-        if (load.requests().getAsInt() <= FEW) {
+        if (load.requests().getAsInt() <= load.turns().atOnce()) {
             ask(question);
-            clientGone.thenRun(() -> ask(question));
+            askWhenGone(question);
             return question.answer();
         }
         askInTurn(question).whenComplete((result, failure) -> {
@@ -83,7 +82,7 @@ final class WaitLimit {
                 question.complete(result, failure);
             }
             ask(question);
-            clientGone.thenRun(() -> ask(question));
+            askWhenGone(question);
         });
         return question.answer();
     }
@@ -128,13 +127,21 @@ final class WaitLimit {
         });
     }
 
+    /** The connection outlives the question, and must not keep its answer, which may be large. */
+    private <T> void askWhenGone(Question<T> question) {
+        AtomicReference<Question<T>> open = new AtomicReference<>(question);
+        Future<?> unused = question.answer().whenComplete((result, failure) -> open.set(null));
+        clientGone.thenRun(() -> Optional.ofNullable(open.get()).ifPresent(this::ask));
+    }
+
     private <T> CompletionStage<T> askInTurn(Question<T> question) {
         return load.turns().run(() -> question.query().apply(Duration.ZERO));
     }
 
     private <T> CompletionStage<T> askAndWait(Question<T> question, Duration wait) {
         load.queries().incrementAndGet();
-        CompletionStage<?> start = load.requests().getAsInt() > MANY ? load.turns().nextBeat() : NOW;
+        CompletionStage<?> start =
+                load.requests().getAsInt() > MANY ? load.turns().nextBeat() : NOW;
         return start.thenCompose(now -> question.query().apply(wait))
                 .whenComplete((result, failure) -> load.queries().decrementAndGet());
     }

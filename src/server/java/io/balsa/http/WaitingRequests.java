@@ -22,20 +22,26 @@ final class WaitingRequests {
     private static final String AFTER = "after";
     private static final String WAIT = "wait";
 
-    /** How many reads of waiting requests the cluster answers at a time. */
-    private static final int READS_AT_ONCE = 32;
+    /** The memory for one read of a waiting request: the largest usual answer, and a copy. */
+    private static final long READ_BYTES = 2 * 1024 * 1024;
+
+    private static final int FEWEST_READS = 4;
+    private static final int MOST_READS = 32;
 
     /** Room for the queries of clients that have gone, in addition to one for each request that may wait. */
     private static final int SPARE_QUERIES = 1000;
 
     private final int most;
     private final AtomicInteger count = new AtomicInteger();
-    private final WaitLimit.Load load = new WaitLimit.Load(count::get, new AtomicInteger(), new Turns(READS_AT_ONCE));
+    private final WaitLimit.Load load;
 
     /**
      * @param most {@code raft.http.max-waiting}
+     * @param readBytes the memory for the answers to reads at the same time
      */
-    WaitingRequests(int most) {
+    WaitingRequests(int most, long readBytes) {
+        int reads = (int) Math.max(FEWEST_READS, Math.min(MOST_READS, readBytes / READ_BYTES));
+        this.load = new WaitLimit.Load(count::get, new AtomicInteger(), new Turns(reads));
         this.most = most;
     }
 

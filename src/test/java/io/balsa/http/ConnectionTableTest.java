@@ -15,7 +15,7 @@ final class ConnectionTableTest {
     private static final HttpRequest SMALL = HttpRequest.create("/");
     private static final HttpRequest LARGE = SMALL.addHeader(RawHeader.create("Cookie", "c".repeat(5000)));
 
-    private final ConnectionTable table = new ConnectionTable(ORDINARY, ORDINARY + WAITING);
+    private final ConnectionTable table = new ConnectionTable(ORDINARY, ORDINARY + WAITING, 1000);
 
     /** A connection that records what the table has done to it. */
     private final class Client {
@@ -82,13 +82,23 @@ final class ConnectionTableTest {
     void onlyFewClientsMayLeaveTheirAnswersUnread() {
         Client download = new Client();
         download.connection.begin(SMALL);
-        table.markBlocked(download.connection);
+        table.markBlocked(download.connection, 1);
         List<Client> clients = open(50);
 
-        clients.forEach(client -> table.markBlocked(client.connection));
+        clients.forEach(client -> table.markBlocked(client.connection, 1));
 
-        assertThat(clients.stream().filter(client -> !client.aborted)).containsExactlyElementsOf(clients.subList(33, 50));
+        assertThat(clients.stream().filter(client -> !client.aborted))
+                .containsExactlyElementsOf(clients.subList(33, 50));
         assertThat(download.aborted).isFalse();
+    }
+
+    @Test
+    void unreadAnswersHaveALimitInBytes() {
+        List<Client> clients = open(5);
+
+        clients.forEach(client -> table.markBlocked(client.connection, 400));
+
+        assertThat(clients.stream().filter(client -> !client.aborted)).containsExactlyElementsOf(clients.subList(3, 5));
     }
 
     private Client after(HttpRequest request) {

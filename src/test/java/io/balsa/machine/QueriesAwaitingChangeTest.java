@@ -13,10 +13,11 @@ final class QueriesAwaitingChangeTest {
     private int answers;
     private boolean ready;
 
-    private final QueriesAwaitingChange queries = new QueriesAwaitingChange(new UnansweredQueries(1000, 1000), query -> {
-        answers++;
-        return 300_000;
-    });
+    private final QueriesAwaitingChange queries =
+            new QueriesAwaitingChange(new UnansweredQueries(1000, 64 << 20), query -> {
+                answers++;
+                return 300_000;
+            });
 
     @Test
     void aCrowdGetsAMegabyteInEachTick() {
@@ -36,7 +37,13 @@ final class QueriesAwaitingChangeTest {
     private void wake(int count) {
         for (int i = 0; i < count; i++) {
             ClientRequest.Query query = new ClientRequest.Query(
-                    new Target("c", "main"), i, null, Consistency.LINEARIZABLE, ClientRequest.Query.ANY_AGE, new byte[1][0], Optional.of(60_000L));
+                    new Target("c", "main"),
+                    i,
+                    null,
+                    Consistency.LINEARIZABLE,
+                    ClientRequest.Query.ANY_AGE,
+                    new byte[1][0],
+                    Optional.of(60_000L));
             queries.add(query, () -> ready);
         }
         ready = true;

@@ -198,7 +198,8 @@ final class HttpCrowdIT {
     }
 
     private long term() throws IOException {
-        return number(ask(nodes.running().contains(leader) ? leader : follower, "GET /api/v1/status"), "\"term\": ?(\\d+)");
+        return number(
+                ask(nodes.running().contains(leader) ? leader : follower, "GET /api/v1/status"), "\"term\": ?(\\d+)");
     }
 
     /** Returns the bytes of the follower's live objects. */
