@@ -1,5 +1,6 @@
 package io.balsa.machine;
 
+import org.apache.pekko.annotation.InternalApi;
 import io.balsa.model.FormatLevel;
 import io.balsa.model.MachineAddress;
 import io.balsa.protocol.reply.Digests;
@@ -257,8 +258,15 @@ public class NamedMachines implements SessionMachine, Watchable, FormatLevelAwar
         return formatLevel >= FormatLevel.THIRD;
     }
 
+    /** Returns all names, with the empty one of the main machine. */
+    @InternalApi
+    public final Set<String> names() {
+        return Collections.unmodifiableSet(byName.keySet());
+    }
+
     /** Returns each machine once, by the name that snapshots have for it. */
-    final Map<String, StateMachine> sections() {
+    @InternalApi
+    public final Map<String, StateMachine> sections() {
         Map<String, StateMachine> sections = new TreeMap<>(byName);
         sections.values().removeIf(machine -> machine == main);
         sections.put(MAIN, main);

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /** The simulated runtime: one thread, virtual time, and an order of tasks that only the seed decides. */
 final class SimRuntimeTest {
-    private static final SimRuntime RUNTIME = SimRuntime.INSTANCE;
+    private static final SimRuntime RUNTIME = SimRuntime.current();
     private static final Duration SECOND = Duration.ofSeconds(1);
 
     private final List<String> heard = new ArrayList<>();

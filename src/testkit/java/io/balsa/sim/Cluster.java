@@ -47,6 +47,7 @@ public final class Cluster {
     private final ClusterAdmin clusterAdmin;
     private final Map<Long, ClientReply> answers = new TreeMap<>();
     private final Map<String, Long> indexes = new TreeMap<>();
+    private long partitions;
 
     private Cluster(SimEnvironment environment, Collection<NodeId> ids, Collection<NodeId> spares) {
         this.environment = environment;
@@ -308,12 +309,18 @@ public final class Cluster {
     /** These servers and the others no longer hear each other. */
     public Cluster partition(NodeId... side) {
         Set<NodeId> one = new TreeSet<>(Arrays.asList(side));
+        partitions += one.isEmpty() || one.containsAll(servers.keySet()) ? 0 : 1;
         for (NodeId a : one) {
             servers.keySet().stream()
                     .filter(b -> !one.contains(b))
                     .forEach(b -> environment.network().cutBoth(a, b));
         }
         return this;
+    }
+
+    /** How often the servers were split into two sides. */
+    long partitions() {
+        return partitions;
     }
 
     /** The second server no longer hears the first; the first still hears the second. */

@@ -150,7 +150,7 @@ final class ReadChecks {
     }
 
     private static long now() {
-        return SimRuntime.INSTANCE.nanos();
+        return SimRuntime.current().nanos();
     }
 
     /**

@@ -201,8 +201,8 @@ final class SafetyChecks implements SimServer.Watcher {
     }
 
     private static void checkEventRate() {
-        long seconds = TimeUnit.NANOSECONDS.toSeconds(SimRuntime.INSTANCE.nanos());
-        long events = SimRuntime.INSTANCE.events();
+        long seconds = TimeUnit.NANOSECONDS.toSeconds(SimRuntime.current().nanos());
+        long events = SimRuntime.current().events();
         if (events > EVENTS_AT_THE_START + seconds * MAX_EVENTS_PER_SECOND) {
             throw new Violation("Traffic is limited", events + " events in " + seconds + " s");
         }

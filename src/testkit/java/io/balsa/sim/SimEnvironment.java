@@ -28,7 +28,7 @@ final class SimEnvironment {
     /** No client of a run sends more in one request. */
     static final int LARGEST_REQUEST = 256 * 1024;
 
-    private final SimRuntime runtime = SimRuntime.INSTANCE;
+    private final SimRuntime runtime = SimRuntime.current();
     private final SimSystem system;
     private final SimNetwork network;
     private final SplittableRandom random;

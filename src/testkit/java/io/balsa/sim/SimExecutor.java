@@ -11,6 +11,7 @@ import org.apache.pekko.dispatch.ExecutorServiceFactory;
 
 /** Hands every task to the {@link SimRuntime}. */
 final class SimExecutor extends AbstractExecutorService {
+    private final SimRuntime runtime = SimRuntime.current();
     private boolean down;
 
     /** Named in the configuration of every dispatcher. */
@@ -27,7 +28,7 @@ final class SimExecutor extends AbstractExecutorService {
 
     @Override
     public void execute(Runnable task) {
-        SimRuntime.INSTANCE.execute(task);
+        runtime.execute(task);
     }
 
     @Override

@@ -20,16 +20,17 @@ public final class SimMailbox implements MailboxType {
     }
 
     private static final class Messages implements MessageQueue {
+        private final SimRuntime runtime = SimRuntime.current();
         private final Queue<Envelope> queue = new ArrayDeque<>();
 
         @Override
         public void enqueue(ActorRef receiver, Envelope envelope) {
-            SimProcess sender = SimRuntime.INSTANCE.runningProcess();
-            if (!SimRuntime.INSTANCE.isStalled()) {
+            SimProcess sender = runtime.runningProcess();
+            if (!runtime.isStalled()) {
                 queue.add(envelope);
                 return;
             }
-            SimRuntime.INSTANCE.send(() -> {
+            runtime.send(() -> {
                 if (sender.isUp()) {
                     receiver.tell(envelope.message(), envelope.sender());
                 }

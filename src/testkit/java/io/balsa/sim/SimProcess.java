@@ -15,7 +15,7 @@ final class SimProcess {
     /** For actors of the simulation itself: never paused, never dead. */
     static final SimProcess NONE = new SimProcess("");
 
-    private static final Map<String, SimProcess> BY_NAME = new HashMap<>();
+    private static final ThreadLocal<Map<String, SimProcess>> BY_NAME = ThreadLocal.withInitial(HashMap::new);
 
     private final String name;
     private boolean up = true;
@@ -30,7 +30,7 @@ final class SimProcess {
     /** A new incarnation, whose top actor must be spawned under this name. */
     static SimProcess boot(String name) {
         SimProcess process = new SimProcess(name);
-        BY_NAME.put(name, process);
+        BY_NAME.get().put(name, process);
         return process;
     }
 
@@ -40,11 +40,11 @@ final class SimProcess {
         while (top.parent().parent() != top.parent() && !top.parent().name().equals("user")) {
             top = top.parent();
         }
-        return BY_NAME.getOrDefault(top.name(), NONE);
+        return BY_NAME.get().getOrDefault(top.name(), NONE);
     }
 
     static void forgetAll() {
-        BY_NAME.clear();
+        BY_NAME.get().clear();
     }
 
     String name() {
@@ -74,7 +74,7 @@ final class SimProcess {
 
     void die() {
         up = false;
-        BY_NAME.remove(name);
+        BY_NAME.get().remove(name);
     }
 
     /** Stops the process (as SIGSTOP does) until that virtual time. */

@@ -22,10 +22,10 @@ import org.apache.pekko.dispatch.Mailbox;
  */
 final class SimRuntime {
     /**
-     * There is one for the whole JVM, because the actor system creates executors, mailboxes and the scheduler by the
+     * There is one for each thread, because the actor system creates executors, mailboxes and the scheduler by the
      * names of their classes.
      */
-    static final SimRuntime INSTANCE = new SimRuntime();
+    private static final ThreadLocal<SimRuntime> OF_THREAD = ThreadLocal.withInitial(SimRuntime::new);
 
     private final Thread owner = Thread.currentThread();
     private final List<Runnable> ready = new ArrayList<>();
@@ -44,6 +44,11 @@ final class SimRuntime {
     private TraceHash traceHash = new TraceHash();
 
     private SimRuntime() {}
+
+    /** Returns the runtime of this thread. */
+    static SimRuntime current() {
+        return OF_THREAD.get();
+    }
 
     /** One actor: its process, until when it waits for its disk, and how many of its messages leave only then. */
     private static final class ActorState {

@@ -15,7 +15,7 @@ public final class SimScheduler extends AbstractScheduler {
 
     @Override
     public Cancellable scheduleOnce(FiniteDuration delay, Runnable task, ExecutionContext executor) {
-        return new Once(SimRuntime.INSTANCE.after(virtualNanos(delay), () -> executor.execute(task)));
+        return new Once(SimRuntime.current().after(virtualNanos(delay), () -> executor.execute(task)));
     }
 
     /** Deprecated for callers only; every fixed-rate timer still comes here. */
@@ -30,7 +30,7 @@ public final class SimScheduler extends AbstractScheduler {
 
     /** Timers of a process follow its own clock. */
     private static long virtualNanos(FiniteDuration span) {
-        return SimRuntime.INSTANCE.runningProcess().virtualNanos(span.toNanos());
+        return SimRuntime.current().runningProcess().virtualNanos(span.toNanos());
     }
 
     @Override
@@ -61,7 +61,7 @@ public final class SimScheduler extends AbstractScheduler {
         }
 
         void arm(long delay) {
-            SimRuntime.INSTANCE.after(delay, this::fire);
+            SimRuntime.current().after(delay, this::fire);
         }
 
         private void fire() {

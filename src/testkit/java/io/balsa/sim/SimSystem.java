@@ -18,14 +18,13 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.serialization.SerializationExtension;
 
 /**
- * The only simulated actor system of the JVM. Every run starts its actors in it and stops them at the end, because
+ * The simulated actor system of a thread. Every run starts its actors in it and stops them at the end, because
  * starting a system takes longer than a run.
  *
  * <p>Its dispatchers have the names that they have in production; its mailboxes, scheduler and executors are those of
  * the simulator.
  */
 final class SimSystem {
-    private static final SimRuntime RUNTIME = SimRuntime.INSTANCE;
     private static final String DISPATCHER =
             "{ type = Dispatcher, executor = \"io.balsa.sim.SimExecutor$Configurator\", throughput = 1 }";
     private static final Config CONFIG = ConfigFactory.parseString("""
@@ -56,8 +55,9 @@ final class SimSystem {
             .withFallback(ConfigFactory.defaultReferenceUnresolved())
             .resolve();
 
-    private static final SimSystem INSTANCE = new SimSystem();
+    private static final ThreadLocal<SimSystem> OF_THREAD = ThreadLocal.withInitial(SimSystem::new);
 
+    private final SimRuntime runtime = SimRuntime.current();
     private final ActorSystem<Consumer<ActorContext<?>>> system;
     private final List<TopActor> topActors = new ArrayList<>();
     private long boots;
@@ -68,7 +68,7 @@ final class SimSystem {
         // order of events, and only in the first run of a JVM.
         SerializationExtension.get(system);
         CoordinatedShutdown.get(system);
-        RUNTIME.drain();
+        runtime.drain();
     }
 
     private record TopActor(SimProcess process, ActorRef<?>[] ref) {}
@@ -92,10 +92,10 @@ final class SimSystem {
 
     /** Returns the system without actors, and resets the runtime to this seed. */
     static SimSystem fresh(long seed) {
-        INSTANCE.clear();
-        RUNTIME.reset(seed);
-
-        return INSTANCE;
+        SimSystem fresh = OF_THREAD.get();
+        fresh.clear();
+        fresh.runtime.reset(seed);
+        return fresh;
     }
 
     ActorSystem<?> actors() {
@@ -141,9 +141,9 @@ final class SimSystem {
     }
 
     private void clear() {
-        RUNTIME.afterEvery(() -> {});
+        runtime.afterEvery(() -> {});
         List.copyOf(topActors).forEach(topActor -> kill(topActor.process()));
-        RUNTIME.drain();
+        runtime.drain();
         SimProcess.forgetAll();
     }
 }

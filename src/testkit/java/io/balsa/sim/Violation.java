@@ -17,8 +17,8 @@ final class Violation extends AssertionError {
 
     private Violation(String seen, Throwable cause, String lastEvents) {
         super(seen + lastEvents, cause);
-        this.nanos = SimRuntime.INSTANCE.nanos();
-        this.events = SimRuntime.INSTANCE.events();
+        this.nanos = SimRuntime.current().nanos();
+        this.events = SimRuntime.current().events();
     }
 
     /** The failure of a whole run, with its plan and its last events. */

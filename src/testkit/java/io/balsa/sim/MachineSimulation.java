@@ -1,0 +1,210 @@
+package io.balsa.sim;
+
+import org.apache.pekko.annotation.InternalApi;
+import io.balsa.machine.NamedMachines;
+import io.balsa.machine.StateMachine;
+import io.balsa.sim.replay.Code;
+import io.balsa.sim.replay.Diagnosis;
+import io.balsa.sim.replay.Observation;
+import io.balsa.sim.replay.Progress;
+import io.balsa.sim.replay.Replica;
+import io.balsa.sim.replay.Requests;
+import io.balsa.sim.replay.StackText;
+import io.balsa.sim.replay.Step;
+import java.lang.management.ManagementFactory;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import java.util.function.ToLongFunction;
+import java.util.random.RandomGenerator;
+
+/**
+ * Plays the seeds of a user's simulation. They run on a thread of their own, which has its own {@link SimRuntime}. So
+ * simulations can run side by side, and the caller can give up on a machine that never returns.
+ */
+@InternalApi
+public final class MachineSimulation {
+    private final Plan plan;
+    private final Requests requests;
+    private final Progress progress = new Progress();
+    private final EventCounts counts = new EventCounts();
+    private volatile long seed;
+
+    /**
+     * What to simulate.
+     *
+     * @param old the code that the servers begin with, if they are upgraded
+     * @param patience how long one step of a machine, or one replay in the second JVM, may take
+     */
+    @InternalApi
+    public record Plan(
+            Code<?> code,
+            Optional<Code<?>> old,
+            List<Generator> generators,
+            long firstSeed,
+            int seeds,
+            Duration patience) {}
+
+    /** Makes the commands or the queries for the machine of a name, which is empty for the main machine. */
+    @InternalApi
+    public record Generator(Step.Kind kind, String machine, Function<RandomGenerator, ?> function) {
+        boolean makesCommands() {
+            return kind == Step.Kind.COMMAND;
+        }
+
+        Object next(RandomGenerator random) {
+            return function.apply(random);
+        }
+    }
+
+    private MachineSimulation(Plan plan) {
+        this.plan = plan;
+        this.requests = new Requests(plan.code().newMachine());
+        plan.generators().forEach(generator -> requests.sectionOf(generator.machine()));
+        plan.old().ifPresent(this::checkUpgrade);
+    }
+
+    /**
+     * Plays all seeds, and returns how often each kind of event has happened.
+     *
+     * @throws AssertionError when a seed fails, or when the seeds have shown nothing
+     */
+    public static ToLongFunction<String> run(Plan plan) {
+        if (plan.generators().stream().noneMatch(Generator::makesCommands)) {
+            throw new AssertionError("The simulation has no commands to play: add .commands(random -> ...).");
+        }
+        return new MachineSimulation(plan).run()::get;
+    }
+
+    private void checkUpgrade(Code<?> old) {
+        Map<String, StateMachine> before = NamedMachines.of(old.newMachine()).sections();
+        Map<String, StateMachine> after = NamedMachines.of(plan.code().newMachine()).sections();
+        if (!before.keySet().equals(after.keySet())) {
+            throw new IllegalArgumentException("the old and the new code must have machines of the same names");
+        }
+        before.forEach((name, machine) -> {
+            int version = Replica.newestVersion(machine);
+            StateMachine next = after.get(name);
+            if (version < Replica.oldestVersion(next) || version > Replica.newestVersion(next)) {
+                throw new AssertionError("No rolling upgrade is possible: the old code plays version " + version
+                        + ", and " + next.getClass().getName() + " only " + Replica.oldestVersion(next) + " to "
+                        + Replica.newestVersion(next) + ". Let the new code play the old version too.");
+            }
+        });
+    }
+
+    private EventCounts run() {
+        try (Diagnosis diagnosis = new Diagnosis(plan.code(), plan.old(), requests, progress)) {
+            FutureTask<Void> seeds = new FutureTask<>(() -> playSeeds(diagnosis), null);
+            Thread thread = new Thread(seeds, "balsa-simulation");
+            thread.setDaemon(true);
+            thread.start();
+            try {
+                await(seeds, thread);
+            } finally {
+                progress.cancel();
+                thread.interrupt();
+            }
+        }
+        checkPlayed(counts, plan.generators().stream().anyMatch(generator -> !generator.makesCommands()));
+        return counts;
+    }
+
+    private void await(FutureTask<Void> seeds, Thread thread) {
+        long steps = -1;
+        while (progress.steps() != steps || isDebugged()) {
+            steps = progress.steps();
+            if (endsInTime(seeds)) {
+                return;
+            }
+        }
+        String stack = StackText.of(thread.getStackTrace());
+        String where = progress.last().kind() == Step.Kind.START
+                ? "A new machine, or the replay in the second JVM,"
+                : "The step at " + requests.describe(progress.last());
+        throw new AssertionError("Seed " + seed + " fails: the machine does not return.\n" + where
+                + " has not ended after " + plan.patience().toSeconds() + " s." + stack
+                + "\nA machine must not wait or loop for ever: all nodes would stop at the same command.");
+    }
+
+    private boolean endsInTime(FutureTask<Void> seeds) {
+        try {
+            seeds.get(plan.patience().toMillis(), TimeUnit.MILLISECONDS);
+            return true;
+        } catch (TimeoutException notYet) {
+            return false;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new AssertionError("The simulation was interrupted in seed " + seed + ".", e);
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof AssertionError failure) {
+                throw new AssertionError(failure.getMessage(), failure.getCause()); // with the stack of the test
+            }
+            throw new AssertionError("Seed " + seed + " cannot be played: " + e.getCause(), e.getCause());
+        }
+    }
+
+    /** A machine may then stand at a breakpoint. */
+    private static boolean isDebugged() {
+        return ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+                .anyMatch(option -> option.startsWith("-agentlib:jdwp"));
+    }
+
+    private void playSeeds(Diagnosis diagnosis) {
+        for (int played = 0; played < plan.seeds(); played++) {
+            long next = plan.firstSeed() + played;
+            seed = next;
+            MachineRun run = new MachineRun(next, plan, requests, progress);
+            List<Step> steps = run.play();
+            List<Observation> model = diagnosis.check(next, steps, played == plan.seeds() - 1);
+            Optional<String> problem = run.problem(steps, model);
+            if (problem.isPresent()) {
+                diagnosis.check(next, steps, true);
+                throw diagnosis.onlyInCluster(next, steps, problem.get());
+            }
+            counts.add("seeds", 1);
+            counts.add(run.counts());
+            count(steps, model);
+        }
+    }
+
+    private void count(List<Step> steps, List<Observation> model) {
+        for (int at = 1; at < steps.size(); at++) {
+            Step step = steps.get(at);
+            boolean readable = !requests.isUnreadable(step, model.get(at).reply());
+            boolean changes = !Arrays.equals(model.get(at - 1).state(), model.get(at).state());
+            if (step.kind() == Step.Kind.COMMAND) {
+                counts.add(readable ? "commands" : "unreadable", 1);
+                counts.add("changes", changes ? 1 : 0);
+            } else if (step.kind() == Step.Kind.QUERY && readable) {
+                counts.add("queries", 1);
+            }
+        }
+    }
+
+    /** A check of something that never happened proves nothing. */
+    static void checkPlayed(EventCounts counts, boolean hasQueries) {
+        if (counts.get("commands") == 0) {
+            throw new AssertionError("The simulation has played no commands. The machine could not read "
+                    + counts.get("unreadable") + ", and the cluster has refused any others, perhaps for their size."
+                    + " Generate small commands for which the machine has a handler.");
+        }
+        if (counts.get("changes") == 0) {
+            throw new AssertionError("None of the " + counts.get("commands") + " commands has changed the snapshot."
+                    + " Generate commands that the machine accepts, and let its snapshot hold its state.");
+        }
+        if (hasQueries && counts.get("queries") == 0) {
+            throw new AssertionError("The machine has answered no query. Generate queries that it accepts.");
+        }
+        if (counts.get("crashes") + counts.get("powerCuts") + counts.get("partitions") == 0) {
+            throw new AssertionError("The simulation has played no faults. Play more seeds.");
+        }
+    }
+}

@@ -1,0 +1,178 @@
+package io.balsa.sim;
+
+import io.balsa.machine.FormatLevelAware;
+import io.balsa.machine.NamedMachines;
+import io.balsa.machine.SessionMachine.Origin;
+import io.balsa.machine.StateMachine;
+import io.balsa.model.NodeId;
+import io.balsa.sim.replay.ByteText;
+import io.balsa.sim.replay.Progress;
+import io.balsa.sim.replay.Replica;
+import io.balsa.sim.replay.Step;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Records the steps of the user's machines in a cluster, and compares the replies of the replicas. The steps at an
+ * index are those of the replica that reaches it first.
+ */
+final class StepRecorder {
+    private final Progress progress;
+    private final List<Step> steps = new ArrayList<>(List.of(Step.START));
+    private final Map<Long, Reply> replies = new HashMap<>();
+    private final Map<String, Integer> versions = new HashMap<>();
+    private Optional<String> difference = Optional.empty();
+    private long newestIndex;
+    private int firstAtNewestIndex;
+    private int processes;
+    private long installed;
+
+    StepRecorder(Progress progress) {
+        this.progress = progress;
+    }
+
+    private record Reply(NodeId server, byte[] bytes) {}
+
+    /** Returns what a new process of a server hosts in place of these machines. */
+    StateMachine observe(NodeId server, StateMachine machine) {
+        NamedMachines group = NamedMachines.of(machine);
+        int process = ++processes;
+        Map<String, StateMachine> observed = new HashMap<>();
+        group.sections().forEach((name, part) -> observed.put(name, new Calls(server, process, name, part).proxy()));
+        NamedMachines hosted = NamedMachines.of(observed.get(""));
+        for (String name : group.names()) {
+            hosted = name.isEmpty() ? hosted : hosted.with(name, observed.getOrDefault(name, hosted.main()));
+        }
+        return hosted;
+    }
+
+    List<Step> steps() {
+        return steps;
+    }
+
+    /** The newest version that any replica of a machine has played. */
+    int version(String machine) {
+        return versions.get(machine);
+    }
+
+    /** The first two replies to one command that differ. */
+    Optional<String> difference() {
+        return difference;
+    }
+
+    /** How often a machine that had a state already has restored a snapshot. */
+    long installed() {
+        return installed;
+    }
+
+    /** Passes the calls of the host on to one machine. */
+    private final class Calls implements InvocationHandler {
+        private final NodeId server;
+        private final int process;
+        private final String name;
+        private final StateMachine machine;
+        private boolean hasState;
+
+        /** The index of the last configuration, which is where an upgrade happens. */
+        private long configurationIndex;
+
+        Calls(NodeId server, int process, String name, StateMachine machine) {
+            this.server = server;
+            this.process = process;
+            this.name = name;
+            this.machine = machine;
+            if (!versions.containsKey(name)) {
+                versions.put(name, 1);
+                recordVersion(Replica.oldestVersion(machine));
+            }
+        }
+
+        /** The host asks which interfaces a machine has, so the proxy has those of the machine. */
+        StateMachine proxy() {
+            Class<?>[] interfaces = Stream.concat(supertypes(machine.getClass()), Stream.of(FormatLevelAware.class))
+                    .filter(type -> type.isInterface() && type.getPackageName().equals(StateMachine.class.getPackageName()))
+                    .distinct()
+                    .toArray(Class<?>[]::new);
+            return (StateMachine) Proxy.newProxyInstance(StateMachine.class.getClassLoader(), interfaces, this);
+        }
+
+        @Override
+        public Object invoke(Object proxy, Method method, Object[] arguments) throws Throwable {
+            switch (method.getName()) {
+                case "apply" -> {
+                    Origin origin = arguments[0] instanceof Origin given ? given : new Origin((Long) arguments[0], 0, 0);
+                    record(Step.of(Step.Kind.COMMAND, name, origin, ((byte[]) arguments[1]).clone()));
+                    return compared(origin.index(), (byte[]) call(method, arguments));
+                }
+                case "formatLevel" -> {
+                    configurationIndex = (Long) arguments[1];
+                    return machine instanceof FormatLevelAware ? call(method, arguments) : null;
+                }
+                case "query" -> progress.begin(Step.of(Step.Kind.QUERY, name, new Origin(newestIndex, 0, 0), (byte[]) arguments[0]));
+                case "sessionEnded" -> record(Step.of(Step.Kind.END_OF_SESSION, name, (Origin) arguments[0], new byte[0]));
+                case "expire" -> record(Step.of(Step.Kind.EXPIRY, name, (Origin) arguments[0], new byte[0]));
+                case "upgrade" -> recordVersion((Integer) arguments[0]);
+                case "restore" -> countRestore();
+                default -> {}
+            }
+            return call(method, arguments);
+        }
+
+        private Object call(Method method, Object[] arguments) throws Throwable {
+            try {
+                return method.invoke(machine, arguments);
+            } catch (InvocationTargetException e) {
+                throw e.getCause();
+            }
+        }
+
+        private void countRestore() {
+            installed += hasState && name.isEmpty() ? 1 : 0;
+            hasState = true;
+        }
+
+        private void record(Step step) {
+            progress.begin(step);
+            hasState = true;
+            if (step.index() > newestIndex) {
+                newestIndex = step.index();
+                firstAtNewestIndex = process;
+            }
+            if (step.index() == newestIndex && firstAtNewestIndex == process) {
+                steps.add(step);
+            }
+        }
+
+        private void recordVersion(int version) {
+            if (version > versions.get(name)) {
+                Step step = Step.upgrade(name, configurationIndex, version);
+                progress.begin(step);
+                versions.put(name, version);
+                steps.add(step);
+            }
+        }
+
+        private byte[] compared(long index, byte[] reply) {
+            Reply first = reply == null ? null : replies.putIfAbsent(index, new Reply(server, reply.clone()));
+            if (first != null && difference.isEmpty() && !Arrays.equals(first.bytes(), reply)) {
+                difference = Optional.of("At index " + index + ", " + first.server() + " replied "
+                        + ByteText.of(first.bytes()) + " and " + server + " replied " + ByteText.of(reply));
+            }
+            return reply;
+        }
+    }
+
+    private static Stream<Class<?>> supertypes(Class<?> type) {
+        Stream<Class<?>> direct = Stream.concat(Stream.ofNullable(type.getSuperclass()), Stream.of(type.getInterfaces()));
+        return Stream.concat(Stream.of(type), direct.flatMap(StepRecorder::supertypes));
+    }
+}

@@ -1,0 +1,44 @@
+package io.balsa.sim.replay;
+
+import org.apache.pekko.annotation.InternalApi;
+import io.balsa.machine.StateMachine;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/** One release of the user's program: what makes its machine, and what must hold in that machine. */
+@InternalApi
+public record Code<M extends StateMachine>(Supplier<? extends M> factory, List<Invariant<M>> invariants) {
+
+    /** A condition that must hold after each step. */
+    @InternalApi
+    public record Invariant<M>(String name, Predicate<? super M> condition) {}
+
+    public static Code<StateMachine> withoutInvariants(Supplier<? extends StateMachine> factory) {
+        return new Code<>(factory, List.of());
+    }
+
+    public M newMachine() {
+        return Objects.requireNonNull(factory.get(), "the factory has returned null instead of a new machine");
+    }
+
+    /** @param detailed whether its observations have fields */
+    Replica newReplica(boolean detailed) {
+        M machine = newMachine();
+        return new Replica(machine, () -> firstBroken(machine), detailed);
+    }
+
+    private String firstBroken(M machine) {
+        for (Invariant<M> invariant : invariants) {
+            try {
+                if (!invariant.condition().test(machine)) {
+                    return invariant.name() + " does not hold";
+                }
+            } catch (AssertionError | RuntimeException failure) {
+                return invariant.name() + " throws " + StackText.of(failure);
+            }
+        }
+        return "";
+    }
+}

@@ -1,0 +1,151 @@
+package io.balsa.sim.replay;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** Writes the message of a failed seed. */
+final class FailureReport {
+    private static final int MOST_STEPS = 30;
+    private static final int MOST_FIELDS = 8;
+    private static final int LONGEST_VALUE = 200;
+    private static final int WIDTH = 100;
+
+    private final long seed;
+    private final List<Step> played;
+    private final Requests requests;
+    private final List<String> lines = new ArrayList<>();
+
+    /** @param played all steps of the seed */
+    FailureReport(long seed, List<Step> played, Requests requests) {
+        this.seed = seed;
+        this.played = played;
+        this.requests = requests;
+    }
+
+    String of(Finding found) {
+        Cause cause = found.cause();
+        addHeadline(cause);
+        addSteps(found.steps());
+        long index = found.steps().get(found.steps().size() - 1).index();
+        if (found.actual().hasFailed() && (cause == Cause.EXCEPTION || cause == Cause.INVARIANT)) {
+            add("At index " + index + ":", failureOf(found.actual()));
+            addFields(found);
+        } else {
+            lines.add("First difference, at index " + index + ":");
+            addDifferences(found);
+        }
+        return withAdvice(cause);
+    }
+
+    String ofCluster(String problem) {
+        addHeadline(Cause.ONLY_IN_CLUSTER);
+        add("What happened:", problem);
+        addSteps(played);
+        return withAdvice(Cause.ONLY_IN_CLUSTER);
+    }
+
+    private void addHeadline(Cause cause) {
+        lines.add("Seed " + seed + " fails: " + cause.headline + ".");
+    }
+
+    private void addSteps(List<Step> steps) {
+        int count = steps.size() - 1;
+        int shown = Math.min(count, MOST_STEPS);
+        lines.add("Steps (" + count + " of the " + (played.size() - 1) + " that were played"
+                + (shown < count ? "; these are the last " + shown : "") + "):");
+        steps.subList(steps.size() - Math.max(1, shown), steps.size())
+                .forEach(step -> lines.add("  " + requests.describe(step)));
+    }
+
+    private static String failureOf(Observation seen) {
+        return seen.hasFailed() ? seen.thrown() + seen.brokenInvariant() : "no failure";
+    }
+
+    private void addDifferences(Finding found) {
+        Observation expected = found.expected();
+        Observation actual = found.actual();
+        if (expected.hasFailed() || actual.hasFailed()) {
+            addPair(found, "failure", failureOf(expected), failureOf(actual));
+        }
+        if (!expected.thrown().isEmpty() || !actual.thrown().isEmpty()) {
+            return;
+        }
+        addBytes(found, "reply", expected.reply(), actual.reply());
+        if (!addFields(found)) {
+            addBytes(found, "snapshot or digest", expected.state(), actual.state());
+        }
+        if (isPermutation(expected.state(), actual.state())) {
+            lines.add("  The snapshots have the same bytes in another order. If the states are equal, write them");
+            lines.add("  sorted, or implement Digestible.");
+        }
+        if (!expected.answersToHost().equals(actual.answersToHost())) {
+            addPair(found, "answers to the host", expected.answersToHost(), actual.answersToHost());
+        }
+    }
+
+    private static boolean isPermutation(byte[] one, byte[] other) {
+        byte[][] sorted = {one.clone(), other.clone()};
+        Arrays.sort(sorted[0]);
+        Arrays.sort(sorted[1]);
+        return !Arrays.equals(one, other) && Arrays.equals(sorted[0], sorted[1]);
+    }
+
+    private void addBytes(Finding found, String what, byte[] expected, byte[] actual) {
+        if (!Arrays.equals(expected, actual)) {
+            addPair(found, what, ByteText.whereDifferent(expected, actual), ByteText.whereDifferent(actual, expected));
+        }
+    }
+
+    /** Returns whether any field differs. */
+    private boolean addFields(Finding found) {
+        Map<String, String> expected = found.expected().fields();
+        Map<String, String> actual = found.actual().fields();
+        Set<String> paths = new TreeSet<>(expected.keySet());
+        paths.addAll(actual.keySet());
+        paths.removeIf(path -> !found.actual().thrown().isEmpty() || Objects.equals(expected.get(path), actual.get(path)));
+        paths.stream()
+                .limit(MOST_FIELDS)
+                .forEach(path -> addPair(found, path, valueAt(path, expected), valueAt(path, actual)));
+        if (paths.size() > MOST_FIELDS) {
+            lines.add("  and " + (paths.size() - MOST_FIELDS) + " more fields");
+        }
+        return !paths.isEmpty();
+    }
+
+    private static String valueAt(String path, Map<String, String> fields) {
+        String value = fields.getOrDefault(path, "(absent)");
+        return value.length() > LONGEST_VALUE ? value.substring(0, LONGEST_VALUE) + "..." : value;
+    }
+
+    private void addPair(Finding found, String what, String expected, String actual) {
+        Cause cause = found.cause();
+        int width = Math.max(cause.expected.length(), cause.actual.length()) + 1;
+        lines.add("  " + what);
+        addValue(cause.expected, width, expected);
+        addValue(cause.actual, width, actual);
+    }
+
+    private void addValue(String side, int width, String value) {
+        lines.add("    " + side + ":" + " ".repeat(width - side.length()) + value.replace("\n", "\n    "));
+    }
+
+    private void add(String title, String text) {
+        lines.add(title);
+        text.lines().forEach(line -> lines.add("  " + line));
+    }
+
+    private String withAdvice(Cause cause) {
+        List<String> suspects = SuspectLines.of(cause, requests.machines());
+        if (!suspects.isEmpty()) {
+            add("Lines to look at:", String.join("\n", suspects));
+        }
+        lines.add(cause.advice.replaceAll("(.{1," + WIDTH + "})(?: |$)", "$1\n").strip());
+        lines.add("To repeat only this seed, add .seed(" + seed + ") before .run().");
+        return String.join("\n", lines);
+    }
+}

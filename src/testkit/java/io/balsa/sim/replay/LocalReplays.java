@@ -1,0 +1,228 @@
+package io.balsa.sim.replay;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** The replays in this JVM. Each looks for one {@link Cause}, and has only that circumstance changed. */
+final class LocalReplays {
+    /** In this order, because each replay relies on what those before it have shown. */
+    private static final List<Cause> CAUSES = List.of(
+            Cause.NOT_EMPTY,
+            Cause.NOT_DETERMINISTIC,
+            Cause.EXCEPTION,
+            Cause.INVARIANT,
+            Cause.QUERY_WRITES,
+            Cause.SNAPSHOT_INCOMPLETE,
+            Cause.RESTORE_KEEPS_OLD_STATE,
+            Cause.FROZEN_STATE_CHANGES,
+            Cause.CHANGED_WITHOUT_VERSION);
+
+    /** For so many steps a state stays frozen in the second of two replays; in the first, for one. */
+    private static final int LONG_FREEZE = 7;
+
+    private final Code<?> code;
+    private final Optional<Code<?>> old;
+    private final Progress progress;
+    private final boolean detailed;
+
+    /** The first machine of the simulation, before any other has taken a step. */
+    private final Observation first;
+
+    /** @param detailed whether observations have fields */
+    LocalReplays(Code<?> code, Optional<Code<?>> old, Progress progress, boolean detailed) {
+        this.code = code;
+        this.old = old;
+        this.progress = progress;
+        this.detailed = detailed;
+        this.first = code.newReplica(detailed).play(Step.START);
+    }
+
+    /** Takes the step at a position. */
+    private interface Player {
+        Observation play(Step step, int position) throws IOException;
+    }
+
+    /** Returns what one machine shows after each step, up to its first failure. */
+    List<Observation> model(List<Step> steps) {
+        Replica replica = code.newReplica(detailed);
+        return replay(steps, (step, position) -> replica.play(step));
+    }
+
+    Optional<Finding> findAny(List<Step> steps, List<Observation> model) {
+        return CAUSES.stream()
+                .map(cause -> find(cause, steps, model))
+                .flatMap(Optional::stream)
+                .findFirst();
+    }
+
+    Optional<Finding> find(Cause cause, List<Step> steps, List<Observation> model) {
+        if (cause == Cause.EXCEPTION || cause == Cause.INVARIANT) {
+            return failure(steps, model).filter(found -> found.cause() == cause);
+        }
+        if (cause == Cause.FROZEN_STATE_CHANGES) {
+            return frozenFor(1, steps, model).or(() -> frozenFor(LONG_FREEZE, steps, model));
+        }
+        if (cause == Cause.NOT_EMPTY) {
+            return Finding.between(cause, steps, List.of(first), model);
+        }
+        for (Player player : players(cause, model)) {
+            Optional<Finding> found = Finding.between(cause, steps, model, replay(steps, player));
+            if (found.isPresent()) {
+                return found;
+            }
+        }
+        return Optional.empty();
+    }
+
+    private List<Player> players(Cause cause, List<Observation> model) {
+        return switch (cause) {
+            case NOT_DETERMINISTIC -> List.of(afterTwin());
+            case QUERY_WRITES -> List.of(withoutQueries(model), withQueriesTwice());
+            case SNAPSHOT_INCOMPLETE -> List.of(new Restoring(false));
+            case RESTORE_KEEPS_OLD_STATE -> List.of(new Restoring(true));
+            case CHANGED_WITHOUT_VERSION ->
+                old.stream().<Player>map(before -> new OldCode(before, model)).toList();
+            default -> throw new IllegalArgumentException(cause + " needs more than a replay in this JVM");
+        };
+    }
+
+    private static Observation modelAt(List<Observation> model, int position) {
+        return model.get(Math.min(position, model.size() - 1));
+    }
+
+    private static Optional<Finding> failure(List<Step> steps, List<Observation> model) {
+        Observation last = model.get(model.size() - 1);
+        Observation before = model.get(Math.max(0, model.size() - 2));
+        Cause cause = last.thrown().isEmpty() ? Cause.INVARIANT : Cause.EXCEPTION;
+        return Optional.of(new Finding(cause, steps.subList(0, model.size()), before, last))
+                .filter(found -> last.hasFailed());
+    }
+
+    private List<Observation> replay(List<Step> steps, Player player) {
+        List<Observation> seen = new ArrayList<>();
+        for (Step step : steps) {
+            progress.checkCancelled();
+            progress.begin(step);
+            Observation observation = Replica.guarded(() -> player.play(step, seen.size()));
+            seen.add(observation);
+            if (observation.hasFailed()) {
+                break;
+            }
+        }
+        return seen;
+    }
+
+    /** Another machine takes each step first, so that what the two share gets it twice. */
+    private Player afterTwin() {
+        Replica twin = code.newReplica(false);
+        Replica replica = code.newReplica(detailed);
+        return (step, position) -> {
+            twin.perform(step);
+            return replica.play(step);
+        };
+    }
+
+    private Player withoutQueries(List<Observation> model) {
+        Replica replica = code.newReplica(detailed);
+        return (step, position) -> step.kind() == Step.Kind.QUERY
+                ? replica.observe(step, modelAt(model, position).reply())
+                : replica.play(step);
+    }
+
+    private Player withQueriesTwice() {
+        Replica replica = code.newReplica(detailed);
+        return (step, position) -> {
+            if (step.kind() == Step.Kind.QUERY) {
+                replica.perform(step);
+            }
+            return replica.play(step);
+        };
+    }
+
+    /** After each step, goes on with another machine that has restored a snapshot. */
+    private final class Restoring implements Player {
+        private final boolean overOlderState;
+        private Replica current = code.newReplica(detailed);
+        private Replica previous = code.newReplica(detailed);
+
+        /** @param overOlderState whether the other machine is the one of the step before, or a new one */
+        Restoring(boolean overOlderState) {
+            this.overOlderState = overOlderState;
+        }
+
+        @Override
+        public Observation play(Step step, int position) throws IOException {
+            byte[] reply = current.perform(step);
+            Replica next = overOlderState ? previous : code.newReplica(detailed);
+            previous = current;
+            current = next.continueFrom(previous);
+            return current.observe(step, reply);
+        }
+    }
+
+    /**
+     * Freezes the state, and writes it some steps later. Like the host, it takes no other snapshot meanwhile.
+     *
+     * @param length how many steps the state stays frozen
+     */
+    private Optional<Finding> frozenFor(int length, List<Step> steps, List<Observation> model) {
+        Replica replica = code.newReplica(false);
+        if (!replica.hasFreezableMachine()) {
+            return Optional.empty();
+        }
+        Replica reader = code.newReplica(detailed);
+        for (int from = 0; from + length < model.size(); from += length) {
+            List<Step> span = steps.subList(from, from + length + 1);
+            Observation expected = model.get(from);
+            progress.checkCancelled();
+            Observation written = Replica.guarded(() -> reader.restore(frozenDuring(span, replica)).observe(span.get(0), expected.reply()));
+            if (!expected.agreesWith(written)) {
+                List<Step> taken = steps.subList(0, from + length + 1);
+                return Optional.of(new Finding(Cause.FROZEN_STATE_CHANGES, taken, expected, written));
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** @param span the step that the replica has taken last, and those to take while its state is frozen */
+    private Replica.Image frozenDuring(List<Step> span, Replica replica) throws IOException {
+        Replica.Image frozen = replica.image(true);
+        for (Step step : span.subList(1, span.size())) {
+            progress.begin(step);
+            replica.perform(step);
+        }
+        return frozen;
+    }
+
+    /** Plays the old code, as long as that knows the version in force. */
+    private final class OldCode implements Player {
+        private final Replica replica;
+        private final List<Observation> model;
+        private boolean replaced;
+
+        OldCode(Code<?> before, List<Observation> model) {
+            this.replica = before.newReplica(false);
+            this.model = model;
+        }
+
+        @Override
+        public Observation play(Step step, int position) {
+            replaced |= !replica.canPlay(step);
+            Observation expected = modelAt(model, position);
+            if (replaced || position == 0) {
+                return expected; // a new machine of the old code may play another version than one of the new
+            }
+            Observation seen = replica.play(step);
+            return detailed && !seen.hasFailed() ? withFieldsOfNewCode(seen, step) : seen;
+        }
+
+        /** The classes of the two releases may have different fields, so only those of one are compared. */
+        private Observation withFieldsOfNewCode(Observation seen, Step step) {
+            Observation read = Replica.guarded(
+                    () -> code.newReplica(true).continueFrom(replica).observe(step, seen.reply()));
+            return new Observation(seen.reply(), seen.state(), seen.answersToHost(), "", "", read.fields());
+        }
+    }
+}

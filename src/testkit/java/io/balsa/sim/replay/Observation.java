@@ -1,0 +1,43 @@
+package io.balsa.sim.replay;
+
+import org.apache.pekko.annotation.InternalApi;
+import java.io.Serializable;
+import java.util.Arrays;
+import java.util.Map;
+
+/**
+ * What a replica shows after one step.
+ *
+ * @param reply to the command or the query, otherwise empty
+ * @param state the snapshot, or the digest of a machine that has one
+ * @param answersToHost what the machine says about its size, its holders and its next expiry
+ * @param thrown the exception of the machine with its stack; empty when there is none
+ * @param brokenInvariant empty when all invariants hold
+ * @param fields values by their paths. They only explain a difference, and are read only for that
+ */
+@InternalApi
+public record Observation(
+        byte[] reply,
+        byte[] state,
+        String answersToHost,
+        String thrown,
+        String brokenInvariant,
+        Map<String, String> fields)
+        implements Serializable {
+
+    static Observation ofFailure(Throwable failure) {
+        return new Observation(new byte[0], new byte[0], "", StackText.of(failure), "", Map.of());
+    }
+
+    boolean hasFailed() {
+        return !thrown.isEmpty() || !brokenInvariant.isEmpty();
+    }
+
+    boolean agreesWith(Observation other) {
+        return Arrays.equals(reply, other.reply)
+                && Arrays.equals(state, other.state)
+                && answersToHost.equals(other.answersToHost)
+                && thrown.isEmpty() == other.thrown.isEmpty()
+                && brokenInvariant.isEmpty() == other.brokenInvariant.isEmpty();
+    }
+}

@@ -1,0 +1,46 @@
+package io.balsa.sim.replay;
+
+import io.balsa.machine.StateMachine;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URL;
+import java.security.CodeSource;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/**
+ * Loads the classes in the folders of the class path again, so that their enums have other hash codes and their static
+ * fields are new. Jars are shared: loading them is slow, and their native libraries can be loaded only once.
+ */
+final class ReloadingClassLoader extends ClassLoader {
+    /** The folders of Balsa itself, in its own build. */
+    private static final List<String> SHARED = Stream.of(StateMachine.class, ReloadingClassLoader.class)
+            .map(type -> type.getProtectionDomain().getCodeSource())
+            .filter(Objects::nonNull)
+            .map(CodeSource::getLocation)
+            .map(URL::getPath)
+            .toList();
+
+    ReloadingClassLoader() {
+        super(getSystemClassLoader());
+    }
+
+    @Override
+    protected synchronized Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
+        Class<?> loaded = findLoadedClass(name);
+        if (loaded != null) {
+            return loaded;
+        }
+        URL file = name.startsWith("java.") ? null : getResource(name.replace('.', '/') + ".class");
+        if (file == null || !file.getProtocol().equals("file") || SHARED.stream().anyMatch(file.getPath()::startsWith)) {
+            return super.loadClass(name, resolve);
+        }
+        try (InputStream in = file.openStream()) {
+            byte[] bytes = in.readAllBytes();
+            return defineClass(name, bytes, 0, bytes.length);
+        } catch (IOException e) {
+            throw new ClassNotFoundException(name, e);
+        }
+    }
+}

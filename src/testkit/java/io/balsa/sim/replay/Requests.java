@@ -1,0 +1,106 @@
+package io.balsa.sim.replay;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import org.apache.pekko.annotation.InternalApi;
+import io.balsa.machine.NamedMachines;
+import io.balsa.machine.SessionMachine;
+import io.balsa.machine.StateMachine;
+import io.balsa.typed.Command;
+import io.balsa.typed.Query;
+import io.balsa.typed.TypedMachine;
+import java.util.Collection;
+import java.util.Map;
+import java.util.Optional;
+
+/** Turns what the user's generators return into bytes, and steps into text. */
+@InternalApi
+public final class Requests {
+    private final NamedMachines group;
+    private final Map<String, StateMachine> machines;
+
+    /** @param machine lends its codec, and takes no step */
+    public Requests(StateMachine machine) {
+        this.group = NamedMachines.of(machine);
+        this.machines = group.sections();
+    }
+
+    Collection<StateMachine> machines() {
+        return machines.values();
+    }
+
+    /**
+     * Returns the name that steps have for a machine: the main machine may have a second one.
+     *
+     * @throws IllegalArgumentException when there is no such machine
+     */
+    public String sectionOf(String name) {
+        if (machines.containsKey(name)) {
+            return name;
+        }
+        if (group.names().contains(name)) {
+            return "";
+        }
+        throw new IllegalArgumentException("a generator is for the machine \"" + name
+                + "\", but the factory makes none of that name: add it with NamedMachines.with");
+    }
+
+    /**
+     * Encodes a command or a query.
+     *
+     * @throws IllegalArgumentException when the machine takes no such request
+     */
+    public byte[] encode(Step.Kind kind, String machine, Object request) {
+        if (request instanceof byte[] bytes) {
+            return bytes.clone();
+        }
+        if (request instanceof String text) {
+            return text.getBytes(UTF_8);
+        }
+        boolean isCommand = kind == Step.Kind.COMMAND;
+        if (!(machines.get(machine) instanceof TypedMachine<?> typed)) {
+            throw unusable(isCommand, request, "a byte[] or a String, because the machine is no TypedMachine");
+        }
+        if (isCommand && request instanceof Command<?> command) {
+            return typed.encode(command);
+        }
+        if (!isCommand && request instanceof Query<?> query) {
+            return typed.encode(query);
+        }
+        throw unusable(isCommand, request, isCommand ? "a Command" : "a Query");
+    }
+
+    private static IllegalArgumentException unusable(boolean isCommand, Object request, String wanted) {
+        return new IllegalArgumentException("the generator of " + (isCommand ? "commands" : "queries")
+                + " has returned " + request + ": return " + wanted);
+    }
+
+    /** Returns whether a typed machine has refused a request because it cannot read it. */
+    public boolean isUnreadable(Step step, byte[] reply) {
+        return machines.get(step.machine()) instanceof TypedMachine<?> && reply.length > 0 && reply[0] == '-';
+    }
+
+    /** Returns a step in the user's terms, with its index. */
+    public String describe(Step step) {
+        String to = step.machine().isEmpty() ? "" : step.machine() + ": ";
+        return "index " + step.index() + ": " + to
+                + switch (step.kind()) {
+                    case START -> "a new machine";
+                    case COMMAND -> command(step);
+                    case QUERY -> "query " + ByteText.of(step.bytes());
+                    case END_OF_SESSION -> "session " + step.session() + " ends";
+                    case EXPIRY -> "expire at log time " + step.time();
+                    case UPGRADE -> "upgrade to version " + step.version();
+                };
+    }
+
+    private String command(Step step) {
+        StateMachine machine = machines.get(step.machine());
+        if (machine instanceof TypedMachine<?> typed) {
+            Optional<String> text = typed.decode(step.bytes()).map(Object::toString);
+            return text.orElseGet(() -> ByteText.of(step.bytes()));
+        }
+        String origin = " (session " + step.session() + ", log time " + step.time() + ")";
+        return ByteText.of(step.bytes()) + (machine instanceof SessionMachine ? origin : "");
+    }
+}

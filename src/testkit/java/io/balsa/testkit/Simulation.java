@@ -1,0 +1,241 @@
+package io.balsa.testkit;
+
+import io.balsa.machine.StateMachine;
+import io.balsa.model.MachineAddress;
+import io.balsa.sim.MachineSimulation;
+import io.balsa.sim.MachineSimulation.Generator;
+import io.balsa.sim.replay.Code;
+import io.balsa.sim.replay.Step;
+import java.io.Serializable;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+
+/**
+ * Tests a state machine in simulated clusters:
+ *
+ * <pre>{@code
+ * Simulation.of(Bank::new)
+ *         .commands(random -> new Transfer("ann", "bob", random.nextInt(100)))
+ *         .invariant(bank -> bank.total() == 1000)
+ *         .run();
+ * }</pre>
+ *
+ * <p>Each seed runs three nodes in virtual time, with crashes, power cuts, partitions, snapshots and repeated commands.
+ * The replicas must agree, and one machine alone must explain all that the clients were told. The commands are then
+ * replayed with a snapshot after each one, and in a second JVM with another salt for hashes, locale, time zone, charset
+ * and clock. A failure is shrunk to a few commands, and says what differs.
+ *
+ * <p>A simulation is immutable: each method returns a new one. Any thread may run it, also beside others.
+ *
+ * @param <M> the class of the machine
+ */
+public final class Simulation<M extends StateMachine> {
+    private static final int DEFAULT_SEEDS = 50;
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+    private final Code<M> code;
+    private final Optional<Code<?>> old;
+    private final List<Generator> generators;
+    private final long firstSeed;
+    private final int seeds;
+
+    private Simulation(Code<M> code, Optional<Code<?>> old, List<Generator> generators, long firstSeed, int seeds) {
+        this.code = code;
+        this.old = old;
+        this.generators = generators;
+        this.firstSeed = firstSeed;
+        this.seeds = seeds;
+    }
+
+    /**
+     * Makes a new, empty machine at each call. The second JVM gets a serialized copy, so a lambda may capture only
+     * serializable values, and not the test itself.
+     *
+     * @param <M> the class of the machine
+     */
+    @FunctionalInterface
+    public interface Factory<M extends StateMachine> extends Supplier<M>, Serializable {}
+
+    /** Begins a simulation of 50 seeds, from seed 1 on. The machine may be typed, on bytes, or a {@code NamedMachines}. */
+    public static <M extends StateMachine> Simulation<M> of(Factory<M> machine) {
+        Code<M> code = new Code<>(Objects.requireNonNull(machine, "machine"), List.of());
+        return new Simulation<>(code, Optional.empty(), List.of(), 1, DEFAULT_SEEDS);
+    }
+
+    /**
+     * Adds a generator of commands. Several generators are used equally often.
+     *
+     * @param generator returns a {@code Command} for a typed machine, and a {@code byte[]} or a {@code String} (sent as
+     *     UTF-8) for any other. A seed can be repeated only if the generator depends on nothing but its argument
+     */
+    public Simulation<M> commands(Function<RandomGenerator, ?> generator) {
+        return with(Step.Kind.COMMAND, "", generator);
+    }
+
+    /** Adds a generator of commands for the machine of this name in a {@code NamedMachines}. */
+    public Simulation<M> commands(String machine, Function<RandomGenerator, ?> generator) {
+        return with(Step.Kind.COMMAND, MachineAddress.check(machine), generator);
+    }
+
+    /**
+     * Adds a generator of queries. A quarter of the requests are then queries; without a generator none is tested.
+     *
+     * @param generator returns a {@code Query} for a typed machine, and a {@code byte[]} or a {@code String} for any
+     *     other
+     */
+    public Simulation<M> queries(Function<RandomGenerator, ?> generator) {
+        return with(Step.Kind.QUERY, "", generator);
+    }
+
+    /** Adds a generator of queries for the machine of this name in a {@code NamedMachines}. */
+    public Simulation<M> queries(String machine, Function<RandomGenerator, ?> generator) {
+        return with(Step.Kind.QUERY, MachineAddress.check(machine), generator);
+    }
+
+    private Simulation<M> with(Step.Kind kind, String machine, Function<RandomGenerator, ?> function) {
+        Generator generator = new Generator(kind, machine, Objects.requireNonNull(function, "generator"));
+        return new Simulation<>(code, old, append(generators, generator), firstSeed, seeds);
+    }
+
+    /**
+     * Adds a condition that must hold in a new machine and after every step. It must not change the machine. It may
+     * throw, as assertions do. A failure names it by its number, from 1 on.
+     */
+    public Simulation<M> invariant(Predicate<? super M> condition) {
+        return withInvariant("invariant " + (code.invariants().size() + 1), condition);
+    }
+
+    /** Adds an invariant that a failure calls by this name. */
+    public Simulation<M> invariant(String name, Predicate<? super M> condition) {
+        return withInvariant("the invariant \"" + Objects.requireNonNull(name, "name") + "\"", condition);
+    }
+
+    private Simulation<M> withInvariant(String name, Predicate<? super M> condition) {
+        Code.Invariant<M> invariant = new Code.Invariant<>(name, Objects.requireNonNull(condition, "condition"));
+        Code<M> checked = new Code<>(code.factory(), append(code.invariants(), invariant));
+        return new Simulation<>(checked, old, generators, firstSeed, seeds);
+    }
+
+    /**
+     * Plays a rolling upgrade in each seed: all nodes begin with the old machine, and get the new one in turn, under
+     * faults and load. As long as both play the same version, they must have the same replies and states. The
+     * invariants are checked in the new machine only.
+     */
+    public Simulation<M> upgradeFrom(Factory<?> oldMachine) {
+        Code<?> before = Code.withoutInvariants(Objects.requireNonNull(oldMachine, "oldMachine"));
+        return new Simulation<>(code, Optional.of(before), generators, firstSeed, seeds);
+    }
+
+    /**
+     * Sets how many seeds are played.
+     *
+     * @throws IllegalArgumentException when {@code count} is less than 1
+     */
+    public Simulation<M> seeds(int count) {
+        if (count < 1) {
+            throw new IllegalArgumentException(count + " seeds would test nothing: play at least 1");
+        }
+        return new Simulation<>(code, old, generators, firstSeed, count);
+    }
+
+    /** Sets the first seed; the others follow it. Pass a number that changes to play new seeds in each build. */
+    public Simulation<M> firstSeed(long seed) {
+        return new Simulation<>(code, old, generators, seed, seeds);
+    }
+
+    /** Plays only this seed, to repeat a failure. A seed takes another course with another version of Balsa. */
+    public Simulation<M> seed(long seed) {
+        return firstSeed(seed).seeds(1);
+    }
+
+    /**
+     * Plays the seeds until one fails.
+     *
+     * @throws AssertionError when a seed fails; when a step of the machine takes more than one to two minutes; when the
+     *     seeds have played no fault, or no command that changed the state; when this thread is interrupted
+     * @throws IllegalArgumentException when the factory cannot be serialized, or lacks a machine that is named
+     */
+    public Report run() {
+        return new Report(
+                MachineSimulation.run(new MachineSimulation.Plan(code, old, generators, firstSeed, seeds, PATIENCE)));
+    }
+
+    private static <T> List<T> append(List<T> list, T last) {
+        return Stream.concat(list.stream(), Stream.of(last)).toList();
+    }
+
+    /** What a simulation has played, in all its seeds together. */
+    public static final class Report {
+        private final ToLongFunction<String> counts;
+
+        private Report(ToLongFunction<String> counts) {
+            this.counts = counts;
+        }
+
+        /** Returns the number of seeds. */
+        public long seeds() {
+            return counts.applyAsLong("seeds");
+        }
+
+        /** Returns the number of commands that were applied, without those that a typed machine could not read. */
+        public long commands() {
+            return counts.applyAsLong("commands");
+        }
+
+        /** Returns the number of queries that were answered. */
+        public long queries() {
+            return counts.applyAsLong("queries");
+        }
+
+        /** Returns how often a command reached a node that had received it before. */
+        public long repeatedCommands() {
+            return counts.applyAsLong("repeated");
+        }
+
+        /** Returns how often the process of a node was killed. */
+        public long crashes() {
+            return counts.applyAsLong("crashes");
+        }
+
+        /** Returns how often a node lost its power, and perhaps data that it had not synced. */
+        public long powerCuts() {
+            return counts.applyAsLong("powerCuts");
+        }
+
+        /** Returns how often the nodes were split into two sides. */
+        public long partitions() {
+            return counts.applyAsLong("partitions");
+        }
+
+        /** Returns how often a node got a newer snapshot, its own or the leader's. */
+        public long snapshots() {
+            return counts.applyAsLong("snapshots");
+        }
+
+        /** Returns how often the leader's snapshot replaced the state of a running machine. */
+        public long snapshotsInstalled() {
+            return counts.applyAsLong("installed");
+        }
+
+        /** Returns how often a node got the new code. */
+        public long upgrades() {
+            return counts.applyAsLong("upgrades");
+        }
+
+        @Override
+        public String toString() {
+            return seeds() + " seeds: " + commands() + " commands, " + repeatedCommands() + " repeated, " + queries()
+                    + " queries, " + crashes() + " crashes, " + powerCuts() + " power cuts, " + partitions()
+                    + " partitions, " + snapshots() + " snapshots, " + snapshotsInstalled() + " installed, "
+                    + upgrades() + " upgrades";
+        }
+    }
+}
