@@ -8,6 +8,7 @@ import io.balsa.protocol.Local;
 import io.balsa.storage.SegmentedLog;
 import io.balsa.storage.StorageException;
 import io.balsa.storage.StorageFullException;
+import io.balsa.threads.ActorLog;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -337,7 +338,7 @@ public final class Journal extends AbstractBehavior<Journal.Command> {
             log.seal();
             log.sync();
         } catch (StorageException e) {
-            getContext().getLog().debug("the rest of the log could not be written", e);
+            ActorLog.of(getContext()).debug("the rest of the log could not be written", e);
         }
         return this;
     }

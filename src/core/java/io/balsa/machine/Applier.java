@@ -17,6 +17,7 @@ import io.balsa.protocol.LogRead;
 import io.balsa.protocol.Subscription;
 import io.balsa.storage.ReplicaFiles;
 import io.balsa.storage.SnapshotStore;
+import io.balsa.threads.ActorLog;
 import io.balsa.threads.SharingExecutor;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -198,14 +199,14 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
         this.sessions = new Sessions(parts.machine());
         FrameLimit limit = FrameLimit.of(context.getSystem());
         this.replies = new PendingReplies(limit);
-        this.queries = new QueriesAwaitingApply(parts.machine(), sessions, parts.queries(), limit, context.getLog());
+        this.queries = new QueriesAwaitingApply(parts.machine(), sessions, parts.queries(), limit, ActorLog.of(context));
         this.logPageReader =
                 new LogPageReader(parts.reader(), context.messageAdapter(LogRead.Found.class, PageFound::new), timers);
         this.subscriptions = new Subscriptions(
                 parts, logPageReader, timers, context.messageAdapter(Subscription.Processed.class, Confirmed::new));
-        this.digester = new Digester(parts, sessions, context.getSelf(), context.getLog());
-        this.versions = new VersionChanges(parts.machine(), context.getLog());
-        this.poison = new PoisonCommands(parts, sessions, versions, timers, context.getLog());
+        this.digester = new Digester(parts, sessions, context.getSelf(), ActorLog.of(context));
+        this.versions = new VersionChanges(parts.machine(), ActorLog.of(context));
+        this.poison = new PoisonCommands(parts, sessions, versions, timers, ActorLog.of(context));
         this.snapshots = new MachineSnapshots(parts, sessions, poison, digester);
         this.generations = new Generations(parts.machine(), sessions, parts.applied());
         this.timers = timers;

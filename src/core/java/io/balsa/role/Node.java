@@ -28,6 +28,7 @@ import io.balsa.role.read.VoterLease;
 import io.balsa.storage.HardState;
 import io.balsa.storage.ReplicaFiles;
 import io.balsa.storage.Storage;
+import io.balsa.threads.ActorLog;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -421,7 +422,7 @@ final class Node implements Observer.Inspection {
     }
 
     Logger logger() {
-        return RaftNode.logger(context);
+        return ActorLog.of(context);
     }
 
     Sender sender(NodeId to) {

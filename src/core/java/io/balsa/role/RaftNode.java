@@ -1,5 +1,6 @@
 package io.balsa.role;
 
+import io.balsa.threads.ActorLog;
 import io.balsa.LowLevel;
 import io.balsa.config.Settings;
 import io.balsa.journal.Journal;
@@ -58,7 +59,7 @@ public final class RaftNode {
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
             environment.links().requireSystem(environment.settings(), context);
             if (!environment.settings().storage().sync()) {
-                logger(context).warn(SYNC_OFF_WARNING, environment.settings().nodeId());
+                ActorLog.of(context).warn(SYNC_OFF_WARNING, environment.settings().nodeId());
             }
             Storage storage = Storage.open(environment.disk(), options(environment));
             boolean started = false;
@@ -74,20 +75,11 @@ public final class RaftNode {
         }));
     }
 
-    /**
-     * The logger of this actor, which is silent when {@code pekko.loglevel} is off. Typed actors ignore that setting.
-     * Without this, the elections of a warm-up would appear in the application's log among the real ones.
-     */
-    static Logger logger(ActorContext<?> context) {
-        String level = context.getSystem().settings().config().getString("pekko.loglevel");
-        return level.equalsIgnoreCase("off") ? NOPLogger.NOP_LOGGER : context.getLog();
-    }
-
     private static Behavior<RaftMessage> start(
             ActorContext<RaftMessage> context, Clock clock, Environment environment, Storage storage) {
-        storage.warning().ifPresent(cut -> logger(context)
+        storage.warning().ifPresent(cut -> ActorLog.of(context)
                 .warn("{} {}", environment.settings().nodeId(), cut));
-        logger(context).info("{} recovered: {}", environment.settings().nodeId(), storage.report());
+        ActorLog.of(context).info("{} recovered: {}", environment.settings().nodeId(), storage.report());
         Node node = new Node(context, environment, clock, parts(context, environment, storage));
         environment.observer().recovered(node);
         clock.startHello();

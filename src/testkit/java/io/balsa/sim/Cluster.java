@@ -47,16 +47,15 @@ public final class Cluster {
     private final ClusterAdmin clusterAdmin;
     private final Map<Long, ClientReply> answers = new TreeMap<>();
     private final Map<String, Long> indexes = new TreeMap<>();
-    private long partitions;
 
-    private Cluster(SimEnvironment environment, Collection<NodeId> ids, Collection<NodeId> spares) {
+    private Cluster(SimEnvironment environment, Collection<NodeId> ids, Collection<NodeId> spares, boolean checked) {
         this.environment = environment;
         Configuration configuration = SimEnvironment.configuration(ids);
         Set<NodeId> all = new TreeSet<>(ids);
         all.addAll(spares);
         this.safety = new SafetyChecks(configuration, all);
         this.messageChecks = new MessageChecks(servers::get, safety);
-        SimServer.Context context = new SimServer.Context(servers::get, safety);
+        SimServer.Context context = new SimServer.Context(servers::get, checked ? safety : safety.onlyOfEnds());
         ids.forEach(id -> servers.put(id, new SimServer(environment, id, configuration, context)));
         spares.forEach(id -> servers.put(id, new SimServer(environment, id, configuration, context).spare()));
         this.clusterState = new ClusterState(environment, servers, safety);
@@ -64,6 +63,14 @@ public final class Cluster {
                 "client", environment, servers.keySet(), reply -> answers.put(reply.request(), reply));
         environment.trace().useViews(id -> Optional.ofNullable(servers.get(id)).map(SimServer::view));
         this.clusterAdmin = new ClusterAdmin(this, new AdminClient(environment, servers.keySet()));
+        if (checked) {
+            checkEverything();
+        } else {
+            environment.runtime().afterEvery(() -> safety.check(SimProcess.NONE, List.of()));
+        }
+    }
+
+    private void checkEverything() {
         environment.network().rule(deliveryRule);
         environment.network().addTap(transmission -> environment.trace().onSend(transmission));
         environment.network().addTap(messageChecks);
@@ -97,7 +104,15 @@ public final class Cluster {
 
     /** A cluster in this environment, with more servers that are not started before they join. */
     static Cluster in(SimEnvironment environment, Collection<NodeId> ids, Collection<NodeId> spares) {
-        return new Cluster(environment, ids, spares);
+        return new Cluster(environment, ids, spares, true);
+    }
+
+    /**
+     * A faster cluster for tests of state machines. It only checks that no server ends by itself, so it knows no leader
+     * and no configuration but the first.
+     */
+    static Cluster unchecked(SimEnvironment environment, Collection<NodeId> ids) {
+        return new Cluster(environment, ids, List.of(), false);
     }
 
     /** The operator, who changes the members and asks for another leader. */
@@ -309,18 +324,12 @@ public final class Cluster {
     /** These servers and the others no longer hear each other. */
     public Cluster partition(NodeId... side) {
         Set<NodeId> one = new TreeSet<>(Arrays.asList(side));
-        partitions += one.isEmpty() || one.containsAll(servers.keySet()) ? 0 : 1;
         for (NodeId a : one) {
             servers.keySet().stream()
                     .filter(b -> !one.contains(b))
                     .forEach(b -> environment.network().cutBoth(a, b));
         }
         return this;
-    }
-
-    /** How often the servers were split into two sides. */
-    long partitions() {
-        return partitions;
     }
 
     /** The second server no longer hears the first; the first still hears the second. */

@@ -23,9 +23,9 @@ import org.apache.pekko.actor.typed.ActorRef;
  * session or crashes, and begins again with another one.
  */
 final class GeneratedLoad {
-    private static final int MAX_REQUESTS = 4;
-    private static final int LONGEST_PAUSE_MILLIS = 80;
-    private static final int MEAN_REQUESTS_OF_A_PROCESS = 60;
+    private static final int MAX_REQUESTS = 6;
+    private static final int LONGEST_PAUSE_MILLIS = 200;
+    private static final int MEAN_BURSTS_OF_A_PROCESS = 20;
     private static final ClientSettings SETTINGS =
             new ClientSettings(Duration.ofSeconds(5), 4, 1024 * 1024, SimEnvironment.LARGEST_COMMAND, 16, false);
     private static final List<Freshness> LINEARIZABLE = List.of(
@@ -99,8 +99,10 @@ final class GeneratedLoad {
             return;
         }
         if (current.client.isPresent() && current.open < MAX_REQUESTS) {
-            current.client.get().tell(request(current));
-            if (random.nextInt(MEAN_REQUESTS_OF_A_PROCESS) == 0) {
+            for (int left = random.nextInt(MAX_REQUESTS); left >= 0; left--) {
+                current.client.get().tell(request(current));
+            }
+            if (random.nextInt(MEAN_BURSTS_OF_A_PROCESS) == 0) {
                 replaceProcess();
             }
         }

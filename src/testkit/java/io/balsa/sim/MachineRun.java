@@ -35,58 +35,45 @@ import java.util.stream.Stream;
 /** One seed of a user's simulation: three servers host the machine while clients use it and faults happen. */
 final class MachineRun {
     private static final List<NodeId> SERVERS = List.of(Cluster.S1, Cluster.S2, Cluster.S3);
-    private static final Duration FAULTS = Duration.ofSeconds(3);
-    private static final Duration CALM = Duration.ofMillis(500);
+    private static final Duration CALM = Duration.ofMillis(200);
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-    /** A session then lasts for two seconds, so that those of crashed clients expire within a run. */
-    private static final int SESSIONS = 8;
+    /** A session then lasts for 1.5 seconds, so that those of crashed clients expire within a run. */
+    private static final int SESSIONS = 6;
 
-    private static final List<FaultKind> ALWAYS = List.of(FaultKind.CRASH, FaultKind.POWER_CUT, FaultKind.PARTITION);
-    private static final List<FaultKind> ONE_OF =
-            List.of(FaultKind.PARTITION, FaultKind.ONE_WAY, FaultKind.COUP, FaultKind.PAUSE, FaultKind.CRASH);
-
-    private final long seed;
     private final MachineSimulation.Plan plan;
     private final Requests requests;
     private final Progress progress;
-    private final SplittableRandom random;
-    private final RunConditions conditions;
     private final SimEnvironment environment;
     private final Cluster cluster;
     private final StepRecorder recorder;
     private final MachineHistory history = new MachineHistory();
     private final Map<NodeId, Map<String, StateMachine>> machines = new TreeMap<>();
-    private final Set<NodeId> upgraded = new TreeSet<>();
+    private final MachineFaults faults;
     private final EventCounts counts = new EventCounts();
     private Optional<String> problem = Optional.empty();
 
     MachineRun(long seed, MachineSimulation.Plan plan, Requests requests, Progress progress) {
-        this.seed = seed;
         this.plan = plan;
         this.requests = requests;
         this.progress = progress;
-        this.random = new SplittableRandom(seed);
-        this.conditions = drawConditions(random);
         this.recorder = new StepRecorder(progress);
-        this.environment = SimEnvironment.of(seed, conditions.tuning());
+        this.environment = SimEnvironment.of(seed, tuning(seed));
         environment.newestFormats();
+        environment.network().passObjects();
+        environment.runtime().silenceDeadProcesses();
         environment.addMachines((process, words) -> host(process));
-        this.cluster = Cluster.in(environment, SERVERS, List.of());
+        this.cluster = Cluster.unchecked(environment, SERVERS);
+        this.faults = new MachineFaults(cluster, counts);
         environment.network().addTap(new Repetitions());
     }
 
     /** Snapshots are frequent and the log is kept short, so that a server which was away needs a snapshot. */
-    private static RunConditions drawConditions(SplittableRandom random) {
+    private static Tuning tuning(long seed) {
+        int entries = new SplittableRandom(seed).nextInt(10, 40);
         Settings.Snapshots snapshots = new Settings.Snapshots(
-                1 << 20, 2, 1 << 20, random.nextInt(10, 40), 0, 1, 2, 16 * 1024, 4, Duration.ofMillis(200), Long.MAX_VALUE);
-        Duration jitter = Duration.ofMillis(random.nextInt(1, 10));
-        NetworkConditions network = new NetworkConditions(
-                random.nextDouble(0.02), 0.1, Duration.ofMillis(1), jitter, 0.005, Duration.ofMillis(400));
-        Tuning tuning = Tuning.LOOSE.withSessions(SESSIONS).withSnapshots(snapshots);
-        Duration sync = Duration.ofMillis(random.nextInt(1, 5));
-        return new RunConditions(
-                SERVERS.size(), network, sync, Duration.ZERO, tuning, ALWAYS, false, false, false, false, false, false, false, false);
+                1 << 20, 2, 1 << 20, entries, 0, 1, 2, 16 * 1024, 4, Duration.ofMillis(200), Long.MAX_VALUE);
+        return Tuning.LOOSE.withSessions(SESSIONS).withSnapshots(snapshots);
     }
 
     private StateMachine host(SimProcess process) {
@@ -94,7 +81,7 @@ final class MachineRun {
                 .filter(server -> cluster.server(server).runsOn(process))
                 .findFirst()
                 .orElseThrow();
-        Code<?> code = upgraded.contains(id) ? plan.code() : plan.old().orElse(plan.code());
+        Code<?> code = faults.isUpgraded(id) ? plan.code() : plan.old().orElse(plan.code());
         StateMachine machine = code.newMachine();
         machines.put(id, NamedMachines.of(machine).sections());
         return recorder.observe(id, machine);
@@ -104,11 +91,12 @@ final class MachineRun {
     List<Step> play() {
         try {
             cluster.boot();
-            until(() -> cluster.members().newest().formatLevel() == FormatLevel.NEWEST, "the cluster has started");
+            until(() -> recorder.formatLevel() == FormatLevel.NEWEST, "the cluster has started");
             List<GeneratedLoad> clients = Stream.of("a", "b", "c")
                     .map(name -> new GeneratedLoad(name, cluster, history, plan.generators(), requests))
                     .toList();
-            playFaults();
+            plan.old().ifPresent(old -> faults.scheduleUpgrades());
+            faults.play();
             until(this::playsNewestVersions, "the machines play their newest versions");
             cluster.runFor(CALM);
             clients.forEach(GeneratedLoad::close);
@@ -116,6 +104,8 @@ final class MachineRun {
             cluster.runFor(CALM); // for the last snapshots to be written
             until(cluster.clusterState()::isSettled, "all servers have applied the whole log");
             problem = differentStates();
+            counts.add("snapshots", recorder.snapshots());
+            counts.add("installed", recorder.installed());
         } catch (Violation | IOException failure) {
             problem = Optional.of(StackText.of(failure));
         }
@@ -126,42 +116,6 @@ final class MachineRun {
         progress.checkCancelled();
         if (!environment.runtime().runUntil(condition, TIMEOUT)) {
             throw new Violation("The cluster recovers", "waited in vain until " + what + "; " + cluster);
-        }
-    }
-
-    private void playFaults() {
-        List<PlannedFault> faults = new ArrayList<>();
-        for (FaultKind kind : Stream.concat(ALWAYS.stream(), Stream.of(ONE_OF.get(random.nextInt(ONE_OF.size())))).toList()) {
-            Duration at = Duration.ofMillis(random.nextLong(FAULTS.toMillis() - 200));
-            faults.add(new PlannedFault(faults.size() + 1, at, kind, random.nextLong()));
-        }
-        RunPlan planned = new RunPlan(seed, FaultProfile.PLAIN, conditions, faults, RunReduction.NONE);
-        ClientPopulation idle = new ClientPopulation(cluster, new ClientHistory(), conditions);
-        FaultInjector injector = new FaultInjector(cluster, planned, idle, new EventCounts());
-        environment.network().use(conditions.network());
-        environment.slowDisks(conditions.slowestSync());
-        injector.begin();
-        plan.old().ifPresent(old -> scheduleUpgrades());
-        cluster.runFor(FAULTS);
-        injector.end();
-    }
-
-    /** One server after the other gets the new code, each in its own fifth of the time of the faults. */
-    private void scheduleUpgrades() {
-        long fifth = FAULTS.toNanos() / 5;
-        for (int turn = 0; turn < SERVERS.size(); turn++) {
-            SimServer server = cluster.server(SERVERS.get(turn));
-            environment.runtime().after((turn + 1) * fifth + random.nextLong(fifth), () -> upgrade(server));
-        }
-    }
-
-    private void upgrade(SimServer server) {
-        upgraded.add(server.id());
-        counts.add("upgrades", 1);
-        if (server.isUp()) {
-            counts.add("crashes", -1); // this end of its process is no fault
-            server.crashProcess();
-            server.boot();
         }
     }
 
@@ -198,14 +152,7 @@ final class MachineRun {
 
     /** Returns the faults and events of the run. */
     EventCounts counts() {
-        EventCounts all = new EventCounts();
-        all.add(counts);
-        cluster.servers().forEach(server -> all.add("crashes", server.crashes()));
-        cluster.servers().forEach(server -> all.add("powerCuts", server.powerCuts()));
-        all.add("partitions", cluster.partitions());
-        all.add("snapshots", cluster.safety().snapshots());
-        all.add("installed", recorder.installed());
-        return all;
+        return counts;
     }
 
     /** Counts the commands that reach a server more than once. */

@@ -171,6 +171,25 @@ final class SafetyChecks implements SimServer.Watcher {
         }
     }
 
+    /** Returns a watcher that checks only why processes end. */
+    SimServer.Watcher onlyOfEnds() {
+        return new SimServer.Watcher() {
+            @Override
+            public void recovered(SimServer server) {}
+
+            @Override
+            public void applied(SimServer server, long index, String word) {}
+
+            @Override
+            public void restored(SimServer server, List<String> words) {}
+
+            @Override
+            public void ended(SimServer server, Optional<Throwable> cause) {
+                SafetyChecks.this.ended(server, cause);
+            }
+        };
+    }
+
     /**
      * Whether the server has refused its disk. A changed bit may also make a folder look like one of a newer version.
      */

@@ -39,6 +39,9 @@ public final class SimMailbox implements MailboxType {
 
         @Override
         public Envelope dequeue() {
+            if (runtime.isSilenced()) {
+                queue.clear();
+            }
             return queue.poll();
         }
 

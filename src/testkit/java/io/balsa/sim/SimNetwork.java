@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 
 /**
  * Delivers messages between servers and clients under {@link NetworkConditions}; each route can be cut by itself. Every
- * message is encoded when it is sent and decoded when it arrives.
+ * message is encoded when it is sent and decoded when it arrives, unless {@link #passObjects} was called.
  */
 final class SimNetwork {
     /**
@@ -24,6 +24,8 @@ final class SimNetwork {
      */
     static final int LARGEST_SMALL_FRAME = 68 * 1024;
 
+    private static final WireCodec.Frame NO_FRAME = new WireCodec.Frame(0, "", new byte[0]);
+
     private final SimRuntime runtime;
     private final WireCodec wireCodec;
     private final SplittableRandom random;
@@ -31,6 +33,7 @@ final class SimNetwork {
     private final TreeMap<Route, NetworkConditions> routeConditions = new TreeMap<>();
     private final Traffic traffic = new Traffic();
     private final List<Tap> taps = new ArrayList<>();
+    private boolean encodes = true;
     private NetworkConditions conditions = NetworkConditions.RELIABLE;
     private Rule rule = transmission -> Optional.of(transmission.message());
     private LossListener lossListener = (transmission, why) -> {};
@@ -121,6 +124,11 @@ final class SimNetwork {
         cut.clear();
     }
 
+    /** Lets messages arrive without being encoded, which is faster, for a run that does not test the protocol. */
+    void passObjects() {
+        encodes = false;
+    }
+
     void rule(Rule next) {
         rule = next;
     }
@@ -141,8 +149,8 @@ final class SimNetwork {
      * @param arrive gets the decoded message, once for each time it arrives
      */
     void send(SimProcess sender, Transmission transmission, Consumer<Object> arrive) {
-        EncodedTransmission encoded =
-                new EncodedTransmission(transmission, wireCodec.encode(transmission.message()), arrive);
+        WireCodec.Frame frame = encodes ? wireCodec.encode(transmission.message()) : NO_FRAME;
+        EncodedTransmission encoded = new EncodedTransmission(transmission, frame, arrive);
         Invariant.check(
                 transmission.bulk() || encoded.frame().bytes().length <= LARGEST_SMALL_FRAME,
                 "%s: a frame of more than %s bytes on the path of heartbeats",
@@ -160,7 +168,9 @@ final class SimNetwork {
             return;
         }
         traffic.sent++;
-        addToHash(encoded);
+        if (encodes) {
+            addToHash(encoded);
+        }
         taps.forEach(tap -> tap.onSend(encoded.transmission()));
         rule.apply(encoded.transmission())
                 .filter(passed -> !cut.contains(encoded.transmission().route()))
@@ -205,7 +215,7 @@ final class SimNetwork {
             } else {
                 traffic.delivered++;
                 taps.forEach(tap -> tap.onArrival(encoded.transmission()));
-                encoded.arrive().accept(wireCodec.decode(encoded.frame()));
+                encoded.arrive().accept(encodes ? wireCodec.decode(encoded.frame()) : encoded.transmission().message());
             }
         });
     }

@@ -37,6 +37,7 @@ final class SimRuntime {
     private SimProcess runningProcess = SimProcess.NONE;
     private Optional<ActorState> runningActor = Optional.empty();
     private SimProcess lastProcess = SimProcess.NONE;
+    private boolean silencesDead;
     private long now;
     private long stalled;
     private long order;
@@ -104,9 +105,20 @@ final class SimRuntime {
         traceHash = new TraceHash();
         runningProcess = SimProcess.NONE;
         runningActor = Optional.empty();
+        silencesDead = false;
         now = 0;
         stalled = 0;
         events = 0;
+    }
+
+    /** Lets the actors of a dead process take no more messages in this run. Their disk would fail, and they log that. */
+    void silenceDeadProcesses() {
+        silencesDead = true;
+    }
+
+    /** Whether the running actor must drop its messages. */
+    boolean isSilenced() {
+        return silencesDead && !runningProcess.isUp();
     }
 
     /** Sets the check that runs after every event. */

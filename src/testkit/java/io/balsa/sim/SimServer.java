@@ -51,8 +51,6 @@ final class SimServer {
     private boolean damaged;
     private boolean endedBeforeRecovery;
     private boolean retired;
-    private long crashes;
-    private long powerCuts;
 
     SimServer(SimEnvironment environment, NodeId id, Configuration bootstrap, Context context) {
         this.environment = environment;
@@ -279,25 +277,14 @@ final class SimServer {
 
     /** Ends the process as {@code kill -9} does: what it wrote stays readable, synced or not. */
     void crashProcess() {
-        crashes += isUp() ? 1 : 0;
         kill("killed");
         disk.crashProcess();
     }
 
     /** Cuts its power: what was not synced may be lost, completely or in part. */
     void crashPower(SplittableRandom random) {
-        powerCuts++;
         kill("loses power");
         disk.crashPower(random);
-    }
-
-    /** How often a running process was killed. */
-    long crashes() {
-        return crashes;
-    }
-
-    long powerCuts() {
-        return powerCuts;
     }
 
     /** Stops the process (SIGSTOP) for a while. */

@@ -34,6 +34,8 @@ final class StepRecorder {
     private long newestIndex;
     private int firstAtNewestIndex;
     private int processes;
+    private int formatLevel;
+    private long snapshots;
     private long installed;
 
     StepRecorder(Progress progress) {
@@ -67,6 +69,16 @@ final class StepRecorder {
     /** The first two replies to one command that differ. */
     Optional<String> difference() {
         return difference;
+    }
+
+    /** The highest format level that any replica has reached. */
+    int formatLevel() {
+        return formatLevel;
+    }
+
+    /** How often a server has begun a snapshot. */
+    long snapshots() {
+        return snapshots;
     }
 
     /** How often a machine that had a state already has restored a snapshot. */
@@ -114,6 +126,7 @@ final class StepRecorder {
                     return compared(origin.index(), (byte[]) call(method, arguments));
                 }
                 case "formatLevel" -> {
+                    formatLevel = Math.max(formatLevel, (Integer) arguments[0]);
                     configurationIndex = (Long) arguments[1];
                     return machine instanceof FormatLevelAware ? call(method, arguments) : null;
                 }
@@ -121,6 +134,7 @@ final class StepRecorder {
                 case "sessionEnded" -> record(Step.of(Step.Kind.END_OF_SESSION, name, (Origin) arguments[0], new byte[0]));
                 case "expire" -> record(Step.of(Step.Kind.EXPIRY, name, (Origin) arguments[0], new byte[0]));
                 case "upgrade" -> recordVersion((Integer) arguments[0]);
+                case "snapshot", "freeze" -> snapshots += name.isEmpty() ? 1 : 0;
                 case "restore" -> countRestore();
                 default -> {}
             }

@@ -215,7 +215,7 @@ public final class Simulation<M extends StateMachine> {
             return counts.applyAsLong("partitions");
         }
 
-        /** Returns how often a node got a newer snapshot, its own or the leader's. */
+        /** Returns how often a node began to take a snapshot. */
         public long snapshots() {
             return counts.applyAsLong("snapshots");
         }

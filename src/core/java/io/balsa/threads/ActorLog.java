@@ -1,0 +1,18 @@
+package io.balsa.threads;
+
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.annotation.InternalApi;
+import org.slf4j.Logger;
+import org.slf4j.helpers.NOPLogger;
+
+/** Gives an actor a logger that is silent when {@code pekko.loglevel} is off. Typed actors ignore that setting. */
+@InternalApi
+public final class ActorLog {
+    private ActorLog() {}
+
+    /** Without this, a warm-up or a simulation would appear in the application's log among the real events. */
+    public static Logger of(ActorContext<?> context) {
+        String level = context.getSystem().settings().config().getString("pekko.loglevel");
+        return level.equalsIgnoreCase("off") ? NOPLogger.NOP_LOGGER : context.getLog();
+    }
+}
