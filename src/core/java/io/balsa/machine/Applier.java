@@ -199,7 +199,8 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
         this.sessions = new Sessions(parts.machine());
         FrameLimit limit = FrameLimit.of(context.getSystem());
         this.replies = new PendingReplies(limit);
-        this.queries = new QueriesAwaitingApply(parts.machine(), sessions, parts.queries(), limit, ActorLog.of(context));
+        this.queries =
+                new QueriesAwaitingApply(parts.machine(), sessions, parts.queries(), limit, ActorLog.of(context));
         this.logPageReader =
                 new LogPageReader(parts.reader(), context.messageAdapter(LogRead.Found.class, PageFound::new), timers);
         this.subscriptions = new Subscriptions(

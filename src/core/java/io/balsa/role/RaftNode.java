@@ -1,6 +1,5 @@
 package io.balsa.role;
 
-import io.balsa.threads.ActorLog;
 import io.balsa.LowLevel;
 import io.balsa.config.Settings;
 import io.balsa.journal.Journal;
@@ -19,14 +18,13 @@ import io.balsa.storage.SnapshotFile;
 import io.balsa.storage.SnapshotStore;
 import io.balsa.storage.Storage;
 import io.balsa.storage.StorageOptions;
+import io.balsa.threads.ActorLog;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.ChildFailed;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.slf4j.Logger;
-import org.slf4j.helpers.NOPLogger;
 
 /**
  * A Raft server as an actor. It recovers from its disk and then becomes a {@link Follower}.
@@ -59,7 +57,8 @@ public final class RaftNode {
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
             environment.links().requireSystem(environment.settings(), context);
             if (!environment.settings().storage().sync()) {
-                ActorLog.of(context).warn(SYNC_OFF_WARNING, environment.settings().nodeId());
+                ActorLog.of(context)
+                        .warn(SYNC_OFF_WARNING, environment.settings().nodeId());
             }
             Storage storage = Storage.open(environment.disk(), options(environment));
             boolean started = false;

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
  * A simulation with the defaults finds each planted mistake, and its report leads to it. {@code -Dsimulation.runs=N}
  * runs each N times, with other seeds each time.
  */
-@Tag("slow")
+@Tag("long")
 final class PlantedBugsTest {
     private static final String TWINS = "two machines in one JVM differ";
 
@@ -119,8 +119,9 @@ final class PlantedBugsTest {
 
             assertThat(failure).as("run %s", run).isInstanceOf(AssertionError.class);
             String report = failure.getMessage();
-            if (run == 0 && Boolean.getBoolean("show")) System.out.println(report + "\n");
-            assertThat(report).contains(parts).containsPattern("^Seed (\\d+) fails(?s:.*)at index \\d+|At index \\d+");
+            assertThat(report)
+                    .contains(parts)
+                    .containsPattern("(?s)^Seed (\\d+) fails.*t index \\d+:.*\\.seed\\(\\1\\)");
             assertThat(report.lines().filter(line -> line.startsWith("  index ")))
                     .as(report)
                     .hasSizeBetween(1, mostSteps);

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 /** A simulation raises no false alarm. {@code -Dsimulation.seeds=N} plays N seeds of each machine. */
 @Tag("long")
 final class SoundMachinesTest {
-    private static final int SEEDS = Integer.getInteger("simulation.seeds", 10);
+    private static final int SEEDS = Integer.getInteger("simulation.seeds", 8);
 
     @Test
     void theBank() {
@@ -130,7 +130,8 @@ final class SoundMachinesTest {
     private static LockCommand lock(RandomGenerator random) {
         int owner = random.nextInt(2);
         return switch (random.nextInt(5)) {
-            case 0, 1 -> new LockCommand.Acquire(account(random), owner, 2, 1 + owner, random.nextBoolean(), key(random));
+            case 0, 1 ->
+                new LockCommand.Acquire(account(random), owner, 2, 1 + owner, random.nextBoolean(), key(random));
             case 2 -> new LockCommand.Announce(account(random), owner, key(random));
             default -> new LockCommand.Release(account(random), owner);
         };

@@ -10,7 +10,6 @@ import io.balsa.model.MachineAddress;
 import io.balsa.model.NodeId;
 import io.balsa.sim.MachineSimulation.Generator;
 import io.balsa.sim.replay.Requests;
-import io.balsa.sim.replay.Step;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -9,8 +9,8 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * The faults of a {@link MachineRun}: those that decide what a state machine gets to see. Each seed has a crash, a power
- * cut and a partition. The faults of disks and of members test only Balsa, and are left to {@link FaultInjector}.
+ * The faults of a {@link MachineRun}: those that decide what a state machine gets to see. Each seed has a crash, a
+ * power cut and a partition. The faults of disks and members test only Balsa, and are left to {@link FaultInjector}.
  */
 final class MachineFaults {
     static final Duration PERIOD = Duration.ofSeconds(2);
@@ -55,12 +55,14 @@ final class MachineFaults {
 
     /** Takes one server down for a while; one time in eight, all. */
     private void takeDown(String count, Consumer<SimServer> how) {
-        List<SimServer> running = cluster.servers().stream().filter(SimServer::isUp).toList();
+        List<SimServer> running =
+                cluster.servers().stream().filter(SimServer::isUp).toList();
         if (running.isEmpty()) {
             schedule.later(random, 50, 100, () -> takeDown(count, how));
             return;
         }
-        for (SimServer server : random.nextInt(8) == 0 ? running : List.of(running.get(random.nextInt(running.size())))) {
+        for (SimServer server :
+                random.nextInt(8) == 0 ? running : List.of(running.get(random.nextInt(running.size())))) {
             how.accept(server);
             counts.add(count, 1);
             schedule.later(random, 1, 700, () -> restart(server));
@@ -74,7 +76,8 @@ final class MachineFaults {
     }
 
     private void partition() {
-        cluster.partition(List.copyOf(cluster.ids()).get(random.nextInt(cluster.ids().size())));
+        cluster.partition(
+                List.copyOf(cluster.ids()).get(random.nextInt(cluster.ids().size())));
         counts.add("partitions", 1);
         schedule.later(random, 200, 1200, cluster::heal);
     }

@@ -74,7 +74,7 @@ final class MachineHistory {
      * @param model what one machine shows after each of them
      */
     Optional<String> contradiction(List<Step> steps, List<Observation> model) {
-        Map<Step, byte[]> replies = new IdentityHashMap<>();
+        IdentityHashMap<Step, byte[]> replies = new IdentityHashMap<>();
         Map<Long, Step> commands = new HashMap<>();
         Map<String, Integer> left = new HashMap<>(mayBeApplied);
         for (int at = 0; at < steps.size(); at++) {
@@ -95,7 +95,8 @@ final class MachineHistory {
     }
 
     /** @param commands by index; loses the one that explains this answer, because it can explain no other */
-    private static Optional<String> contradiction(Answered answer, Map<Long, Step> commands, Map<Step, byte[]> replies) {
+    private static Optional<String> contradiction(
+            Answered answer, Map<Long, Step> commands, IdentityHashMap<Step, byte[]> replies) {
         Step asked = answer.step();
         boolean isQuery = asked.kind() == Step.Kind.QUERY;
         Step taken = isQuery ? asked : commands.remove(asked.index());

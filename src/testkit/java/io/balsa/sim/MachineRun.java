@@ -6,7 +6,6 @@ import io.balsa.machine.StateMachine;
 import io.balsa.model.FormatLevel;
 import io.balsa.model.NodeId;
 import io.balsa.protocol.ClientRequest;
-import io.balsa.sim.RunPlan.PlannedFault;
 import io.balsa.sim.SimEnvironment.Tuning;
 import io.balsa.sim.SimNetwork.Transmission;
 import io.balsa.sim.replay.ByteText;
@@ -19,7 +18,6 @@ import io.balsa.sim.replay.StackText;
 import io.balsa.sim.replay.Step;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
@@ -28,7 +26,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
@@ -90,8 +87,7 @@ final class MachineRun {
     /** Plays the seed until its end or its first failure, and returns its steps. */
     List<Step> play() {
         try {
-            cluster.boot();
-            until(() -> recorder.formatLevel() == FormatLevel.NEWEST, "the cluster has started");
+            start();
             List<GeneratedLoad> clients = Stream.of("a", "b", "c")
                     .map(name -> new GeneratedLoad(name, cluster, history, plan.generators(), requests))
                     .toList();
@@ -110,6 +106,24 @@ final class MachineRun {
             problem = Optional.of(StackText.of(failure));
         }
         return history.withQueries(recorder.steps());
+    }
+
+    private void start() {
+        cluster.boot();
+        until(() -> recorder.formatLevel() == FormatLevel.NEWEST && playsNewestVersions(), "the cluster has started");
+        if (plan.old().isPresent() && dropsVersions()) {
+            until(cluster.clusterState()::isSettled, "all servers play the newest version of the old code");
+            cluster.servers().forEach(cluster.members().adminClient()::snapshot);
+            cluster.runFor(CALM);
+        }
+    }
+
+    /** Whether the new code cannot play the beginning of the log, so that an operator must have it compacted first. */
+    private boolean dropsVersions() {
+        Map<String, StateMachine> old = machines.get(Cluster.S1);
+        return NamedMachines.of(plan.code().newMachine()).sections().entrySet().stream()
+                .anyMatch(
+                        next -> Replica.oldestVersion(next.getValue()) > Replica.oldestVersion(old.get(next.getKey())));
     }
 
     private void until(BooleanSupplier condition, String what) {

@@ -1,6 +1,5 @@
 package io.balsa.sim;
 
-import org.apache.pekko.annotation.InternalApi;
 import io.balsa.machine.NamedMachines;
 import io.balsa.machine.StateMachine;
 import io.balsa.sim.replay.Code;
@@ -24,6 +23,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import java.util.random.RandomGenerator;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * Plays the seeds of a user's simulation. They run on a thread of their own, which has its own {@link SimRuntime}. So
@@ -31,6 +31,9 @@ import java.util.random.RandomGenerator;
  */
 @InternalApi
 public final class MachineSimulation {
+    /** The limit until the first step, in which the actor system starts. */
+    private static final Duration LONGEST_START = Duration.ofMinutes(2);
+
     private final Plan plan;
     private final Requests requests;
     private final Progress progress = new Progress();
@@ -85,7 +88,8 @@ public final class MachineSimulation {
 
     private void checkUpgrade(Code<?> old) {
         Map<String, StateMachine> before = NamedMachines.of(old.newMachine()).sections();
-        Map<String, StateMachine> after = NamedMachines.of(plan.code().newMachine()).sections();
+        Map<String, StateMachine> after =
+                NamedMachines.of(plan.code().newMachine()).sections();
         if (!before.keySet().equals(after.keySet())) {
             throw new IllegalArgumentException("the old and the new code must have machines of the same names");
         }
@@ -118,25 +122,33 @@ public final class MachineSimulation {
     }
 
     private void await(FutureTask<Void> seeds, Thread thread) {
-        long steps = -1;
-        while (progress.steps() != steps || isDebugged()) {
-            steps = progress.steps();
-            if (endsInTime(seeds)) {
-                return;
+        long steps = 0;
+        long idleSince = System.nanoTime();
+        while (!endsSoon(seeds)) {
+            if (progress.steps() != steps) {
+                steps = progress.steps();
+                idleSince = System.nanoTime();
+            }
+            Duration limit = steps == 0 ? LONGEST_START : plan.patience();
+            if (System.nanoTime() - idleSince > limit.toNanos() && !isDebugged()) {
+                throw stuck(thread, limit);
             }
         }
+    }
+
+    private AssertionError stuck(Thread thread, Duration limit) {
         String stack = StackText.of(thread.getStackTrace());
         String where = progress.last().kind() == Step.Kind.START
                 ? "A new machine, or the replay in the second JVM,"
                 : "The step at " + requests.describe(progress.last());
-        throw new AssertionError("Seed " + seed + " fails: the machine does not return.\n" + where
-                + " has not ended after " + plan.patience().toSeconds() + " s." + stack
+        return new AssertionError("Seed " + seed + " fails: the machine does not return.\n" + where
+                + " has not ended after " + limit.toSeconds() + " s." + stack
                 + "\nA machine must not wait or loop for ever: all nodes would stop at the same command.");
     }
 
-    private boolean endsInTime(FutureTask<Void> seeds) {
+    private boolean endsSoon(FutureTask<Void> seeds) {
         try {
-            seeds.get(plan.patience().toMillis(), TimeUnit.MILLISECONDS);
+            seeds.get(1, TimeUnit.SECONDS);
             return true;
         } catch (TimeoutException notYet) {
             return false;
@@ -179,7 +191,8 @@ public final class MachineSimulation {
         for (int at = 1; at < steps.size(); at++) {
             Step step = steps.get(at);
             boolean readable = !requests.isUnreadable(step, model.get(at).reply());
-            boolean changes = !Arrays.equals(model.get(at - 1).state(), model.get(at).state());
+            boolean changes =
+                    !Arrays.equals(model.get(at - 1).state(), model.get(at).state());
             if (step.kind() == Step.Kind.COMMAND) {
                 counts.add(readable ? "commands" : "unreadable", 1);
                 counts.add("changes", changes ? 1 : 0);

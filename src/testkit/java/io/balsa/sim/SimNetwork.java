@@ -215,7 +215,11 @@ final class SimNetwork {
             } else {
                 traffic.delivered++;
                 taps.forEach(tap -> tap.onArrival(encoded.transmission()));
-                encoded.arrive().accept(encodes ? wireCodec.decode(encoded.frame()) : encoded.transmission().message());
+                encoded.arrive()
+                        .accept(
+                                encodes
+                                        ? wireCodec.decode(encoded.frame())
+                                        : encoded.transmission().message());
             }
         });
     }

@@ -111,7 +111,7 @@ final class SimRuntime {
         events = 0;
     }
 
-    /** Lets the actors of a dead process take no more messages in this run. Their disk would fail, and they log that. */
+    /** Lets the actors of a dead process take no more messages in this run: they would log that their disk fails. */
     void silenceDeadProcesses() {
         silencesDead = true;
     }

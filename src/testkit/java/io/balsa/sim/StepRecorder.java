@@ -111,7 +111,8 @@ final class StepRecorder {
         /** The host asks which interfaces a machine has, so the proxy has those of the machine. */
         StateMachine proxy() {
             Class<?>[] interfaces = Stream.concat(supertypes(machine.getClass()), Stream.of(FormatLevelAware.class))
-                    .filter(type -> type.isInterface() && type.getPackageName().equals(StateMachine.class.getPackageName()))
+                    .filter(type ->
+                            type.isInterface() && type.getPackageName().equals(StateMachine.class.getPackageName()))
                     .distinct()
                     .toArray(Class<?>[]::new);
             return (StateMachine) Proxy.newProxyInstance(StateMachine.class.getClassLoader(), interfaces, this);
@@ -121,7 +122,8 @@ final class StepRecorder {
         public Object invoke(Object proxy, Method method, Object[] arguments) throws Throwable {
             switch (method.getName()) {
                 case "apply" -> {
-                    Origin origin = arguments[0] instanceof Origin given ? given : new Origin((Long) arguments[0], 0, 0);
+                    Origin origin =
+                            arguments[0] instanceof Origin given ? given : new Origin((Long) arguments[0], 0, 0);
                     record(Step.of(Step.Kind.COMMAND, name, origin, ((byte[]) arguments[1]).clone()));
                     return compared(origin.index(), (byte[]) call(method, arguments));
                 }
@@ -130,8 +132,11 @@ final class StepRecorder {
                     configurationIndex = (Long) arguments[1];
                     return machine instanceof FormatLevelAware ? call(method, arguments) : null;
                 }
-                case "query" -> progress.begin(Step.of(Step.Kind.QUERY, name, new Origin(newestIndex, 0, 0), (byte[]) arguments[0]));
-                case "sessionEnded" -> record(Step.of(Step.Kind.END_OF_SESSION, name, (Origin) arguments[0], new byte[0]));
+                case "query" ->
+                    progress.begin(
+                            Step.of(Step.Kind.QUERY, name, new Origin(newestIndex, 0, 0), (byte[]) arguments[0]));
+                case "sessionEnded" ->
+                    record(Step.of(Step.Kind.END_OF_SESSION, name, (Origin) arguments[0], new byte[0]));
                 case "expire" -> record(Step.of(Step.Kind.EXPIRY, name, (Origin) arguments[0], new byte[0]));
                 case "upgrade" -> recordVersion((Integer) arguments[0]);
                 case "snapshot", "freeze" -> snapshots += name.isEmpty() ? 1 : 0;
@@ -186,7 +191,8 @@ final class StepRecorder {
     }
 
     private static Stream<Class<?>> supertypes(Class<?> type) {
-        Stream<Class<?>> direct = Stream.concat(Stream.ofNullable(type.getSuperclass()), Stream.of(type.getInterfaces()));
+        Stream<Class<?>> direct =
+                Stream.concat(Stream.ofNullable(type.getSuperclass()), Stream.of(type.getInterfaces()));
         return Stream.concat(Stream.of(type), direct.flatMap(StepRecorder::supertypes));
     }
 }

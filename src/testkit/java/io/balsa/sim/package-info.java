@@ -69,7 +69,7 @@
  * seed is a {@link MachineRun}, in which {@link StepRecorder} notes what the machines do and {@link MachineHistory}
  * what the clients see. The package {@code replay} then repeats these steps without a cluster.
  *
- * <p><b>Caveats.</b> A thread simulates one cluster at a time, in an actor system of its own. Code in a server must not start
+ * <p><b>Caveats.</b> A thread simulates one cluster at a time, in its own actor system. A server must not start
  * threads, read the clock of the machine, or depend on the order of hash tables whose keys hash differently in each
  * JVM: the same seed would take another course. A seed also takes another course when the code changes, for example by
  * one more message or a new kind of fault. Of the work of a server only syncs and state machines take virtual time.

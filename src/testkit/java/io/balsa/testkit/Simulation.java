@@ -64,7 +64,7 @@ public final class Simulation<M extends StateMachine> {
     @FunctionalInterface
     public interface Factory<M extends StateMachine> extends Supplier<M>, Serializable {}
 
-    /** Begins a simulation of 50 seeds, from seed 1 on. The machine may be typed, on bytes, or a {@code NamedMachines}. */
+    /** Begins a simulation of 50 seeds, from seed 1 on. The machine may be typed, on bytes, or several. */
     public static <M extends StateMachine> Simulation<M> of(Factory<M> machine) {
         Code<M> code = new Code<>(Objects.requireNonNull(machine, "machine"), List.of());
         return new Simulation<>(code, Optional.empty(), List.of(), 1, DEFAULT_SEEDS);
@@ -159,7 +159,7 @@ public final class Simulation<M extends StateMachine> {
     /**
      * Plays the seeds until one fails.
      *
-     * @throws AssertionError when a seed fails; when a step of the machine takes more than one to two minutes; when the
+     * @throws AssertionError when a seed fails; when a step of the machine takes more than a minute; when the
      *     seeds have played no fault, or no command that changed the state; when this thread is interrupted
      * @throws IllegalArgumentException when the factory cannot be serialized, or lacks a machine that is named
      */

@@ -1,8 +1,8 @@
 package io.balsa.sim.replay;
 
-import org.apache.pekko.annotation.InternalApi;
 import java.util.Arrays;
 import java.util.HexFormat;
+import org.apache.pekko.annotation.InternalApi;
 
 /** Writes bytes for people: printable ASCII as it is, and any other byte as {@code \x} and two digits. */
 @InternalApi
@@ -27,7 +27,10 @@ public final class ByteText {
         StringBuilder text = new StringBuilder(start > 0 ? "(from byte " + start + ") " : "");
         for (int at = start; at < end; at++) {
             byte next = bytes[at];
-            text.append(next >= ' ' && next <= '~' ? Character.toString(next) : "\\x" + HexFormat.of().toHexDigits(next));
+            text.append(
+                    next >= ' ' && next <= '~'
+                            ? Character.toString(next)
+                            : "\\x" + HexFormat.of().toHexDigits(next));
         }
         return bytes.length == 0 ? "(no bytes)" : text + (end < bytes.length ? "... (" + bytes.length + " bytes)" : "");
     }

@@ -7,7 +7,7 @@ enum Cause {
             "the first machine",
             "a later machine",
             "The machine keeps state in a static field, its constructor reads a clock or draws a random number, or the"
-                    + " factory returns the same machine each time. Each new machine must be the same, and share nothing.",
+                    + " factory returns the same machine each time. New machines must be equal, and share nothing.",
             Calls.STATIC + "|" + Calls.CLOCK + "|" + Calls.RANDOM),
     NOT_DETERMINISTIC(
             "two machines in one JVM differ after the same commands",
@@ -84,7 +84,7 @@ enum Cause {
             "the machine depends on the order of Set.of or Map.of",
             "with this salt",
             "with another salt",
-            "Each JVM draws the order of these collections, and of their copyOf. Sort them, or use a List or a TreeMap.",
+            "Each JVM draws the order of these collections, and of their copyOf. Sort them, or use a List.",
             Calls.SALTED),
     OTHER_JVM(
             "the machine differs in a second JVM",
@@ -97,8 +97,8 @@ enum Cause {
             "the cluster fails, although no replay of its steps does",
             "",
             "",
-            "Look for what the machine shares with its host or with other machines: a static field, a thread, a file, or"
-                    + " an array that it changes after it has returned it. If there is none, report this seed to Balsa.",
+            "Look for what the machine shares with its host or with other machines: a static field, a thread, a file,"
+                    + " or an array that it changes after it has returned it. If there is none, report this seed.",
             Calls.STATIC + "|" + Calls.CLOCK + "|" + Calls.RANDOM);
 
     final String headline;
@@ -123,10 +123,11 @@ enum Cause {
     private static final class Calls {
         static final String CLOCK = "System\\.(currentTimeMillis|nanoTime)|java/time/\\w+\\.(now|system\\w*):"
                 + "|util/Date\\.<init>:\\(\\)|Calendar\\.getInstance";
-        static final String RANDOM = "Random\\w*\\.(<init>:\\(\\)|next|current)|Math\\.random|UUID\\.randomUUID"
-                + "|Collections\\.shuffle";
+        static final String RANDOM =
+                "Random\\w*\\.(<init>:\\(\\)|next|current)|Math\\.random|UUID\\.randomUUID" + "|Collections\\.shuffle";
         static final String IDENTITY = "identityHashCode|IdentityHashMap\\.<init>|\\.hashCode:|Objects\\.hash:";
-        static final String STATIC = "^putstatic |^getstatic (?!java/|\\S*\\$VALUES|\\S*\\$SwitchMap)\\S*:(\\[|Ljava/util/)";
+        static final String STATIC =
+                "^putstatic |^getstatic (?!java/|\\S*\\$VALUES|\\S*\\$SwitchMap)\\S*:(\\[|Ljava/util/)";
         static final String LOCALE = "String\\.(to(Upper|Lower)Case:\\(\\)|formatted|format:\\(Ljava/lang/String)"
                 + "|Locale\\.getDefault|Format\\.(<init>|get\\w*Instance)|DateTimeFormatter\\.of";
         static final String ZONE = "systemDefault|TimeZone\\.getDefault|Calendar\\.getInstance|DateFormat\\.<init>";

@@ -1,11 +1,11 @@
 package io.balsa.sim.replay;
 
-import org.apache.pekko.annotation.InternalApi;
 import io.balsa.machine.StateMachine;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.apache.pekko.annotation.InternalApi;
 
 /** One release of the user's program: what makes its machine, and what must hold in that machine. */
 @InternalApi
@@ -30,15 +30,18 @@ public record Code<M extends StateMachine>(Supplier<? extends M> factory, List<I
     }
 
     private String firstBroken(M machine) {
-        for (Invariant<M> invariant : invariants) {
-            try {
-                if (!invariant.condition().test(machine)) {
-                    return invariant.name() + " does not hold";
-                }
-            } catch (AssertionError | RuntimeException failure) {
-                return invariant.name() + " throws " + StackText.of(failure);
-            }
+        return invariants.stream()
+                .map(invariant -> problem(invariant, machine))
+                .filter(problem -> !problem.isEmpty())
+                .findFirst()
+                .orElse("");
+    }
+
+    private String problem(Invariant<M> invariant, M machine) {
+        try {
+            return invariant.condition().test(machine) ? "" : invariant.name() + " does not hold";
+        } catch (AssertionError | RuntimeException failure) {
+            return invariant.name() + " throws " + StackText.of(failure);
         }
-        return "";
     }
 }

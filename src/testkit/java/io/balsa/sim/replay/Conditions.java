@@ -25,7 +25,8 @@ record Conditions(Locale locale, String zone, long aheadMillis, long salt, boole
     /** Returns the conditions of this JVM. Its salt shows in the order of a large set whose slots are known. */
     static Conditions here() {
         int slots = 1 << PROBE_BITS;
-        Integer[] even = IntStream.range(0, slots / 2).mapToObj(half -> 2 * half).toArray(Integer[]::new);
+        Integer[] even =
+                IntStream.range(0, slots / 2).mapToObj(half -> 2 * half).toArray(Integer[]::new);
         Iterator<Integer> order = Set.of(even).iterator();
         int first = order.next();
         boolean ascending = Math.floorMod(order.next() - first, slots) == 2;

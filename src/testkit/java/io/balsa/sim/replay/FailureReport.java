@@ -107,7 +107,8 @@ final class FailureReport {
         Map<String, String> actual = found.actual().fields();
         Set<String> paths = new TreeSet<>(expected.keySet());
         paths.addAll(actual.keySet());
-        paths.removeIf(path -> !found.actual().thrown().isEmpty() || Objects.equals(expected.get(path), actual.get(path)));
+        paths.removeIf(
+                path -> !found.actual().thrown().isEmpty() || Objects.equals(expected.get(path), actual.get(path)));
         paths.stream()
                 .limit(MOST_FIELDS)
                 .forEach(path -> addPair(found, path, valueAt(path, expected), valueAt(path, actual)));

@@ -80,7 +80,9 @@ final class Fields {
     }
 
     private void addFields(String path, Object value) {
-        for (Class<?> type = value.getClass(); !isOfJdk(type) && type != TypedMachine.class; type = type.getSuperclass()) {
+        for (Class<?> type = value.getClass();
+                !isOfJdk(type) && type != TypedMachine.class;
+                type = type.getSuperclass()) {
             for (Field field : type.getDeclaredFields()) {
                 addField(join(path, field.getName()), field, value);
             }

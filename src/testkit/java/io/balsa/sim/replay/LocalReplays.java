@@ -177,7 +177,8 @@ final class LocalReplays {
             List<Step> span = steps.subList(from, from + length + 1);
             Observation expected = model.get(from);
             progress.checkCancelled();
-            Observation written = Replica.guarded(() -> reader.restore(frozenDuring(span, replica)).observe(span.get(0), expected.reply()));
+            Observation written = Replica.guarded(
+                    () -> reader.restore(frozenDuring(span, replica)).observe(span.get(0), expected.reply()));
             if (!expected.agreesWith(written)) {
                 List<Step> taken = steps.subList(0, from + length + 1);
                 return Optional.of(new Finding(Cause.FROZEN_STATE_CHANGES, taken, expected, written));

@@ -1,9 +1,9 @@
 package io.balsa.sim.replay;
 
-import org.apache.pekko.annotation.InternalApi;
 import java.io.Serializable;
 import java.util.Arrays;
 import java.util.Map;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * What a replica shows after one step.

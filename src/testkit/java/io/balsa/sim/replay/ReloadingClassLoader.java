@@ -32,8 +32,11 @@ final class ReloadingClassLoader extends ClassLoader {
         if (loaded != null) {
             return loaded;
         }
-        URL file = name.startsWith("java.") ? null : getResource(name.replace('.', '/') + ".class");
-        if (file == null || !file.getProtocol().equals("file") || SHARED.stream().anyMatch(file.getPath()::startsWith)) {
+        boolean ofBootLoader = name.startsWith("java.") || name.equals(ClockAndSalt.class.getName());
+        URL file = ofBootLoader ? null : getResource(name.replace('.', '/') + ".class");
+        if (file == null
+                || !file.getProtocol().equals("file")
+                || SHARED.stream().anyMatch(file.getPath()::startsWith)) {
             return super.loadClass(name, resolve);
         }
         try (InputStream in = file.openStream()) {

@@ -2,7 +2,6 @@ package io.balsa.sim.replay;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import org.apache.pekko.annotation.InternalApi;
 import io.balsa.machine.Digestible;
 import io.balsa.machine.FormatLevelAware;
 import io.balsa.machine.Freezable;
@@ -24,6 +23,7 @@ import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.apache.pekko.annotation.InternalApi;
 
 /** One copy of the user's machines outside a cluster. It calls them as their host does. */
 @InternalApi
@@ -153,7 +153,8 @@ public final class Replica {
         }
         if (machine instanceof Sized sized) {
             answers += " usedBytes=" + sized.usedBytes();
-            answers += step.kind() == Step.Kind.COMMAND ? " mayGrow=" + sized.mayGrow(step.session(), step.bytes()) : "";
+            answers +=
+                    step.kind() == Step.Kind.COMMAND ? " mayGrow=" + sized.mayGrow(step.session(), step.bytes()) : "";
         }
         return answers.strip();
     }
@@ -195,7 +196,8 @@ public final class Replica {
         versions.putAll(image.versions());
         useNewestFormats();
         for (Map.Entry<String, StateMachine> machine : machines.entrySet()) {
-            ByteArrayInputStream in = new ByteArrayInputStream(image.contents().get(machine.getKey()).get());
+            ByteArrayInputStream in = new ByteArrayInputStream(
+                    image.contents().get(machine.getKey()).get());
             if (machine.getValue() instanceof Versioned versioned) {
                 versioned.restore(versions.get(machine.getKey()), in);
             } else {

@@ -2,7 +2,6 @@ package io.balsa.sim.replay;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import org.apache.pekko.annotation.InternalApi;
 import io.balsa.machine.NamedMachines;
 import io.balsa.machine.SessionMachine;
 import io.balsa.machine.StateMachine;
@@ -12,6 +11,7 @@ import io.balsa.typed.TypedMachine;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
+import org.apache.pekko.annotation.InternalApi;
 
 /** Turns what the user's generators return into bytes, and steps into text. */
 @InternalApi

@@ -30,7 +30,8 @@ import java.util.stream.Stream;
 
 /** The process of {@link SecondJvmMain}, as the first JVM sees it. Any thread may close it. */
 final class SecondJvm implements AutoCloseable {
-    private static final String INHERITED_OPTIONS = "(-ea|-enableassertions|--enable-preview|--add-opens=|--add-exports=).*";
+    private static final String INHERITED_OPTIONS =
+            "(-ea|-enableassertions|--enable-preview|--add-opens=|--add-exports=).*";
     private static final int MOST_OUTPUT = 2000;
 
     private final Path folder;

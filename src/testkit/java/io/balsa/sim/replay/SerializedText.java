@@ -21,7 +21,8 @@ final class SerializedText {
     }
 
     static Object read(String text, ClassLoader loader) throws IOException {
-        ByteArrayInputStream bytes = new ByteArrayInputStream(Base64.getDecoder().decode(text));
+        ByteArrayInputStream bytes =
+                new ByteArrayInputStream(Base64.getDecoder().decode(text));
         try (ObjectInputStream in = new ObjectInputStream(bytes) {
             @Override
             protected Class<?> resolveClass(ObjectStreamClass type) throws IOException, ClassNotFoundException {

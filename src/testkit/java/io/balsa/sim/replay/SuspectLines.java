@@ -69,7 +69,8 @@ final class SuspectLines {
 
     private static boolean isBeside(Class<?> one, Class<?> other) {
         return Objects.equals(
-                one.getProtectionDomain().getCodeSource(), other.getProtectionDomain().getCodeSource());
+                one.getProtectionDomain().getCodeSource(),
+                other.getProtectionDomain().getCodeSource());
     }
 
     private static Stream<Class<?>> ownerOf(String member, Class<?> user) {
@@ -87,7 +88,8 @@ final class SuspectLines {
             String operation = instruction.group(2);
             String member = instruction.group(3).replace("\"", "");
             boolean isCall = operation.startsWith("invoke");
-            if ((isCall || !initializer) && suspect.matcher(operation + " " + member).find()) {
+            if ((isCall || !initializer)
+                    && suspect.matcher(operation + " " + member).find()) {
                 String name = member.replaceAll(":.*", "").replaceAll(".*/", "").replaceAll("(.*)\\.<init>", "new $1");
                 lines.add(source + ":" + lineAt(Integer.parseInt(instruction.group(1)), method)
                         + (isCall ? " calls " : " uses the static field ") + name);
