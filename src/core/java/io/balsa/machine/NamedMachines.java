@@ -157,7 +157,8 @@ public class NamedMachines implements SessionMachine, Watchable, FormatLevelAwar
     }
 
     /** Returns the machines of a type, each once. */
-    final <T> List<T> all(Class<T> type) {
+    @InternalApi
+    public final <T> List<T> all(Class<T> type) {
         return distinct.stream().filter(type::isInstance).map(type::cast).toList();
     }
 
