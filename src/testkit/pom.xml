@@ -54,6 +54,7 @@
         <artifactId>maven-javadoc-plugin</artifactId>
         <configuration>
           <sourceFileIncludes>
+            <sourceFileInclude>io/balsa/testkit/Simulation.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/testkit/TestCluster.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/testkit/TestClusterExtension.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/testkit/TestNode.java</sourceFileInclude>

@@ -26,6 +26,8 @@ final class ExamplePagesTest {
         "tutorial.md, DoorMachine, machine",
         "tutorial.md, DoorMachine, sessions",
         "tutorial.md, DoorMachine, snapshot",
+        "testing.md, BankSimulationTest, simulation",
+        "testing.md, BankSimulationTest, upgrade",
         "testing.md, DoorMachineTest, unit",
         "testing.md, BankClusterTest, cluster",
         "testing.md, BankClusterTest, upgrade",

@@ -22,8 +22,11 @@ import java.io.PrintStream;
 import java.nio.charset.Charset;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.util.Calendar;
 import java.util.LinkedHashMap;
+import java.util.Locale;
 import java.util.Map;
+import java.util.TimeZone;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -111,10 +114,20 @@ final class SimulationTest {
         }
     }
 
+    static final class Years extends Table {
+        @Override
+        String stored(String key, String value) {
+            return "year "
+                    + Calendar.getInstance(TimeZone.getTimeZone("UTC"), Locale.ROOT)
+                            .get(Calendar.YEAR);
+        }
+    }
+
     @Test
     void theSecondJvmHasAnotherTimeZoneCharsetAndClock() {
         fails(table(Local::new)).hasMessageContainingAll("default time zone", "calls ZoneId.systemDefault");
         fails(table(DefaultCharset::new)).hasMessageContainingAll("second JVM", "calls Charset.defaultCharset");
+        fails(table(Years::new)).hasMessageContainingAll("depends on the clock", "calls Calendar.getInstance");
         fails(table(Seconds::new)).hasMessageContaining("calls System.currentTimeMillis");
     }
 
@@ -149,6 +162,18 @@ final class SimulationTest {
     void snapshotsInAnotherOrderNeedADigest() {
         fails(table(Unsorted::new)).hasMessageContaining("or implement Digestible");
         assertThat(table(Digested::new).run().commands()).isPositive();
+    }
+
+    static final class DigestedLate extends Table implements Digestible {
+        @Override
+        public Supplier<byte[]> digest() {
+            return () -> entries.toString().getBytes(UTF_8);
+        }
+    }
+
+    @Test
+    void aDigestMustCaptureTheState() {
+        fails(table(DigestedLate::new)).hasMessageContainingAll("at the time of digest()", "Steps (1 of");
     }
 
     /** No replay sees this mistake, because each copies a reply at once. */

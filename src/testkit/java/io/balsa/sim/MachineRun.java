@@ -10,12 +10,12 @@ import io.balsa.sim.SimEnvironment.Tuning;
 import io.balsa.sim.SimNetwork.Transmission;
 import io.balsa.sim.replay.ByteText;
 import io.balsa.sim.replay.Code;
+import io.balsa.sim.replay.MachineCopy;
 import io.balsa.sim.replay.Observation;
-import io.balsa.sim.replay.Progress;
-import io.balsa.sim.replay.Replica;
 import io.balsa.sim.replay.Requests;
 import io.balsa.sim.replay.StackText;
 import io.balsa.sim.replay.Step;
+import io.balsa.sim.replay.StepProgress;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;
@@ -40,7 +40,7 @@ final class MachineRun {
 
     private final MachineSimulation.Plan plan;
     private final Requests requests;
-    private final Progress progress;
+    private final StepProgress progress;
     private final SimEnvironment environment;
     private final Cluster cluster;
     private final StepRecorder recorder;
@@ -50,7 +50,7 @@ final class MachineRun {
     private final EventCounts counts = new EventCounts();
     private Optional<String> problem = Optional.empty();
 
-    MachineRun(long seed, MachineSimulation.Plan plan, Requests requests, Progress progress) {
+    MachineRun(long seed, MachineSimulation.Plan plan, Requests requests, StepProgress progress) {
         this.plan = plan;
         this.requests = requests;
         this.progress = progress;
@@ -122,8 +122,8 @@ final class MachineRun {
     private boolean dropsVersions() {
         Map<String, StateMachine> old = machines.get(Cluster.S1);
         return NamedMachines.of(plan.code().newMachine()).sections().entrySet().stream()
-                .anyMatch(
-                        next -> Replica.oldestVersion(next.getValue()) > Replica.oldestVersion(old.get(next.getKey())));
+                .anyMatch(next ->
+                        MachineCopy.oldestVersion(next.getValue()) > MachineCopy.oldestVersion(old.get(next.getKey())));
     }
 
     private void until(BooleanSupplier condition, String what) {
@@ -136,7 +136,8 @@ final class MachineRun {
     private boolean playsNewestVersions() {
         return SERVERS.stream().allMatch(id -> cluster.server(id).inspection().isPresent())
                 && machines.get(Cluster.S1).entrySet().stream()
-                        .allMatch(named -> recorder.version(named.getKey()) == Replica.newestVersion(named.getValue()));
+                        .allMatch(named ->
+                                recorder.version(named.getKey()) == MachineCopy.newestVersion(named.getValue()));
     }
 
     private Optional<String> differentStates() throws IOException {
@@ -153,7 +154,7 @@ final class MachineRun {
 
     private byte[] stateOf(NodeId id) throws IOException {
         try {
-            return Replica.stateOf(machines.get(id));
+            return MachineCopy.stateOf(machines.get(id));
         } catch (RuntimeException failure) {
             throw new IOException("the machine of " + id + " cannot write its state", failure);
         }

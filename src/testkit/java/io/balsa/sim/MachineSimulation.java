@@ -3,13 +3,13 @@ package io.balsa.sim;
 import io.balsa.machine.NamedMachines;
 import io.balsa.machine.StateMachine;
 import io.balsa.sim.replay.Code;
-import io.balsa.sim.replay.Diagnosis;
+import io.balsa.sim.replay.MachineCopy;
 import io.balsa.sim.replay.Observation;
-import io.balsa.sim.replay.Progress;
-import io.balsa.sim.replay.Replica;
+import io.balsa.sim.replay.ReplayChecks;
 import io.balsa.sim.replay.Requests;
 import io.balsa.sim.replay.StackText;
 import io.balsa.sim.replay.Step;
+import io.balsa.sim.replay.StepProgress;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.Arrays;
@@ -36,7 +36,7 @@ public final class MachineSimulation {
 
     private final Plan plan;
     private final Requests requests;
-    private final Progress progress = new Progress();
+    private final StepProgress progress = new StepProgress();
     private final EventCounts counts = new EventCounts();
     private volatile long seed;
 
@@ -94,19 +94,19 @@ public final class MachineSimulation {
             throw new IllegalArgumentException("the old and the new code must have machines of the same names");
         }
         before.forEach((name, machine) -> {
-            int version = Replica.newestVersion(machine);
+            int version = MachineCopy.newestVersion(machine);
             StateMachine next = after.get(name);
-            if (version < Replica.oldestVersion(next) || version > Replica.newestVersion(next)) {
+            if (version < MachineCopy.oldestVersion(next) || version > MachineCopy.newestVersion(next)) {
                 throw new AssertionError("No rolling upgrade is possible: the old code plays version " + version
-                        + ", and " + next.getClass().getName() + " only " + Replica.oldestVersion(next) + " to "
-                        + Replica.newestVersion(next) + ". Let the new code play the old version too.");
+                        + ", and " + next.getClass().getName() + " only " + MachineCopy.oldestVersion(next) + " to "
+                        + MachineCopy.newestVersion(next) + ". Let the new code play the old version too.");
             }
         });
     }
 
     private EventCounts run() {
-        try (Diagnosis diagnosis = new Diagnosis(plan.code(), plan.old(), requests, progress)) {
-            FutureTask<Void> seeds = new FutureTask<>(() -> playSeeds(diagnosis), null);
+        try (ReplayChecks replays = new ReplayChecks(plan.code(), plan.old(), requests, progress)) {
+            FutureTask<Void> seeds = new FutureTask<>(() -> playSeeds(replays), null);
             Thread thread = new Thread(seeds, "balsa-simulation");
             thread.setDaemon(true);
             thread.start();
@@ -169,17 +169,17 @@ public final class MachineSimulation {
                 .anyMatch(option -> option.startsWith("-agentlib:jdwp"));
     }
 
-    private void playSeeds(Diagnosis diagnosis) {
+    private void playSeeds(ReplayChecks replays) {
         for (int played = 0; played < plan.seeds(); played++) {
             long next = plan.firstSeed() + played;
             seed = next;
             MachineRun run = new MachineRun(next, plan, requests, progress);
             List<Step> steps = run.play();
-            List<Observation> model = diagnosis.check(next, steps, played == plan.seeds() - 1);
+            List<Observation> model = replays.check(next, steps, played == plan.seeds() - 1);
             Optional<String> problem = run.problem(steps, model);
             if (problem.isPresent()) {
-                diagnosis.check(next, steps, true);
-                throw diagnosis.onlyInCluster(next, steps, problem.get());
+                replays.check(next, steps, true);
+                throw replays.onlyInCluster(next, steps, problem.get());
             }
             counts.add("seeds", 1);
             counts.add(run.counts());

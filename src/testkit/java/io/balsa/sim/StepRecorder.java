@@ -6,9 +6,9 @@ import io.balsa.machine.SessionMachine.Origin;
 import io.balsa.machine.StateMachine;
 import io.balsa.model.NodeId;
 import io.balsa.sim.replay.ByteText;
-import io.balsa.sim.replay.Progress;
-import io.balsa.sim.replay.Replica;
+import io.balsa.sim.replay.MachineCopy;
 import io.balsa.sim.replay.Step;
+import io.balsa.sim.replay.StepProgress;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -26,7 +26,7 @@ import java.util.stream.Stream;
  * index are those of the replica that reaches it first.
  */
 final class StepRecorder {
-    private final Progress progress;
+    private final StepProgress progress;
     private final List<Step> steps = new ArrayList<>(List.of(Step.START));
     private final Map<Long, Reply> replies = new HashMap<>();
     private final Map<String, Integer> versions = new HashMap<>();
@@ -38,7 +38,7 @@ final class StepRecorder {
     private long snapshots;
     private long installed;
 
-    StepRecorder(Progress progress) {
+    StepRecorder(StepProgress progress) {
         this.progress = progress;
     }
 
@@ -104,7 +104,7 @@ final class StepRecorder {
             this.machine = machine;
             if (!versions.containsKey(name)) {
                 versions.put(name, 1);
-                recordVersion(Replica.oldestVersion(machine));
+                recordVersion(MachineCopy.oldestVersion(machine));
             }
         }
 

@@ -41,6 +41,12 @@ enum Cause {
             "A snapshot is written while later commands are applied. Let freeze() capture a copy or an immutable state."
                     + " A typed machine must return a new state, and leave the old one and its collections unchanged.",
             ""),
+    DIGEST_CHANGES(
+            "a digest is not that of the state at the time of digest()",
+            "computed at once",
+            "computed a step later",
+            "The function is called while later commands are applied. Let digest() capture what the function reads.",
+            ""),
     SNAPSHOT_INCOMPLETE(
             "a machine that was restored from a snapshot differs",
             "never restored",

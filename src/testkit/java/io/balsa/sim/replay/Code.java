@@ -24,9 +24,9 @@ public record Code<M extends StateMachine>(Supplier<? extends M> factory, List<I
     }
 
     /** @param detailed whether its observations have fields */
-    Replica newReplica(boolean detailed) {
+    MachineCopy newReplica(boolean detailed) {
         M machine = newMachine();
-        return new Replica(machine, () -> firstBroken(machine), detailed);
+        return new MachineCopy(machine, () -> firstBroken(machine), detailed);
     }
 
     private String firstBroken(M machine) {

@@ -1,9 +1,12 @@
 package io.balsa.sim.replay;
 
+import io.balsa.machine.Digestible;
+import io.balsa.machine.Freezable;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** The replays in this JVM. Each looks for one {@link Cause}, and has only that circumstance changed. */
 final class LocalReplays {
@@ -17,6 +20,7 @@ final class LocalReplays {
             Cause.SNAPSHOT_INCOMPLETE,
             Cause.RESTORE_KEEPS_OLD_STATE,
             Cause.FROZEN_STATE_CHANGES,
+            Cause.DIGEST_CHANGES,
             Cause.CHANGED_WITHOUT_VERSION);
 
     /** For so many steps a state stays frozen in the second of two replays; in the first, for one. */
@@ -24,14 +28,14 @@ final class LocalReplays {
 
     private final Code<?> code;
     private final Optional<Code<?>> old;
-    private final Progress progress;
+    private final StepProgress progress;
     private final boolean detailed;
 
     /** The first machine of the simulation, before any other has taken a step. */
     private final Observation first;
 
     /** @param detailed whether observations have fields */
-    LocalReplays(Code<?> code, Optional<Code<?>> old, Progress progress, boolean detailed) {
+    LocalReplays(Code<?> code, Optional<Code<?>> old, StepProgress progress, boolean detailed) {
         this.code = code;
         this.old = old;
         this.progress = progress;
@@ -46,29 +50,32 @@ final class LocalReplays {
 
     /** Returns what one machine shows after each step, up to its first failure. */
     List<Observation> model(List<Step> steps) {
-        Replica replica = code.newReplica(detailed);
+        MachineCopy replica = code.newReplica(detailed);
         return replay(steps, (step, position) -> replica.play(step));
     }
 
-    Optional<Finding> findAny(List<Step> steps, List<Observation> model) {
+    Optional<Counterexample> findAny(List<Step> steps, List<Observation> model) {
         return CAUSES.stream()
                 .map(cause -> find(cause, steps, model))
                 .flatMap(Optional::stream)
                 .findFirst();
     }
 
-    Optional<Finding> find(Cause cause, List<Step> steps, List<Observation> model) {
+    Optional<Counterexample> find(Cause cause, List<Step> steps, List<Observation> model) {
         if (cause == Cause.EXCEPTION || cause == Cause.INVARIANT) {
             return failure(steps, model).filter(found -> found.cause() == cause);
         }
         if (cause == Cause.FROZEN_STATE_CHANGES) {
             return frozenFor(1, steps, model).or(() -> frozenFor(LONG_FREEZE, steps, model));
         }
+        if (cause == Cause.DIGEST_CHANGES) {
+            return digestedLate(steps, model);
+        }
         if (cause == Cause.NOT_EMPTY) {
-            return Finding.between(cause, steps, List.of(first), model);
+            return Counterexample.between(cause, steps, List.of(first), model);
         }
         for (Player player : players(cause, model)) {
-            Optional<Finding> found = Finding.between(cause, steps, model, replay(steps, player));
+            Optional<Counterexample> found = Counterexample.between(cause, steps, model, replay(steps, player));
             if (found.isPresent()) {
                 return found;
             }
@@ -92,11 +99,11 @@ final class LocalReplays {
         return model.get(Math.min(position, model.size() - 1));
     }
 
-    private static Optional<Finding> failure(List<Step> steps, List<Observation> model) {
+    private static Optional<Counterexample> failure(List<Step> steps, List<Observation> model) {
         Observation last = model.get(model.size() - 1);
         Observation before = model.get(Math.max(0, model.size() - 2));
         Cause cause = last.thrown().isEmpty() ? Cause.INVARIANT : Cause.EXCEPTION;
-        return Optional.of(new Finding(cause, steps.subList(0, model.size()), before, last))
+        return Optional.of(new Counterexample(cause, steps.subList(0, model.size()), before, last))
                 .filter(found -> last.hasFailed());
     }
 
@@ -105,7 +112,7 @@ final class LocalReplays {
         for (Step step : steps) {
             progress.checkCancelled();
             progress.begin(step);
-            Observation observation = Replica.guarded(() -> player.play(step, seen.size()));
+            Observation observation = MachineCopy.guarded(() -> player.play(step, seen.size()));
             seen.add(observation);
             if (observation.hasFailed()) {
                 break;
@@ -116,8 +123,8 @@ final class LocalReplays {
 
     /** Another machine takes each step first, so that what the two share gets it twice. */
     private Player afterTwin() {
-        Replica twin = code.newReplica(false);
-        Replica replica = code.newReplica(detailed);
+        MachineCopy twin = code.newReplica(false);
+        MachineCopy replica = code.newReplica(detailed);
         return (step, position) -> {
             twin.perform(step);
             return replica.play(step);
@@ -125,14 +132,14 @@ final class LocalReplays {
     }
 
     private Player withoutQueries(List<Observation> model) {
-        Replica replica = code.newReplica(detailed);
+        MachineCopy replica = code.newReplica(detailed);
         return (step, position) -> step.kind() == Step.Kind.QUERY
                 ? replica.observe(step, modelAt(model, position).reply())
                 : replica.play(step);
     }
 
     private Player withQueriesTwice() {
-        Replica replica = code.newReplica(detailed);
+        MachineCopy replica = code.newReplica(detailed);
         return (step, position) -> {
             if (step.kind() == Step.Kind.QUERY) {
                 replica.perform(step);
@@ -144,8 +151,8 @@ final class LocalReplays {
     /** After each step, goes on with another machine that has restored a snapshot. */
     private final class Restoring implements Player {
         private final boolean overOlderState;
-        private Replica current = code.newReplica(detailed);
-        private Replica previous = code.newReplica(detailed);
+        private MachineCopy current = code.newReplica(detailed);
+        private MachineCopy previous = code.newReplica(detailed);
 
         /** @param overOlderState whether the other machine is the one of the step before, or a new one */
         Restoring(boolean overOlderState) {
@@ -155,7 +162,7 @@ final class LocalReplays {
         @Override
         public Observation play(Step step, int position) throws IOException {
             byte[] reply = current.perform(step);
-            Replica next = overOlderState ? previous : code.newReplica(detailed);
+            MachineCopy next = overOlderState ? previous : code.newReplica(detailed);
             previous = current;
             current = next.continueFrom(previous);
             return current.observe(step, reply);
@@ -167,29 +174,29 @@ final class LocalReplays {
      *
      * @param length how many steps the state stays frozen
      */
-    private Optional<Finding> frozenFor(int length, List<Step> steps, List<Observation> model) {
-        Replica replica = code.newReplica(false);
-        if (!replica.hasFreezableMachine()) {
+    private Optional<Counterexample> frozenFor(int length, List<Step> steps, List<Observation> model) {
+        MachineCopy replica = code.newReplica(false);
+        if (!replica.has(Freezable.class)) {
             return Optional.empty();
         }
-        Replica reader = code.newReplica(detailed);
+        MachineCopy reader = code.newReplica(detailed);
         for (int from = 0; from + length < model.size(); from += length) {
             List<Step> span = steps.subList(from, from + length + 1);
             Observation expected = model.get(from);
             progress.checkCancelled();
-            Observation written = Replica.guarded(
+            Observation written = MachineCopy.guarded(
                     () -> reader.restore(frozenDuring(span, replica)).observe(span.get(0), expected.reply()));
             if (!expected.agreesWith(written)) {
                 List<Step> taken = steps.subList(0, from + length + 1);
-                return Optional.of(new Finding(Cause.FROZEN_STATE_CHANGES, taken, expected, written));
+                return Optional.of(new Counterexample(Cause.FROZEN_STATE_CHANGES, taken, expected, written));
             }
         }
         return Optional.empty();
     }
 
     /** @param span the step that the replica has taken last, and those to take while its state is frozen */
-    private Replica.Image frozenDuring(List<Step> span, Replica replica) throws IOException {
-        Replica.Image frozen = replica.image(true);
+    private MachineCopy.Image frozenDuring(List<Step> span, MachineCopy replica) throws IOException {
+        MachineCopy.Image frozen = replica.image(true);
         for (Step step : span.subList(1, span.size())) {
             progress.begin(step);
             replica.perform(step);
@@ -197,9 +204,28 @@ final class LocalReplays {
         return frozen;
     }
 
+    /** Asks for the digests before each step, and computes them after it. */
+    private Optional<Counterexample> digestedLate(List<Step> steps, List<Observation> model) {
+        MachineCopy replica = code.newReplica(false);
+        for (int at = 1; at < model.size() && replica.has(Digestible.class); at++) {
+            Step step = steps.get(at);
+            progress.begin(step);
+            Observation expected = Observation.ofState(model.get(at - 1).state());
+            Observation late = MachineCopy.guarded(() -> {
+                Supplier<byte[]> captured = replica.captureState();
+                replica.perform(step);
+                return Observation.ofState(captured.get());
+            });
+            if (!expected.agreesWith(late)) {
+                return Optional.of(new Counterexample(Cause.DIGEST_CHANGES, steps.subList(0, at + 1), expected, late));
+            }
+        }
+        return Optional.empty();
+    }
+
     /** Plays the old code, as long as that knows the version in force. */
     private final class OldCode implements Player {
-        private final Replica replica;
+        private final MachineCopy replica;
         private final List<Observation> model;
         private boolean replaced;
 
@@ -221,7 +247,7 @@ final class LocalReplays {
 
         /** The classes of the two releases may have different fields, so only those of one are compared. */
         private Observation withFieldsOfNewCode(Observation seen, Step step) {
-            Observation read = Replica.guarded(
+            Observation read = MachineCopy.guarded(
                     () -> code.newReplica(true).continueFrom(replica).observe(step, seen.reply()));
             return new Observation(seen.reply(), seen.state(), seen.answersToHost(), "", "", read.fields());
         }

@@ -25,6 +25,10 @@ public record Observation(
         Map<String, String> fields)
         implements Serializable {
 
+    static Observation ofState(byte[] state) {
+        return new Observation(new byte[0], state, "", "", "", Map.of());
+    }
+
     static Observation ofFailure(Throwable failure) {
         return new Observation(new byte[0], new byte[0], "", StackText.of(failure), "", Map.of());
     }

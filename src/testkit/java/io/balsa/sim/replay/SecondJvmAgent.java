@@ -18,6 +18,7 @@ public final class SecondJvmAgent implements ClassFileTransformer {
         "java/util/Date",
         "java/util/Calendar",
         "java/util/GregorianCalendar",
+        "sun/util/locale/provider/CalendarProviderImpl",
         "java/util/ImmutableCollections$Set",
         "java/util/ImmutableCollections$MapN"
     };

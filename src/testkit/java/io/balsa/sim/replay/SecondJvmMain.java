@@ -92,7 +92,7 @@ public final class SecondJvmMain {
             Supplier<?> factory = (Supplier<?>) SerializedText.read(request.factory(), loader);
             code = Optional.of(Code.withoutInvariants(() -> (StateMachine) factory.get()));
         }
-        return new LocalReplays(code.orElseThrow(), Optional.empty(), new Progress(), request.detailed())
+        return new LocalReplays(code.orElseThrow(), Optional.empty(), new StepProgress(), request.detailed())
                 .model(request.steps());
     }
 }

@@ -21,7 +21,7 @@ final class SecondJvmReplays implements AutoCloseable {
 
     private final String factory;
     private final ClassLoader loader;
-    private final Progress progress;
+    private final StepProgress progress;
     private final Conditions here = Conditions.here();
     private final Map<String, String> properties = new TreeMap<>();
     private Conditions other = here;
@@ -30,7 +30,7 @@ final class SecondJvmReplays implements AutoCloseable {
     private int rounds;
 
     /** @throws IllegalArgumentException when the factory cannot be sent to another JVM */
-    SecondJvmReplays(Code<?> code, Progress progress) {
+    SecondJvmReplays(Code<?> code, StepProgress progress) {
         this.factory = serialized(code);
         this.loader = code.factory().getClass().getClassLoader();
         this.progress = progress;
@@ -58,10 +58,10 @@ final class SecondJvmReplays implements AutoCloseable {
     }
 
     /** Plays the next round. If it differs from the model, finds out which of its conditions is the cause. */
-    Optional<Finding> findAny(List<Step> steps, List<Observation> model) {
+    Optional<Counterexample> findAny(List<Step> steps, List<Observation> model) {
         other = here.other(rounds);
         List<Observation> seen = replay(steps, other, rounds++ < RELOADS, false);
-        return Finding.between(Cause.OTHER_JVM, steps, model, seen).map(found -> CONDITIONS.stream()
+        return Counterexample.between(Cause.OTHER_JVM, steps, model, seen).map(found -> CONDITIONS.stream()
                 .map(cause -> findCondition(cause, found.steps(), false))
                 .flatMap(Optional::stream)
                 .findFirst()
@@ -73,15 +73,15 @@ final class SecondJvmReplays implements AutoCloseable {
     }
 
     /** Plays other steps under the conditions of the last round, with fields. */
-    Optional<Finding> find(Cause cause, List<Step> steps, List<Observation> model) {
+    Optional<Counterexample> find(Cause cause, List<Step> steps, List<Observation> model) {
         return cause == Cause.OTHER_JVM
-                ? Finding.between(cause, steps, model, replay(steps, other, false, true))
+                ? Counterexample.between(cause, steps, model, replay(steps, other, false, true))
                 : findCondition(cause, steps, true);
     }
 
-    private Optional<Finding> findCondition(Cause cause, List<Step> steps, boolean detailed) {
+    private Optional<Counterexample> findCondition(Cause cause, List<Step> steps, boolean detailed) {
         List<Observation> unchanged = replay(steps, here, false, detailed);
-        return Finding.between(cause, steps, unchanged, replay(steps, here.with(cause, other), false, detailed));
+        return Counterexample.between(cause, steps, unchanged, replay(steps, here.with(cause, other), false, detailed));
     }
 
     private List<Observation> replay(List<Step> steps, Conditions conditions, boolean reload, boolean detailed) {

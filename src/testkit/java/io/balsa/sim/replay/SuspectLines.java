@@ -32,6 +32,13 @@ final class SuspectLines {
     /** The offset, the operation, and the field or method with its type. */
     private static final Pattern INSTRUCTION = Pattern.compile("(\\d+): (\\w+) .*// (?:Field|\\w*Method) (\\S+)");
 
+    private static final ClassValue<String> LISTINGS = new ClassValue<>() {
+        @Override
+        protected String computeValue(Class<?> type) {
+            return listingOf(type);
+        }
+    };
+
     private final Pattern suspect;
     private final List<Class<?>> classes = new ArrayList<>();
     private final Set<String> lines = new LinkedHashSet<>();
@@ -42,22 +49,28 @@ final class SuspectLines {
 
     /** Returns lines such as {@code Bank.java:12 calls UUID.randomUUID}; none without a JDK. */
     static List<String> of(Cause cause, Collection<StateMachine> machines) {
-        Optional<ToolProvider> javap = cause.suspects.isEmpty() ? Optional.empty() : ToolProvider.findFirst("javap");
         SuspectLines search = new SuspectLines(cause);
         machines.forEach(machine -> search.classes.add(machine.getClass()));
-        for (int next = 0; javap.isPresent() && next < Math.min(MOST_CLASSES, search.classes.size()); next++) {
-            search.read(search.classes.get(next), javap.get());
+        for (int next = 0; !cause.suspects.isEmpty() && next < Math.min(MOST_CLASSES, search.classes.size()); next++) {
+            search.read(search.classes.get(next));
         }
         return search.lines.stream().limit(MOST_LINES).toList();
     }
 
-    private void read(Class<?> type, ToolProvider javap) {
+    /** The class path is named so that javap does not open every jar of the test. */
+    private static String listingOf(Class<?> type) {
         URL file = type.getResource("/" + type.getName().replace('.', '/') + ".class");
+        Optional<ToolProvider> javap = ToolProvider.findFirst("javap");
         StringWriter out = new StringWriter();
-        if (file != null) {
-            javap.run(new PrintWriter(out), new PrintWriter(Writer.nullWriter()), "-c", "-l", "-p", file.toString());
+        if (file != null && javap.isPresent()) {
+            String[] arguments = {"-c", "-l", "-p", "-cp", ".", file.toString()};
+            javap.get().run(new PrintWriter(out), new PrintWriter(Writer.nullWriter()), arguments);
         }
-        String text = out.toString();
+        return out.toString();
+    }
+
+    private void read(Class<?> type) {
+        String text = LISTINGS.get(type);
         SOURCE.matcher(text).results().findFirst().ifPresent(source -> Pattern.compile("\\R\\R")
                 .splitAsStream(text)
                 .forEach(method -> readMethod(source.group(1), method)));

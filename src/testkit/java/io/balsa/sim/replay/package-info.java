@@ -3,10 +3,11 @@
  * mistake only when a fault meets it at the right moment. A replay makes that moment happen at every step, and is fast
  * enough to shrink a failure.
  *
- * <p>A {@link Replica} plays each {@link Step} and returns an {@link Observation}. The plain replay is the model.
+ * <p>A {@link MachineCopy} plays each {@link Step} and returns an {@link Observation}. The plain replay is the model.
  * {@link LocalReplays} and {@link SecondJvmReplays} each change one circumstance, so a difference from the model names
- * its {@link Cause}. {@link Diagnosis} makes sure of the cause and shrinks the {@link Finding}; {@link FailureReport}
- * writes it down, with the {@link Fields} that differ and the {@link SuspectLines} of the user's code.
+ * its {@link Cause}. {@link ReplayChecks} makes sure of the cause and shrinks the {@link Counterexample}. {@link
+ * CounterexampleReport} writes it down, with the {@link FieldValues} that differ and the {@link SuspectLines} of the
+ * user's code.
  *
  * <p><b>The second JVM</b> ({@link SecondJvm}, {@link SecondJvmMain}) takes its {@link Conditions} with each request.
  * The JDK has no option for the clock or for the salt of {@code Set.of}, and a salt that is drawn often gives a small

@@ -16,7 +16,9 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -27,7 +29,7 @@ import org.apache.pekko.annotation.InternalApi;
 
 /** One copy of the user's machines outside a cluster. It calls them as their host does. */
 @InternalApi
-public final class Replica {
+public final class MachineCopy {
     private static final byte[] NO_REPLY = new byte[0];
 
     private final Map<String, StateMachine> machines;
@@ -40,7 +42,7 @@ public final class Replica {
 
     private long index;
 
-    Replica(StateMachine machine, Supplier<String> brokenInvariant, boolean detailed) {
+    MachineCopy(StateMachine machine, Supplier<String> brokenInvariant, boolean detailed) {
         this.machines = NamedMachines.of(machine).sections();
         this.brokenInvariant = brokenInvariant;
         this.detailed = detailed;
@@ -61,15 +63,24 @@ public final class Replica {
 
     /** Returns the bytes by which members compare these machines: digests where there are some, or snapshots. */
     public static byte[] stateOf(Map<String, StateMachine> machines) throws IOException {
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        return capture(machines).get();
+    }
+
+    /** Returns a function for {@link #stateOf} this moment. The digests are computed only when it is called. */
+    Supplier<byte[]> captureState() throws IOException {
+        return capture(machines);
+    }
+
+    private static Supplier<byte[]> capture(Map<String, StateMachine> machines) throws IOException {
+        List<Supplier<byte[]>> parts = new ArrayList<>();
         for (StateMachine machine : machines.values()) {
-            if (machine instanceof Digestible digestible) {
-                out.write(digestible.digest().get());
-            } else {
-                machine.snapshot(out);
-            }
+            parts.add(machine instanceof Digestible digestible ? digestible.digest() : written(machine));
         }
-        return out.toByteArray();
+        return () -> {
+            ByteArrayOutputStream out = new ByteArrayOutputStream();
+            parts.forEach(part -> out.writeBytes(part.get()));
+            return out.toByteArray();
+        };
     }
 
     /** Runs code of the user, and turns whatever it throws into an observation. */
@@ -140,7 +151,7 @@ public final class Replica {
     }
 
     Observation observe(Step step, byte[] reply) throws IOException {
-        Map<String, String> fields = detailed ? Fields.of(machines) : Map.of();
+        Map<String, String> fields = detailed ? FieldValues.of(machines) : Map.of();
         return new Observation(reply, stateOf(machines), answersToHost(step), "", brokenInvariant.get(), fields);
     }
 
@@ -159,8 +170,8 @@ public final class Replica {
         return answers.strip();
     }
 
-    boolean hasFreezableMachine() {
-        return machines.values().stream().anyMatch(Freezable.class::isInstance);
+    boolean has(Class<?> kindOfMachine) {
+        return machines.values().stream().anyMatch(kindOfMachine::isInstance);
     }
 
     /** @param frozen whether machines that can be frozen are written only when the image is restored */
@@ -191,7 +202,7 @@ public final class Replica {
     }
 
     /** Restores the image, and returns this replica. */
-    Replica restore(Image image) throws IOException {
+    MachineCopy restore(Image image) throws IOException {
         index = image.index();
         versions.putAll(image.versions());
         useNewestFormats();
@@ -208,7 +219,7 @@ public final class Replica {
     }
 
     /** Restores a snapshot of another replica, and returns this one. */
-    Replica continueFrom(Replica other) throws IOException {
+    MachineCopy continueFrom(MachineCopy other) throws IOException {
         expiredAt.putAll(other.expiredAt);
         return restore(other.image(false));
     }

@@ -15,7 +15,7 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /** Reads the values in machines by reflection, each with a path such as {@code state.balances[ann]}. */
-final class Fields {
+final class FieldValues {
     private static final int MOST_VALUES = 20_000;
     private static final int MOST_DEPTH = 32;
 
@@ -26,10 +26,10 @@ final class Fields {
 
     private int visits;
 
-    private Fields() {}
+    private FieldValues() {}
 
     static Map<String, String> of(Map<String, StateMachine> machines) {
-        Fields fields = new Fields();
+        FieldValues fields = new FieldValues();
         machines.forEach((name, machine) -> {
             if (machine instanceof TypedMachine<?> typed) {
                 fields.add(join(name, "state"), stateOf(typed));

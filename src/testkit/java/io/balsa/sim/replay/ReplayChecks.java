@@ -10,7 +10,7 @@ import org.apache.pekko.annotation.InternalApi;
 
 /** Runs all replays of a seed. When one fails, it makes sure of the cause, shrinks the steps, and reports them. */
 @InternalApi
-public final class Diagnosis implements AutoCloseable {
+public final class ReplayChecks implements AutoCloseable {
     private static final Duration LONGEST_SHRINKING = Duration.ofSeconds(10);
 
     /** Lets a clock of milliseconds move between two short replays. */
@@ -27,7 +27,7 @@ public final class Diagnosis implements AutoCloseable {
     private final Requests requests;
 
     /** @param old the code that a rolling upgrade replaces */
-    public Diagnosis(Code<?> code, Optional<Code<?>> old, Requests requests, Progress progress) {
+    public ReplayChecks(Code<?> code, Optional<Code<?>> old, Requests requests, StepProgress progress) {
         this.secondJvm = new SecondJvmReplays(code, progress);
         this.local = new LocalReplays(code, old, progress, false);
         this.detailed = new LocalReplays(code, old, progress, true);
@@ -43,26 +43,27 @@ public final class Diagnosis implements AutoCloseable {
      */
     public List<Observation> check(long seed, List<Step> steps, boolean last) {
         List<Observation> model = local.model(steps);
-        Optional<Finding> found = local.findAny(steps, model).or(() -> secondJvm.findAny(steps, model));
+        Optional<Counterexample> found = local.findAny(steps, model).or(() -> secondJvm.findAny(steps, model));
         while (found.isEmpty() && last && secondJvm.rounds() < SecondJvmReplays.RELOADS) {
             found = secondJvm.findAny(steps, model);
         }
         if (found.isPresent()) {
-            throw new AssertionError(new FailureReport(seed, steps, requests).of(shrink(confirm(found.get(), steps))));
+            throw new AssertionError(
+                    new CounterexampleReport(seed, steps, requests).of(shrink(confirm(found.get(), steps))));
         }
         return model;
     }
 
     /** Returns the failure for a problem of the cluster that {@link #check} has not explained. */
     public AssertionError onlyInCluster(long seed, List<Step> steps, String problem) {
-        return new AssertionError(new FailureReport(seed, steps, requests).ofCluster(problem));
+        return new AssertionError(new CounterexampleReport(seed, steps, requests).ofCluster(problem));
     }
 
     /**
      * A machine that is not deterministic can fail in any replay, so another cause counts only if it shows each time.
      * What does not show again in this JVM may be a clock of seconds that has just moved on.
      */
-    private Finding confirm(Finding found, List<Step> all) {
+    private Counterexample confirm(Counterexample found, List<Step> all) {
         if (found.cause() == Cause.NOT_EMPTY) {
             return again(found.cause(), all).orElse(found);
         }
@@ -72,8 +73,8 @@ public final class Diagnosis implements AutoCloseable {
                 .orElse(found.as(Cause.NOT_DETERMINISTIC));
     }
 
-    private Optional<Finding> eachTime(Finding found) {
-        List<Finding> repeated = IntStream.range(0, CONFIRMATIONS)
+    private Optional<Counterexample> eachTime(Counterexample found) {
+        List<Counterexample> repeated = IntStream.range(0, CONFIRMATIONS)
                 .mapToObj(attempt -> again(found.cause(), found.steps()))
                 .flatMap(Optional::stream)
                 .filter(same -> same.steps().size() == found.steps().size())
@@ -82,7 +83,7 @@ public final class Diagnosis implements AutoCloseable {
     }
 
     /** Looks for one cause in these steps, and reads the fields. */
-    private Optional<Finding> again(Cause cause, List<Step> steps) {
+    private Optional<Counterexample> again(Cause cause, List<Step> steps) {
         List<Observation> model = detailed.model(steps);
         if (SecondJvmReplays.canFind(cause)) {
             return model.get(model.size() - 1).hasFailed() ? Optional.empty() : secondJvm.find(cause, steps, model);
@@ -98,12 +99,12 @@ public final class Diagnosis implements AutoCloseable {
     }
 
     /** Leaves out halves, quarters and at last single steps, as long as the same cause shows. */
-    private Finding shrink(Finding found) {
+    private Counterexample shrink(Counterexample found) {
         long deadline = System.nanoTime() + LONGEST_SHRINKING.toNanos();
-        Finding smallest = found;
+        Counterexample smallest = found;
         int size = found.steps().size() / 2;
         while (size > 0 && System.nanoTime() - deadline < 0) {
-            Finding smaller = withoutGroups(smallest, size, deadline);
+            Counterexample smaller = withoutGroups(smallest, size, deadline);
             boolean shrunk = smaller.steps().size() < smallest.steps().size();
             size = size == 1 && shrunk ? 1 : Math.min(size / 2, smaller.steps().size());
             smallest = smaller;
@@ -111,14 +112,14 @@ public final class Diagnosis implements AutoCloseable {
         return smallest;
     }
 
-    private Finding withoutGroups(Finding found, int size, long deadline) {
-        Finding smallest = found;
+    private Counterexample withoutGroups(Counterexample found, int size, long deadline) {
+        Counterexample smallest = found;
         int from = 1;
         while (from < smallest.steps().size() && System.nanoTime() - deadline < 0) {
             List<Step> fewer = new ArrayList<>(smallest.steps());
             boolean removed =
                     fewer.subList(from, Math.min(fewer.size(), from + size)).removeIf(Step::isOptional);
-            Optional<Finding> smaller = removed ? again(found.cause(), fewer) : Optional.empty();
+            Optional<Counterexample> smaller = removed ? again(found.cause(), fewer) : Optional.empty();
             smallest = smaller.orElse(smallest);
             from += smaller.isPresent() ? 0 : size;
         }

@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /** Writes the message of a failed seed. */
-final class FailureReport {
+final class CounterexampleReport {
     private static final int MOST_STEPS = 30;
     private static final int MOST_FIELDS = 8;
     private static final int LONGEST_VALUE = 200;
@@ -21,13 +21,13 @@ final class FailureReport {
     private final List<String> lines = new ArrayList<>();
 
     /** @param played all steps of the seed */
-    FailureReport(long seed, List<Step> played, Requests requests) {
+    CounterexampleReport(long seed, List<Step> played, Requests requests) {
         this.seed = seed;
         this.played = played;
         this.requests = requests;
     }
 
-    String of(Finding found) {
+    String of(Counterexample found) {
         Cause cause = found.cause();
         addHeadline(cause);
         addSteps(found.steps());
@@ -66,7 +66,7 @@ final class FailureReport {
         return seen.hasFailed() ? seen.thrown() + seen.brokenInvariant() : "no failure";
     }
 
-    private void addDifferences(Finding found) {
+    private void addDifferences(Counterexample found) {
         Observation expected = found.expected();
         Observation actual = found.actual();
         if (expected.hasFailed() || actual.hasFailed()) {
@@ -95,14 +95,14 @@ final class FailureReport {
         return !Arrays.equals(one, other) && Arrays.equals(sorted[0], sorted[1]);
     }
 
-    private void addBytes(Finding found, String what, byte[] expected, byte[] actual) {
+    private void addBytes(Counterexample found, String what, byte[] expected, byte[] actual) {
         if (!Arrays.equals(expected, actual)) {
             addPair(found, what, ByteText.whereDifferent(expected, actual), ByteText.whereDifferent(actual, expected));
         }
     }
 
     /** Returns whether any field differs. */
-    private boolean addFields(Finding found) {
+    private boolean addFields(Counterexample found) {
         Map<String, String> expected = found.expected().fields();
         Map<String, String> actual = found.actual().fields();
         Set<String> paths = new TreeSet<>(expected.keySet());
@@ -123,7 +123,7 @@ final class FailureReport {
         return value.length() > LONGEST_VALUE ? value.substring(0, LONGEST_VALUE) + "..." : value;
     }
 
-    private void addPair(Finding found, String what, String expected, String actual) {
+    private void addPair(Counterexample found, String what, String expected, String actual) {
         Cause cause = found.cause();
         int width = Math.max(cause.expected.length(), cause.actual.length()) + 1;
         lines.add("  " + what);

@@ -6,7 +6,7 @@ import org.apache.pekko.annotation.InternalApi;
 
 /** Lets the thread that waits for a simulation see whether it moves on, and cancel it. */
 @InternalApi
-public final class Progress {
+public final class StepProgress {
     private final AtomicLong steps = new AtomicLong();
     private volatile Step last = Step.START;
     private volatile boolean cancelled;

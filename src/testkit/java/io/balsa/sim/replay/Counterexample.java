@@ -9,19 +9,20 @@ import java.util.Optional;
  * @param expected what the model shows
  * @param actual what shows the mistake
  */
-record Finding(Cause cause, List<Step> steps, Observation expected, Observation actual) {
+record Counterexample(Cause cause, List<Step> steps, Observation expected, Observation actual) {
 
     /** Returns the first step at which two replays of the same steps differ. */
-    static Optional<Finding> between(Cause cause, List<Step> steps, List<Observation> model, List<Observation> other) {
+    static Optional<Counterexample> between(
+            Cause cause, List<Step> steps, List<Observation> model, List<Observation> other) {
         for (int at = 0; at < Math.min(model.size(), other.size()); at++) {
             if (!model.get(at).agreesWith(other.get(at))) {
-                return Optional.of(new Finding(cause, steps.subList(0, at + 1), model.get(at), other.get(at)));
+                return Optional.of(new Counterexample(cause, steps.subList(0, at + 1), model.get(at), other.get(at)));
             }
         }
         return Optional.empty();
     }
 
-    Finding as(Cause other) {
-        return new Finding(other, steps, expected, actual);
+    Counterexample as(Cause other) {
+        return new Counterexample(other, steps, expected, actual);
     }
 }
