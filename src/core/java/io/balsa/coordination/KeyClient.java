@@ -33,10 +33,6 @@ final class KeyClient {
         return Operation.write(context.ofProgram(), () -> keys.submit(encoded)).map(KeyClient::checked);
     }
 
-    CompletionStage<KvReply> send(KvCommand command) {
-        return keys.submit(command.encode()).thenApply(KeyClient::checked);
-    }
-
     /** Submits a command in the session of this process, so that the value can end with it. */
     Operation<KvReply> submitInSession(KvCommand command) {
         return Operation.write(

@@ -60,11 +60,6 @@ final class Operation<T> {
         });
     }
 
-    /** Returns an operation that goes on with a write, also when the program has stopped waiting. */
-    <R> Operation<R> thenWrite(Function<? super T, CompletionStage<R>> write) {
-        return write(connection, () -> begin.get().result().thenCompose(write));
-    }
-
     /** Begins it, and returns a stage for the program. Revokes it when the program cancels or completes that stage. */
     CompletionStage<T> start() {
         CompletableFuture<Begun<T>> begun = new CompletableFuture<>();

@@ -13,7 +13,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 
 /** A map of texts for the whole cluster. Reads see every write that was confirmed before them. */
 public final class SharedMap {
@@ -220,16 +219,6 @@ public final class SharedMap {
         return keys.submit(
                         new KvCommand.CompareAndSet(bytes(key), expected.map(KeyClient::bytes), KeyClient.bytes(value)))
                 .map(KvReply::isOk);
-    }
-
-    /** Reads a value, and replaces it if it passes the test and has not changed since. */
-    Operation<Boolean> replacingIf(String key, Predicate<String> test, String value) {
-        Operation<Optional<String>> getting = getting(key);
-        byte[] written = KeyClient.bytes(value);
-        return getting.thenWrite(found -> found.filter(test).isEmpty()
-                ? CompletableFuture.completedFuture(false)
-                : keys.send(new KvCommand.CompareAndSet(bytes(key), found.map(KeyClient::bytes), written))
-                        .thenApply(KvReply::isOk));
     }
 
     private Operation<Boolean> removing(String key) {

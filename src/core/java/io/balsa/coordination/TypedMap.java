@@ -12,8 +12,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * A {@link SharedMap} whose values are records of the program; see {@link SharedMap#as(Class)}. Each method does what
@@ -97,11 +99,19 @@ public final class TypedMap<V> {
      * the same value with other blanks or more fields.
      */
     public boolean replace(String key, V expected, V value) {
-        return replacing(key, expected, value).await();
+        String text = encode(value);
+        return texts.get(key)
+                .filter(meaning(key, expected))
+                .map(found -> texts.replace(key, found, text))
+                .orElse(false);
     }
 
     public CompletionStage<Boolean> replaceAsync(String key, V expected, V value) {
-        return replacing(key, expected, value).start();
+        String text = encode(value);
+        Predicate<String> asExpected = meaning(key, expected);
+        return texts.getAsync(key).thenCompose(stored -> stored.filter(asExpected)
+                .map(found -> texts.replaceAsync(key, found, text))
+                .orElseGet(() -> CompletableFuture.completedFuture(false)));
     }
 
     public boolean remove(String key) {
@@ -128,9 +138,9 @@ public final class TypedMap<V> {
         return texts.watchAllAsync(decoding(listener));
     }
 
-    private Operation<Boolean> replacing(String key, V expected, V value) {
+    private Predicate<String> meaning(String key, V expected) {
         String wanted = encode(expected);
-        return texts.replacingIf(key, found -> encode(decode(key, found)).equals(wanted), encode(value));
+        return found -> encode(decode(key, found)).equals(wanted);
     }
 
     private Consumer<SharedMap.Change> decoding(Consumer<Change<V>> listener) {

@@ -59,6 +59,11 @@ final class Replica {
         node.log()
                 .configurationsFrom(node.logCompaction().last().index())
                 .forEach(next -> versions.require(next.decisions()));
+        if (node.formats().agreed() < FormatLevel.FOURTH
+                && !versions.atOldest(Decisions.NONE).versions().isEmpty()) {
+            throw new IllegalArgumentException("a state machine that cannot play version 1 needs format level "
+                    + FormatLevel.FOURTH + ": remove raft.format-level");
+        }
     }
 
     /** The versions that this server's state machines can play. */

@@ -32,7 +32,8 @@ public interface Codecs {
      *
      * <p>They know records, sealed interfaces of records, enums, texts, numbers, arrays, {@code UUID}, {@code Optional},
      * the types of {@code java.time}, and {@code List}, {@code Set} and {@code Map} of all these. The collections that
-     * they read are unmodifiable. Jackson's annotations work, except those that put names of classes into the JSON.
+     * they read are unmodifiable. Of Jackson's annotations, requests and states may have {@code JsonProperty},
+     * {@code JsonAlias}, {@code JsonCreator} and {@code JsonValue}.
      */
     static Codecs jackson() {
         return JacksonCodecs.DEFAULT;

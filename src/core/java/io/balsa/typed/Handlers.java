@@ -8,6 +8,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
 /**
@@ -22,6 +24,7 @@ import java.util.stream.Stream;
 public final class Handlers<S> {
     private final Codecs codecs;
     private final Map<String, Case<S, ?, ?>> cases;
+    private final Size<S> size;
     private final int version;
     private final Optional<Predecessor<?, S>> predecessor;
 
@@ -58,14 +61,22 @@ public final class Handlers<S> {
         }
     }
 
+    /** What the quota needs to know. */
+    record Size<S>(ToLongFunction<? super S> usedBytes, Predicate<? super Command<?>> mayGrow) {}
+
     Handlers(Codecs codecs) {
-        this(codecs, Map.of(), 1, Optional.empty());
+        this(codecs, Map.of(), new Size<>(state -> 0, command -> false), 1, Optional.empty());
     }
 
     private Handlers(
-            Codecs codecs, Map<String, Case<S, ?, ?>> cases, int version, Optional<Predecessor<?, S>> predecessor) {
+            Codecs codecs,
+            Map<String, Case<S, ?, ?>> cases,
+            Size<S> size,
+            int version,
+            Optional<Predecessor<?, S>> predecessor) {
         this.codecs = codecs;
         this.cases = cases;
+        this.size = size;
         this.version = version;
         this.predecessor = predecessor;
     }
@@ -92,28 +103,42 @@ public final class Handlers<S> {
     }
 
     /**
+     * Makes the state count towards {@code raft.quota}; see {@link io.balsa.machine.Sized}. Both functions are part of
+     * this version, and must be as deterministic as a handler.
+     *
+     * @param usedBytes an upper estimate of the state's heap. It is called before each command, so it must be quick
+     * @param mayGrow whether a command is refused while the state is full; false for those that free something
+     */
+    public Handlers<S> sized(ToLongFunction<? super S> usedBytes, Predicate<? super Command<?>> mayGrow) {
+        Size<S> given = new Size<>(Objects.requireNonNull(usedBytes), Objects.requireNonNull(mayGrow));
+        return new Handlers<>(codecs, cases, given, version, predecessor);
+    }
+
+    /**
      * Makes these handlers the version after that of another machine. That machine plays the earlier versions, until
      * all members of the cluster can play this one.
      *
      * @param previous a new object of the class that the cluster runs now, unchanged
-     * @param migration makes the state of this version from that of the previous one, deterministically
+     * @param migration makes the state of this version from that of the previous one, deterministically. From the
+     *     previous empty state it must make the empty state of this version
      */
     public <P> Handlers<S> after(TypedMachine<P> previous, Function<? super P, ? extends S> migration) {
         Predecessor<P, S> before = new Predecessor<>(previous, Objects.requireNonNull(migration, "migration"));
-        return new Handlers<>(codecs, cases, previous.newestVersion() + 1, Optional.of(before));
+        return new Handlers<>(codecs, cases, size, previous.newestVersion() + 1, Optional.of(before));
     }
 
     /**
      * Gives these handlers their version without the code of the earlier ones. Use it in place of {@link #after} once
      * the log of every node begins after the upgrade.
      *
-     * @throws IllegalArgumentException when it is less than 1
+     * @throws IllegalArgumentException when it is less than 1, or {@link #after} has given the version
      */
     public Handlers<S> version(int number) {
-        if (number < 1) {
-            throw new IllegalArgumentException("a version cannot be " + number + ": count from 1");
+        if (number < 1 || predecessor.isPresent()) {
+            throw new IllegalArgumentException(
+                    "the version cannot be set to " + number + ": count from 1, and use either version or after");
         }
-        return new Handlers<>(codecs, cases, number, Optional.empty());
+        return new Handlers<>(codecs, cases, size, number, Optional.empty());
     }
 
     private <Q, R> Handlers<S> with(Class<Q> type, WithOrigin<S, Q, R> handler) {
@@ -127,7 +152,7 @@ public final class Handlers<S> {
                                 + " have the same simple name, by which the log tells them apart: rename one");
             }
         });
-        return new Handlers<>(codecs, more, version, predecessor);
+        return new Handlers<>(codecs, more, size, version, predecessor);
     }
 
     private static Stream<Class<?>> recordsOf(Class<?> type) {
@@ -160,6 +185,17 @@ public final class Handlers<S> {
     Optional<Case<S, ?, ?>> find(byte[] request, Class<?> kind) {
         Case<S, ?, ?> found = cases.get(RequestFormat.nameIn(request));
         return found != null && kind.isAssignableFrom(found.type()) ? Optional.of(found) : Optional.empty();
+    }
+
+    /** Returns a command as this version reads it; empty when it cannot. */
+    Optional<Command<?>> decode(byte[] command) {
+        return find(command, Command.class)
+                .flatMap(known -> known.decode(command))
+                .map(decoded -> (Command<?>) decoded);
+    }
+
+    Size<S> size() {
+        return size;
     }
 
     int number() {

@@ -58,7 +58,7 @@ final class JacksonCodecs implements Codecs {
     private Json<?> create(Key key) {
         ObjectMapper mapper = key.use() == Use.REQUEST ? requests : others;
         JavaType type = mapper.constructType(key.type());
-        TypeCheck.require(type, mapper);
+        TypeCheck.require(type, mapper, key.use() != Use.VALUE);
         ObjectReader reader = mapper.readerFor(type);
         return new Json<>(
                 mapper.writerFor(type),

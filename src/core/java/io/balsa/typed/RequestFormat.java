@@ -16,6 +16,7 @@ import java.util.Optional;
  */
 record RequestFormat<Q, R>(String name, Codec<Q> requests, Optional<Codec<R>> replies) {
     private static final int LONGEST_NAME = 255;
+    private static final int DEEPEST_CAUSE = 20;
     private static final byte BLANK = ' ';
     private static final byte REPLY = '+';
     private static final byte REFUSAL = '-';
@@ -115,11 +116,18 @@ record RequestFormat<Q, R>(String name, Codec<Q> requests, Optional<Codec<R>> re
         return out.toByteArray();
     }
 
+    /** An {@link Error} is no reason to refuse: a stack or heap that runs out here may suffice on other nodes. */
     private static <T> T read(Codec<T> codec, byte[] bytes, int from) throws IOException {
         try {
             return codec.read(new ByteArrayInputStream(bytes, from, bytes.length - from));
-        } catch (RuntimeException | AssertionError | StackOverflowError e) {
-            throw new IOException(e);
+        } catch (IOException | RuntimeException e) {
+            Throwable cause = e;
+            for (int depth = 0; depth < DEEPEST_CAUSE && cause != null; depth++, cause = cause.getCause()) {
+                if (cause instanceof Error error) {
+                    throw error;
+                }
+            }
+            throw e instanceof IOException unreadable ? unreadable : new IOException(e);
         }
     }
 }

@@ -90,7 +90,7 @@ public final class TypedClient {
             format.decode(request);
         } catch (IOException e) {
             return "not applied: this " + format.name() + " cannot be read back (" + e.getMessage()
-                    + "); no part of a request may be null, so use Optional";
+                    + "); no part of a request may be null: use Optional for a field";
         }
         return "not applied: the cluster plays version " + version + " of the state machine, which cannot read this "
                 + format.name()

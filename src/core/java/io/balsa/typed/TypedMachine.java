@@ -4,6 +4,7 @@ import io.balsa.LowLevel;
 import io.balsa.machine.CanonicalSnapshot;
 import io.balsa.machine.Freezable;
 import io.balsa.machine.SessionMachine;
+import io.balsa.machine.Sized;
 import io.balsa.machine.Versioned;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -11,9 +12,12 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.util.Arrays;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A state machine of records. Extend it, give an {@link #emptyState} and the {@link #handlers}, and start a node with
@@ -29,7 +33,8 @@ import java.util.function.Consumer;
  *
  * @param <S> the type of the state: a record, or a sealed interface of records
  */
-public abstract class TypedMachine<S> implements SessionMachine, Versioned, Freezable, CanonicalSnapshot {
+public abstract class TypedMachine<S> implements SessionMachine, Versioned, Sized, Freezable, CanonicalSnapshot {
+    private static final Logger LOG = LoggerFactory.getLogger(TypedMachine.class);
     private static final Origin OF_A_QUERY = new Origin(0, 0, 0);
 
     /** Made at the first use, because the fields of a subclass are not set in this class's constructor. */
@@ -37,6 +42,8 @@ public abstract class TypedMachine<S> implements SessionMachine, Versioned, Free
 
     /** Null while an earlier version is played. */
     private volatile S state;
+
+    private long refused;
 
     private record Definition<S>(Handlers<S> handlers, Codecs codecs, Codec<S> states, S empty) {}
 
@@ -91,11 +98,8 @@ public abstract class TypedMachine<S> implements SessionMachine, Versioned, Free
     @LowLevel
     public final Optional<Command<?>> decode(byte[] command) {
         Handlers<S> handlers = defined().handlers();
-        return handlers.find(command, Command.class)
-                .flatMap(known -> known.decode(command))
-                .<Command<?>>map(decoded -> (Command<?>) decoded)
-                .or(() -> handlers.predecessor()
-                        .flatMap(before -> before.machine().decode(command)));
+        return handlers.decode(command).or(() -> handlers.predecessor()
+                .flatMap(before -> before.machine().decode(command)));
     }
 
     @Override
@@ -103,7 +107,8 @@ public abstract class TypedMachine<S> implements SessionMachine, Versioned, Free
         if (playsEarlier()) {
             return previous().apply(origin, command);
         }
-        Effect<? extends S, byte[]> effect = handle(command, Command.class, origin);
+        Effect<? extends S, byte[]> effect =
+                handle(command, Command.class, origin).orElseGet(() -> refuse(origin));
         effect.nextState().ifPresent(next -> state = next);
         return effect.replied();
     }
@@ -112,15 +117,44 @@ public abstract class TypedMachine<S> implements SessionMachine, Versioned, Free
     public final byte[] query(byte[] query) {
         return playsEarlier()
                 ? previous().query(query)
-                : handle(query, Query.class, OF_A_QUERY).replied();
+                : handle(query, Query.class, OF_A_QUERY)
+                        .map(Effect::replied)
+                        .orElseGet(() -> RequestFormat.refusal(newestVersion()));
     }
 
-    private Effect<? extends S, byte[]> handle(byte[] request, Class<?> kind, Origin origin) {
-        return definition
-                .handlers()
-                .find(request, kind)
-                .<Effect<? extends S, byte[]>>flatMap(known -> known.handle(state, request, origin))
-                .orElseGet(() -> Effect.reply(RequestFormat.refusal(newestVersion())));
+    private Optional<Effect<? extends S, byte[]>> handle(byte[] request, Class<?> kind, Origin origin) {
+        return definition.handlers().find(request, kind).flatMap(known -> known.handle(state, request, origin));
+    }
+
+    /** Logs the first refusal, the second, the fourth and so on, because any client can cause one. */
+    private Effect<S, byte[]> refuse(Origin origin) {
+        if (Long.bitCount(++refused) == 1) {
+            LOG.warn(
+                    "{} cannot read the command at index {}, and refuses it ({} so far). If it was applied before a"
+                            + " restart, a record has changed without a new version: start the old code again",
+                    getClass().getName(),
+                    origin.index(),
+                    refused);
+        }
+        return Effect.reply(RequestFormat.refusal(newestVersion()));
+    }
+
+    @Override
+    public final long usedBytes() {
+        return playsEarlier()
+                ? previous().usedBytes()
+                : definition.handlers().size().usedBytes().applyAsLong(state);
+    }
+
+    @Override
+    public final boolean mayGrow(long session, byte[] command) {
+        return playsEarlier()
+                ? previous().mayGrow(session, command)
+                : definition
+                        .handlers()
+                        .decode(command)
+                        .filter(definition.handlers().size().mayGrow())
+                        .isPresent();
     }
 
     @Override
@@ -233,6 +267,7 @@ public abstract class TypedMachine<S> implements SessionMachine, Versioned, Free
             Codecs codecs = codecs();
             Codec<S> states = codecs.of(TypeArguments.of(getClass(), TypedMachine.class), Codecs.Use.STATE);
             S empty = restored(Objects.requireNonNull(emptyState(), "the empty state"), states);
+            handlers.predecessor().ifPresent(before -> requireSameBeginning(empty, before.migrated(), states));
             state = handlers.predecessor().isPresent() ? null : empty;
             definition = new Definition<>(handlers, codecs, states, empty);
         }
@@ -245,12 +280,30 @@ public abstract class TypedMachine<S> implements SessionMachine, Versioned, Free
      */
     private S restored(S original, Codec<S> states) {
         try {
-            ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
-            states.write(original, snapshot);
-            return states.read(new ByteArrayInputStream(snapshot.toByteArray()));
+            return states.read(new ByteArrayInputStream(bytes(original, states)));
         } catch (IOException e) {
             throw new IllegalArgumentException(
-                    "the empty state of " + getClass().getName() + " cannot be written and read back", e);
+                    "the empty state of " + getClass().getName() + " cannot be read back", e);
         }
+    }
+
+    /** A log that begins with this version must give one state, on nodes with and without the earlier versions. */
+    private void requireSameBeginning(S empty, S migrated, Codec<S> states) {
+        if (!Arrays.equals(bytes(empty, states), bytes(migrated, states))) {
+            throw new IllegalArgumentException(
+                    "the empty state of " + getClass().getName() + " is " + empty + ", and its migration makes "
+                            + migrated + " from the empty state before: let both give the same");
+        }
+    }
+
+    private byte[] bytes(S first, Codec<S> states) {
+        ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
+        try {
+            states.write(first, snapshot);
+        } catch (IOException e) {
+            throw new IllegalArgumentException(
+                    "the empty state of " + getClass().getName() + " cannot be written", e);
+        }
+        return snapshot.toByteArray();
     }
 }

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.balsa.typed.Codecs.Use;
@@ -15,6 +17,7 @@ import java.io.IOException;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.YearMonth;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -72,7 +75,7 @@ final class JacksonCodecsTest {
             return byId.isEmpty();
         }
 
-        public int getSize() {
+        public int getPrice() {
             return byId.size();
         }
     }
@@ -164,6 +167,36 @@ final class JacksonCodecsTest {
         }
     }
 
+    record Months(@JsonProperty("by_month") Map<YearMonth, BigDecimal> sums, Set<String> names) {}
+
+    @Test
+    void oddKeysAndElementsAreReadBack() throws IOException {
+        Months months = new Months(Map.of(YearMonth.of(12345, 1), BigDecimal.TEN), Set.of("\ud800", "😀"));
+
+        assertThat(write(Months.class, Use.STATE, months)).startsWith("{\"by_month\":");
+        assertThat(read(Months.class, Use.STATE, write(Months.class, Use.STATE, months)))
+                .isEqualTo(months);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"{'':1}", "{'\\'\\'':1}", "{'\\'2030-01\\'':1e999999999}"})
+    void aRequestBringsNothingThatAStateCouldNotKeep(String sums) {
+        String json = ("{'names':[],'by_month':" + sums + "}").replace('\'', '"');
+
+        assertThatThrownBy(() -> read(Months.class, Use.REQUEST, json)).isInstanceOf(IOException.class);
+    }
+
+    /** Twice the time for each level would never end. */
+    @Test
+    void deeplyNestedSetsAreWritten() throws IOException {
+        Group group = new Group(Set.of());
+        for (int level = 0; level < 60; level++) {
+            group = new Group(Collections.singleton(group));
+        }
+
+        assertThat(write(Group.class, Use.STATE, group)).hasSize(12 + 60 * 22);
+    }
+
     @Test
     void anEmptyOptionalIsNoFieldOfARequest() throws IOException {
         Order order = new Order("tea", 2, List.of(), Optional.empty(), OptionalLong.empty());
@@ -248,6 +281,20 @@ final class JacksonCodecsTest {
 
     record HasComparator(SortedSet<Id> ids) {}
 
+    record HasEmpties(Optional<Optional<String>> twice) {}
+
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    record LeavesOutNulls(String text) {}
+
+    record Ignores(@JsonIgnore String text) {}
+
+    record Computes(String text) {
+        @JsonProperty
+        int length() {
+            return text.length();
+        }
+    }
+
     record HasOddKey(Map<Shape, Long> areas) {}
 
     @ParameterizedTest
@@ -256,10 +303,14 @@ final class JacksonCodecsTest {
         "HasOpen, HasOpen.all[], declare a record or a sealed interface",
         "HasBean, HasBean.bean[], declare a record or a sealed interface",
         "HasClass, HasClass.type, looked up by its name",
-        "HasClassName, HasClassName.value, denied",
+        "HasClassName, HasClassName.value, @JsonTypeInfo",
         "HasOrder, HasOrder.queue, lose its order",
         "HasComparator, HasComparator.ids, lose its comparator",
-        "HasOddKey, HasOddKey.areas, cannot be read"
+        "HasOddKey, HasOddKey.areas, put that into a record",
+        "HasEmpties, HasEmpties.twice, two ways to be empty",
+        "LeavesOutNulls, LeavesOutNulls, @JsonInclude",
+        "Ignores, Ignores, @JsonIgnore",
+        "Computes, Computes, @JsonProperty"
     })
     void aTypeThatWouldNotComeBackIsRejectedAtOnce(String name, String field, String why) throws Exception {
         Class<?> type = Class.forName(getClass().getName() + "$" + name);
@@ -279,6 +330,9 @@ final class JacksonCodecsTest {
 
     @Test
     void noClassIsLoadedByANameInTheBytes() {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> Codecs.jackson().of(HasClassName.class, Use.VALUE))
+                .withMessageContaining("denied");
         assertThatThrownBy(() -> read(Created.class, Use.REQUEST, "{\"type\":\"java.lang.Thread\"}"))
                 .hasMessageContaining("no class is loaded by its name");
         assertThatThrownBy(

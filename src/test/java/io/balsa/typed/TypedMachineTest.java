@@ -159,13 +159,15 @@ final class TypedMachineTest {
     void severalVersionsAreMigratedInTurn() {
         Notebook third = new Notebook(handlers -> handlers.after(
                 new BankV2(),
-                state -> new Notes(List.of(state.accounts().balances().get("bob") + " " + state.frozen()))));
+                state -> new Notes(state.frozen().stream()
+                        .map(name -> name + " " + state.accounts().balances().get(name))
+                        .toList())));
         apply(third, PAY);
         third.upgrade(2);
         apply(third, "Freeze {\"account\":\"bob\"}");
         third.upgrade(3);
 
-        assertThat(third.state().lines()).containsExactly("500 [bob]");
+        assertThat(third.state().lines()).containsExactly("bob 500");
         assertThat(apply(third, PAY)).startsWith("-3 ");
         assertThat(third.decode(PAY.getBytes(UTF_8))).contains(new Transfer("ann", "bob", 100));
         assertThat(third.decode(new byte[1])).isEmpty();
@@ -176,6 +178,47 @@ final class TypedMachineTest {
         Notebook alone = new Notebook(handlers -> handlers.version(4));
 
         assertThat(List.of(alone.oldestVersion(), alone.newestVersion())).containsExactly(4, 4);
+    }
+
+    @Test
+    void aMigrationMustLeadFromOneEmptyStateToTheNext() {
+        Notebook second = new Notebook(handlers -> handlers.after(new Bank(), accounts -> new Notes(List.of("bank"))));
+
+        assertThatIllegalArgumentException().isThrownBy(second::newestVersion).withMessageContaining("give the same");
+    }
+
+    /** All nodes must refuse the same commands, with old code or new. */
+    @Test
+    void theQuotaAsksTheVersionThatIsPlayed() {
+        Notebook first = new Notebook(handlers -> handlers.sized(notes -> 10, command -> true));
+        Notebook second = new Notebook(handlers -> handlers.after(first, notes -> notes)
+                .onCommand(Count.class, (notes, count) -> Effect.reply(""))
+                .sized(notes -> 20, command -> command instanceof Up));
+        byte[] up = second.encode(new Up());
+        assertThat(second.usedBytes()).isEqualTo(10);
+        assertThat(second.mayGrow(1, up)).isFalse();
+
+        second.upgrade(2);
+
+        assertThat(second.usedBytes()).isEqualTo(20);
+        assertThat(second.mayGrow(1, up)).isTrue();
+        assertThat(second.mayGrow(1, second.encode(new Down()))).isFalse();
+    }
+
+    /** Another node may have enough stack, and apply the command. */
+    @Test
+    void anErrorWhileReadingIsNoRefusal() {
+        record Deep() implements Command<Void> {
+            Deep {
+                if (Deep.class.isRecord()) {
+                    throw new StackOverflowError();
+                }
+            }
+        }
+        Notebook notebook =
+                new Notebook(handlers -> handlers.onCommand(Deep.class, (notes, deep) -> Effect.reply(null)));
+
+        assertThatThrownBy(() -> apply(notebook, "Deep {}")).isInstanceOf(StackOverflowError.class);
     }
 
     sealed interface Edit<R> extends Command<R> {}

@@ -66,6 +66,10 @@ final class TypedMapTest {
         assertThat(users.replace("eve", ANN, BOB)).isFalse();
         assertThat(users.replace("ann", users.get("ann").orElseThrow(), BOB)).isTrue();
         assertThat(users.entries()).isEqualTo(Map.of("ann", BOB));
+        assertThat(users.replaceAsync("ann", ANN, ANN).toCompletableFuture().join())
+                .isFalse();
+        assertThat(users.replaceAsync("ann", BOB, ANN).toCompletableFuture().join())
+                .isTrue();
     }
 
     @Test

@@ -13,18 +13,29 @@ import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.deser.KeyDeserializers;
 import com.fasterxml.jackson.databind.ser.Serializers;
 import java.io.IOException;
+import java.util.Set;
+import java.util.UUID;
 
-/** Lets a record be the key of a map: the name of its field is the JSON of the record. */
+/**
+ * Lets any value be the key of a map: the name of its field is its JSON. Jackson's own names do not exist for records,
+ * and are not read back exactly for times and floating-point numbers.
+ */
 final class JsonKeys extends Serializers.Base implements KeyDeserializers {
+    private static final Set<Class<?>> PLAIN = Set.of(String.class, Long.class, Integer.class, UUID.class);
+
     private final ObjectMapper mapper;
 
     JsonKeys(ObjectMapper mapper) {
         this.mapper = mapper;
     }
 
+    private static boolean isPlain(JavaType type) {
+        return type.isEnumImplType() || type.isEnumType() || PLAIN.contains(type.getRawClass());
+    }
+
     @Override
     public JsonSerializer<?> findSerializer(SerializationConfig config, JavaType type, BeanDescription bean) {
-        if (!type.isRecordType()) {
+        if (isPlain(type)) {
             return null;
         }
         return new JsonSerializer<Object>() {
@@ -37,7 +48,7 @@ final class JsonKeys extends Serializers.Base implements KeyDeserializers {
 
     @Override
     public KeyDeserializer findKeyDeserializer(JavaType type, DeserializationConfig config, BeanDescription bean) {
-        if (!type.isRecordType()) {
+        if (isPlain(type)) {
             return null;
         }
         return new KeyDeserializer() {

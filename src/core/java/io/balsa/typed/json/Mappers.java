@@ -4,22 +4,34 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.core.StreamWriteConstraints;
 import com.fasterxml.jackson.core.StreamWriteFeature;
+import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.Module;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.cfg.MapperConfig;
+import com.fasterxml.jackson.databind.deser.std.NumberDeserializers;
+import com.fasterxml.jackson.databind.introspect.AccessorNamingStrategy;
+import com.fasterxml.jackson.databind.introspect.AnnotatedClass;
+import com.fasterxml.jackson.databind.introspect.AnnotatedMethod;
+import com.fasterxml.jackson.databind.introspect.DefaultAccessorNamingStrategy;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.jsontype.PolymorphicTypeValidator;
+import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
+import java.io.IOException;
+import java.math.BigDecimal;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalInt;
@@ -32,8 +44,6 @@ public final class Mappers {
     /** Low enough that no request overflows the stack, which would happen on some nodes only. */
     private static final int DEEPEST_REQUEST = 100;
 
-    private static final int DEEPEST_STATE = 500;
-
     /** Parsing a number takes more than linear time. */
     private static final int LONGEST_NUMBER_IN_REQUEST = 1000;
 
@@ -42,6 +52,7 @@ public final class Mappers {
     /** Rejects nulls. Leaves an empty {@code Optional} out, so that a version without that field can read the rest. */
     public static ObjectMapper forRequests(List<Module> modules) {
         ObjectMapper mapper = create(DEEPEST_REQUEST, LONGEST_NUMBER_IN_REQUEST, modules);
+        mapper.registerModule(new SimpleModule().addDeserializer(BigDecimal.class, new BoundedDecimals()));
         mapper.setDefaultSetterInfo(JsonSetter.Value.construct(Nulls.FAIL, Nulls.FAIL));
         mapper.setDefaultPropertyInclusion(
                 JsonInclude.Value.construct(JsonInclude.Include.NON_ABSENT, JsonInclude.Include.ALWAYS));
@@ -51,16 +62,19 @@ public final class Mappers {
         return mapper;
     }
 
-    /** Reads all that it can write. */
+    /** Has no limits, so that it reads all that it has written. */
     public static ObjectMapper forStatesAndValues(List<Module> modules) {
-        return create(DEEPEST_STATE, Integer.MAX_VALUE, modules);
+        return create(Integer.MAX_VALUE, Integer.MAX_VALUE, modules);
     }
 
     private static ObjectMapper create(int depth, int digits, List<Module> modules) {
         JsonMapper mapper = JsonMapper.builder(factory(depth, digits))
                 .addModules(new Jdk8Module(), new JavaTimeModule())
+                .addModules(modules)
+                .defaultLocale(Locale.ROOT)
+                .accessorNaming(new ComponentsOnly())
                 .polymorphicTypeValidator(new NoClassNames())
-                .enable(MapperFeature.SORT_PROPERTIES_ALPHABETICALLY, MapperFeature.REQUIRE_SETTERS_FOR_GETTERS)
+                .enable(MapperFeature.SORT_PROPERTIES_ALPHABETICALLY)
                 .disable(MapperFeature.SORT_CREATOR_PROPERTIES_FIRST, MapperFeature.USE_GETTERS_AS_SETTERS)
                 .disable(MapperFeature.ALLOW_COERCION_OF_SCALARS)
                 .enable(SerializationFeature.WRITE_DATES_WITH_ZONE_ID)
@@ -72,8 +86,7 @@ public final class Mappers {
                 .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
                 .disable(DeserializationFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
                 .build();
-        mapper.registerModule(new RecordsModule(mapper));
-        mapper.registerModules(modules);
+        mapper.registerModule(new RecordsModule(mapper)); // the last one wins, so no module changes the order of a set
         return mapper;
     }
 
@@ -104,6 +117,36 @@ public final class Mappers {
         @Override
         public Validity validateBaseType(MapperConfig<?> config, JavaType base) {
             return Validity.DENIED;
+        }
+    }
+
+    /** Keeps a method such as {@code isEmpty()} out of the JSON of a record. */
+    private static final class ComponentsOnly extends DefaultAccessorNamingStrategy.Provider {
+        @Override
+        public AccessorNamingStrategy forRecord(MapperConfig<?> config, AnnotatedClass record) {
+            return new DefaultAccessorNamingStrategy.RecordNaming(config, record) {
+                @Override
+                public String findNameForRegularGetter(AnnotatedMethod method, String name) {
+                    return _fieldNames.contains(name) ? name : null;
+                }
+
+                @Override
+                public String findNameForIsGetter(AnnotatedMethod method, String name) {
+                    return null;
+                }
+            };
+        }
+    }
+
+    /** Rejects a number such as 1e999999999, which is short, and to which no handler could add anything. */
+    private static final class BoundedDecimals extends NumberDeserializers.BigDecimalDeserializer {
+        @Override
+        public BigDecimal deserialize(JsonParser parser, DeserializationContext context) throws IOException {
+            BigDecimal number = super.deserialize(parser, context);
+            if (number != null && Math.abs((long) number.scale()) > LONGEST_NUMBER_IN_REQUEST) {
+                throw JsonMappingException.from(parser, "an exponent is beyond " + LONGEST_NUMBER_IN_REQUEST);
+            }
+            return number;
         }
     }
 }

@@ -1,5 +1,7 @@
 package io.balsa.typed.json;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.JavaType;
@@ -12,15 +14,14 @@ import com.fasterxml.jackson.databind.ser.Serializers;
 import com.fasterxml.jackson.databind.ser.std.StdDelegatingSerializer;
 import com.fasterxml.jackson.databind.type.CollectionType;
 import com.fasterxml.jackson.databind.type.MapType;
+import com.fasterxml.jackson.databind.util.RawValue;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Function;
 
 /** Writes every map in the order of its keys' texts, and every set in that of its elements' texts. */
 final class SortedCollections extends Serializers.Base {
@@ -29,7 +30,7 @@ final class SortedCollections extends Serializers.Base {
     /** A map that is sorted already, and that Jackson writes as it is. */
     private static final class InOrder<K, V> extends LinkedHashMap<K, V> {}
 
-    private record Labelled<T>(String text, T value) {}
+    private record Labelled(String text, Object key, Object value) {}
 
     SortedCollections(ObjectMapper mapper) {
         this.mapper = mapper;
@@ -45,9 +46,8 @@ final class SortedCollections extends Serializers.Base {
         if (!type.isTypeOrSubTypeOf(Set.class)) {
             return null;
         }
-        JavaType list = config.getTypeFactory().constructCollectionType(ArrayList.class, type.getContentType());
-        return new StdDelegatingSerializer(
-                new Conversion(type, list, set -> sorted((Set<?>) set, element -> element, type.getContentType())));
+        JavaType list = config.getTypeFactory().constructCollectionType(ArrayList.class, RawValue.class);
+        return new StdDelegatingSerializer(new Conversion(type, list, set -> sorted((Set<?>) set, type)));
     }
 
     @Override
@@ -66,30 +66,37 @@ final class SortedCollections extends Serializers.Base {
         return new StdDelegatingSerializer(new Conversion(type, inOrder, map -> sorted((Map<?, ?>) map, type)));
     }
 
+    /** The texts are written as they are. Writing the elements again would double the time with each nested set. */
+    private List<RawValue> sorted(Set<?> set, CollectionType type) {
+        ObjectWriter writer = mapper.writerFor(type.getContentType());
+        return set.stream()
+                .map(element -> json(element, writer))
+                .sorted()
+                .map(RawValue::new)
+                .toList();
+    }
+
     private Map<Object, Object> sorted(Map<?, ?> map, MapType type) {
+        ObjectWriter writer = mapper.writerFor(type.getKeyType());
+        List<Labelled> entries = new ArrayList<>(map.size());
+        map.forEach((key, value) -> entries.add(new Labelled(text(key, writer), key, value)));
+        entries.sort(Comparator.comparing(Labelled::text));
         Map<Object, Object> inOrder = new InOrder<>();
-        sorted(map.entrySet(), Map.Entry::getKey, type.getKeyType())
-                .forEach(entry -> inOrder.put(entry.getKey(), entry.getValue()));
+        entries.forEach(entry -> inOrder.put(entry.key(), entry.value()));
         return inOrder;
     }
 
-    private <T> List<T> sorted(Collection<? extends T> all, Function<T, Object> key, JavaType keyType) {
-        ObjectWriter writer = mapper.writerFor(keyType);
-        List<Labelled<T>> labelled = new ArrayList<>(all.size());
-        all.forEach(value -> labelled.add(new Labelled<>(text(key.apply(value), writer), value)));
-        labelled.sort(Comparator.comparing(Labelled::text));
-        List<T> sorted = new ArrayList<>(all.size());
-        labelled.forEach(one -> sorted.add(one.value()));
-        return sorted;
+    /** The most frequent keys need no JSON. */
+    private static String text(Object key, ObjectWriter writer) {
+        return key instanceof String || key instanceof Long || key instanceof Integer
+                ? key.toString()
+                : json(key, writer);
     }
 
-    /** A null comes first, and the most frequent keys need no JSON. */
-    private static String text(Object value, ObjectWriter writer) {
-        if (value instanceof String || value instanceof Long || value instanceof Integer) {
-            return value.toString();
-        }
+    /** The writer of bytes escapes halves of surrogate pairs, and that of characters does not. */
+    private static String json(Object value, ObjectWriter writer) {
         try {
-            return value == null ? "" : writer.writeValueAsString(value);
+            return new String(writer.writeValueAsBytes(value), UTF_8);
         } catch (JsonProcessingException e) {
             throw new UncheckedIOException(e);
         }

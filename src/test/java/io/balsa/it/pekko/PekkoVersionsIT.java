@@ -10,6 +10,8 @@ import io.balsa.client.Connection;
 import io.balsa.config.ActorSystemCheck;
 import io.balsa.config.NodeConfig;
 import io.balsa.config.system.IncompatibleLibrariesException;
+import io.balsa.example.Bank;
+import io.balsa.example.BankV2;
 import io.balsa.it.fixture.CountingMachine;
 import io.balsa.it.fixture.JavaPrograms;
 import io.balsa.it.fixture.Ports;
@@ -19,15 +21,18 @@ import io.balsa.pekko.Balsa;
 import io.balsa.protocol.Target;
 import io.balsa.tls.CertificateAuthority;
 import io.balsa.transport.ArteryFrames;
+import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.net.SocketFactory;
@@ -58,6 +63,8 @@ final class PekkoVersionsIT {
             </configuration>
             """;
 
+    private static final String STATE = "{\"accounts\":{\"balances\":{\"ann\":599,\"bob\":401}},\"frozen\":[\"bob\"]}";
+
     private final int port = Ports.free();
 
     @TempDir
@@ -73,7 +80,18 @@ final class PekkoVersionsIT {
             boolean leased = Waiting.join(lease.acquire()) && lease.checkLease() && Waiting.join(lease.release());
             byte[] command = {'e', 7};
             byte[] reply = Waiting.join(connect().submit(command)).reply();
-            System.out.println(Version.current() + " leased " + leased + ", replied " + reply[1]);
+            System.out.println(Version.current() + " leased " + leased + ", replied " + reply[1] + ", " + typed());
+        }
+
+        /** Nodes with different versions of Jackson compare these bytes. */
+        private static String typed() {
+            BankV2 bank = new BankV2();
+            bank.apply(1, bank.encode(new Bank.Transfer("ann", "bob", 1)));
+            bank.upgrade(2);
+            bank.apply(2, bank.encode(new BankV2.Freeze("bob")));
+            ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
+            bank.freeze().accept(snapshot);
+            return snapshot.toString(StandardCharsets.UTF_8);
         }
     }
 
@@ -111,7 +129,7 @@ final class PekkoVersionsIT {
     void theEndsOfTheRangeWorkAndCheckFrames(String version, boolean tls) throws Exception {
         try (JavaPrograms programs = new JavaPrograms(folder)) {
             programs.start("shop", command(version, Working.class, tls));
-            programs.await("shop", version + " leased true, replied 7");
+            programs.await("shop", version + " leased true, replied 7, " + Pattern.quote(STATE));
 
             SocketFactory sockets = tls
                     ? TlsClient.context(folder.resolve("keys"), folder.resolve("trust"))
