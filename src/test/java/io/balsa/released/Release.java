@@ -68,6 +68,17 @@ public record Release(Path folder) {
         return disks;
     }
 
+    /** Writes the data folders of the nodes into {@code data} in this folder. */
+    public void unpackInto(Path target) throws IOException {
+        try (ZipInputStream zip = new ZipInputStream(Files.newInputStream(file("data.zip")))) {
+            for (ZipEntry next = zip.getNextEntry(); next != null; next = zip.getNextEntry()) {
+                Path file = target.resolve(next.getName());
+                Files.createDirectories(file.getParent());
+                Files.copy(zip, file);
+            }
+        }
+    }
+
     @Override
     public String toString() {
         return folder.getFileName().toString();
