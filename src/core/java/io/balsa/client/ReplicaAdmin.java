@@ -133,14 +133,25 @@ public final class ReplicaAdmin {
         return toLeader(
                         (target, request, replyTo) -> new AdminRequest.Skip(target, request, replyTo, index),
                         Deadline.NOW)
-                .thenCompose(accepted -> poll(answers -> heldAt(index, answers).isEmpty(), end)
-                        .thenApply(answers -> {
-                            List<String> held = heldAt(index, answers);
-                            if (!held.isEmpty()) {
-                                throw Admin.unknown("command " + index + " still holds " + String.join(", ", held));
-                            }
-                            return accepted.index();
-                        }));
+                .thenCompose(
+                        accepted -> poll(answers -> notSkipped(index, answers).isEmpty(), end)
+                                .thenApply(answers -> {
+                                    notSkipped(index, answers).ifPresent(why -> {
+                                        throw Admin.unknown(why);
+                                    });
+                                    return accepted.index();
+                                }));
+    }
+
+    /** Held members may be missing from the answers, so one member must have passed the command. */
+    private static Optional<String> notSkipped(long index, Collection<Status> answers) {
+        List<String> held = heldAt(index, answers);
+        if (!held.isEmpty()) {
+            return Optional.of("command " + index + " still holds " + String.join(", ", held));
+        }
+        return answers.stream().anyMatch(status -> status.applied() >= index)
+                ? Optional.empty()
+                : Optional.of("no member that answers has passed command " + index);
     }
 
     private static List<String> heldAt(long index, Collection<Status> answers) {
@@ -175,10 +186,15 @@ public final class ReplicaAdmin {
                 return again.apply(end.hasPassed(), receiver.silence());
             }
             Status node = found.get();
-            return ask(node, answers, request)
-                    .thenCompose(answer -> answer.refusal().isEmpty()
-                            ? CompletableFuture.completedFuture(new Accepted(node.term(), answer.index()))
-                            : again.apply(end.hasPassed() && ready.hasPassed(), passingReason(node, answer)));
+            return ask(node, answers, request).thenCompose(answer -> {
+                if (answer.refusal().isEmpty()) {
+                    return CompletableFuture.completedFuture(new Accepted(node.term(), answer.index()));
+                }
+                CompletionStage<Accepted> next =
+                        again.apply(end.hasPassed() && ready.hasPassed(), passingReason(node, answer));
+                // The client may have sent the request twice, and the node may have accepted it while it led.
+                return answer.refusal().get() == Begun.Refusal.NOT_LEADER ? Admin.unknownIfUnanswered(next) : next;
+            });
         });
     }
 

@@ -197,6 +197,22 @@ final class ReplicaAdminTest {
         assertFails(admin.skip(8, Duration.ZERO), OutcomeUnknownException.class, "command 8 still holds n2");
     }
 
+    /** The client may have sent the request twice, and the leader may have accepted the first one. */
+    @Test
+    void aLeaderThatHasSteppedDownMayHaveAcceptedASkip() {
+        members.refuse(Refusal.NOT_LEADER, "");
+
+        assertFails(new ReplicaAdmin(members, Duration.ZERO).skip(8, LIMIT), OutcomeUnknownException.class, "stepped");
+    }
+
+    /** The held members are missing from a survey when they have stopped, or when the client is closed meanwhile. */
+    @Test
+    void aMemberThatHasNotReachedTheCommandDoesNotProveASkip() {
+        members.accept(11).report(List.of(status("n3", 1, 7, Optional.of(raising()))));
+
+        assertFails(admin.skip(8, Duration.ZERO), OutcomeUnknownException.class, "has passed command 8");
+    }
+
     private Verification verified(Duration wait) throws Exception {
         return admin.verify(wait).toCompletableFuture().get(LIMIT.toSeconds(), TimeUnit.SECONDS);
     }
