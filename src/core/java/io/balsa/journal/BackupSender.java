@@ -2,6 +2,7 @@ package io.balsa.journal;
 
 import io.balsa.model.EntryId;
 import io.balsa.protocol.AdminRequest.GetBackup;
+import io.balsa.protocol.FrameLimit;
 import io.balsa.protocol.LogRead;
 import io.balsa.protocol.reply.AdminReply.BackupPiece;
 import io.balsa.storage.CorruptionException;
@@ -33,6 +34,7 @@ final class BackupSender {
 
     private final Storage storage;
     private final TimerScheduler<LogRead> timers;
+    private final int pieceBytes;
     private final Map<Long, Download> downloads = new LinkedHashMap<>();
 
     /** A backup, and the piece that was sent last. The operator asks for it again if the answer is lost. */
@@ -46,9 +48,10 @@ final class BackupSender {
         }
     }
 
-    BackupSender(Storage storage, TimerScheduler<LogRead> timers) {
+    BackupSender(Storage storage, TimerScheduler<LogRead> timers, FrameLimit frame) {
         this.storage = storage;
         this.timers = timers;
+        this.pieceBytes = (int) Math.min(PIECE_BYTES, frame.bytes());
     }
 
     void begin(LogRead.BeginBackup begin) {
@@ -70,7 +73,7 @@ final class BackupSender {
         EntryId last = base.index() > begin.committed().index() ? base : begin.committed();
         StorageIdentity self = storage.identity();
         BackupHead head = new BackupHead(self.clusterId(), self.group(), self.nodeId(), begin.term(), base, last);
-        return new BackupStream(head, snapshot, storage.log(), PIECE_BYTES);
+        return new BackupStream(head, snapshot, storage.log(), pieceBytes);
     }
 
     void send(GetBackup request) {

@@ -1,6 +1,7 @@
 package io.balsa.journal;
 
 import io.balsa.model.Entries;
+import io.balsa.protocol.FrameLimit;
 import io.balsa.protocol.Local;
 import io.balsa.protocol.LogRead;
 import io.balsa.protocol.reply.AdminReply;
@@ -34,8 +35,10 @@ public final class LogReader {
      * @param storage its log and its snapshots, which other actors write at the same time
      */
     public static Behavior<LogRead> create(Storage storage) {
-        return Behaviors.withTimers(
-                timers -> reading(storage.log(), storage.snapshots(), new BackupSender(storage, timers)));
+        return Behaviors.setup(context -> Behaviors.withTimers(timers -> reading(
+                storage.log(),
+                storage.snapshots(),
+                new BackupSender(storage, timers, FrameLimit.of(context.getSystem())))));
     }
 
     private static Behavior<LogRead> reading(SegmentedLog log, SnapshotStore snapshots, BackupSender backups) {

@@ -3,6 +3,7 @@ package io.balsa.journal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.typesafe.config.ConfigFactory;
 import io.balsa.model.Entries;
 import io.balsa.model.EntryId;
 import io.balsa.model.LogEntry;
@@ -34,7 +35,10 @@ import org.junit.jupiter.api.Test;
 
 /** Downloads of backups from a server that goes on writing, taking snapshots and dropping its log. */
 final class BackupSenderTest {
-    private static final ActorTestKit KIT = ActorTestKit.create(IdleDrivenTime.config());
+    private static final int FRAME_BYTES = 200 << 10;
+    private static final ActorTestKit KIT = ActorTestKit.create(
+            ConfigFactory.parseString("pekko.remote.artery.advanced.maximum-large-frame-size = " + FRAME_BYTES)
+                    .withFallback(IdleDrivenTime.config()));
     private static final ManualTime TIME = ManualTime.get(KIT.system());
 
     private final SimDisk disk = new SimDisk();
@@ -118,6 +122,11 @@ final class BackupSenderTest {
 
         assertThat(ask(1, ++piece).bytes()).isNotEmpty();
         assertThat(ask(1, ++piece).last()).isTrue();
+    }
+
+    @Test
+    void everyPieceFitsIntoAFrame() {
+        assertThat(rest(begin(1, 100))).allSatisfy(piece -> assertThat(piece).hasSizeLessThan(FRAME_BYTES));
     }
 
     @Test
