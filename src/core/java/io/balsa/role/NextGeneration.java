@@ -1,6 +1,7 @@
 package io.balsa.role;
 
 import io.balsa.model.Configuration;
+import io.balsa.model.Decisions;
 import io.balsa.model.Payload;
 import java.time.Instant;
 import java.util.Optional;
@@ -52,6 +53,17 @@ final class NextGeneration {
                             before);
         }
         return Optional.of(new Payload.Reconfigure(now.with(now.decisions().inGeneration(next))));
+    }
+
+    /**
+     * Returns whether the server's log has its generation, and the server has applied it. Until then it would tell a
+     * subscriber the generation before, and the subscriber would take the difference for a gap.
+     */
+    static boolean isApplied(Node node) {
+        Decisions newest = node.log().configuration().decisions();
+        long applied = Math.max(node.appliedIndex(), node.log().base().index());
+        return !newest.restored()
+                && node.log().configurationAt(applied).decisions().generation() == newest.generation();
     }
 
     /** Returns the generation that follows another at this wall clock time, in ms since 1970. */

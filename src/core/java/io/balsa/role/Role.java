@@ -308,6 +308,9 @@ abstract class Role extends AbstractBehavior<RaftMessage> {
     }
 
     private Behavior<RaftMessage> onSubscribe(ClientRequest.Subscribe request) {
+        if (!NextGeneration.isApplied(node)) {
+            return reject(request, Reason.BUSY);
+        }
         node.commitQueue().applier().tell(new Applier.Subscribe(request));
         return this;
     }

@@ -12,8 +12,12 @@ import io.balsa.model.NodeId;
 import io.balsa.model.Payload;
 import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.AppendEntries;
+import io.balsa.protocol.Client;
+import io.balsa.protocol.ClientRequest;
+import io.balsa.protocol.Subscription.Deliver;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.AdminReply;
+import io.balsa.protocol.reply.ClientReply;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -57,16 +61,46 @@ final class NextGenerationTest {
         assertThat(logOfLeaderAfter(Decisions.NONE.inGeneration(7))).hasSize(2);
     }
 
+    /** A subscriber that was told the generation before would take the next one for a gap. */
+    @Test
+    void aServerTakesSubscribersOnlyWhenItHasAppliedTheGenerationOfItsLog() {
+        try (ServerHarness server = new ServerHarness(3)) {
+            TestProbe<ClientReply> client = server.kit().createTestProbe();
+            TestProbe<Deliver> subscriber = server.kit().createTestProbe();
+            ClientRequest subscribe = new ClientRequest.Subscribe(
+                    new Target("test", "main"), 1, new Client(client.ref(), client.ref()), 1, subscriber.ref());
+
+            append(server, 1, Decisions.NONE.afterRestore(), 0);
+            server.tell(subscribe);
+            assertThat(client.expectMessageClass(ClientReply.Rejected.class).reason())
+                    .isEqualTo(ClientReply.Reason.BUSY);
+            append(server, 2, Decisions.NONE.inGeneration(7), 0);
+            server.tell(subscribe);
+            assertThat(client.expectMessageClass(ClientReply.Rejected.class).reason())
+                    .isEqualTo(ClientReply.Reason.BUSY);
+
+            append(server, 3, Decisions.NONE.inGeneration(7), 2);
+            server.tell(subscribe);
+            assertThat(subscriber.receiveMessage().generation()).contains(7L);
+        }
+    }
+
+    private static void append(ServerHarness server, long index, Decisions decisions, long commitIndex) {
+        Map<NodeId, String> members = new TreeMap<>();
+        server.status().peers().forEach(peer -> members.put(NodeId.of(peer.node()), peer.address()));
+        Configuration next =
+                Configuration.of(members).atFormatLevel(FormatLevel.FOURTH).with(decisions);
+        Entries entry = Entries.of(new LogEntry(new EntryId(index, 1), 0, new Payload.Reconfigure(next)));
+        EntryId previous = index == 1 ? EntryId.NONE : new EntryId(index - 1, 1);
+        server.tell(new AppendEntries.Request(
+                ServerHarness.voiceOf(ServerHarness.N2), 1, previous, entry.toByteArray(), commitIndex, 0));
+        server.awaitDurable();
+        server.awaitApplied(commitIndex);
+    }
+
     private static List<LogEntry> logOfLeaderAfter(Decisions decisions) {
         try (ServerHarness server = new ServerHarness(3)) {
-            Map<NodeId, String> members = new TreeMap<>();
-            server.status().peers().forEach(peer -> members.put(NodeId.of(peer.node()), peer.address()));
-            Configuration forced =
-                    Configuration.of(members).atFormatLevel(FormatLevel.FOURTH).with(decisions);
-            Entries entry = Entries.of(new LogEntry(new EntryId(1, 1), 0, new Payload.Reconfigure(forced)));
-            server.tell(new AppendEntries.Request(
-                    ServerHarness.voiceOf(ServerHarness.N2), 1, EntryId.NONE, entry.toByteArray(), 0, 0));
-            server.awaitDurable();
+            append(server, 1, decisions, 0);
             server.lead();
             server.awaitDurable();
             TestProbe<AdminReply> operator = server.kit().createTestProbe();
