@@ -39,9 +39,17 @@ final class BackupRoutes {
                     if (routed.request().method().equals(HttpMethods.HEAD)) {
                         return CompletableFuture.completedFuture(response(Source.empty()));
                     }
-                    ConnectionStage.readerGone(routed.request()).thenRun(download::release);
-                    return download.next().thenApply(first -> response(pieces(download, first)));
+                    return download.next().thenApply(first -> begin(routed, download, first));
                 }));
+    }
+
+    /** Once the response has begun, the first write to a closed connection ends it, and Pekko logs no error. */
+    private static HttpResponse begin(RoutedRequest routed, BackupDownload download, byte[] first) {
+        if (ConnectionStage.readerGone(routed.request()).toCompletableFuture().isDone()) {
+            download.release();
+            throw HttpProblem.of(ProblemType.UNAVAILABLE, "the client has closed its side of the connection");
+        }
+        return response(pieces(download, first));
     }
 
     private static BackupDownload prepare(NodeAdmin nodes, ClusterView view) {
