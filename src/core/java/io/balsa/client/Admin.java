@@ -73,11 +73,12 @@ public final class Admin {
 
     /**
      * Makes a voter the leader (thesis §3.10). The stage completes when it leads. A node declines until it has run for
-     * {@code raft.election-timeout.min}.
+     * {@code raft.election-timeout.min}. A transfer to a suspended member is refused.
      */
     public CompletionStage<Void> transferLeadership(String id) {
         return toLeader(before -> unknownIfUnanswered(direct.transfer(leaderAddress(before), Optional.of(id)))
                 .thenCompose(answer -> {
+                    answer.reason().map(Admin::refused).ifPresent(Admin::raise);
                     answer.refusal().flatMap(why -> failure(why, id)).ifPresent(Admin::raise);
                     return before.leader().equals(Optional.of(id))
                             ? CompletableFuture.completedFuture(before)

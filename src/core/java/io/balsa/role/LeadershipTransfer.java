@@ -89,6 +89,9 @@ final class LeadershipTransfer {
         Optional<Refusal> refusal = leadsAlready ? Optional.empty() : refusal(request);
         if (leadsAlready || refusal.isPresent()) {
             request.replyTo().tell(answer(request, refusal));
+        } else if (pending.isEmpty()
+                && target(request).filter(node.peers()::isSuspended).isPresent()) {
+            request.replyTo().tell(suspended(request));
         } else if (pending.isEmpty()) {
             pending = Optional.of(new PendingTransfer(request, target(request), catchUp()));
             proceed();
@@ -293,6 +296,13 @@ final class LeadershipTransfer {
 
     private Duration electionTimeout() {
         return node.clock().timing().electionMax();
+    }
+
+    private Transferred suspended(AdminRequest.Transfer request) {
+        String id = request.to().orElseThrow();
+        String reason = id + " is suspended, and cannot lead until client.sh refill " + id + " has replaced its state";
+        return new Transferred(
+                request.request(), node.currentTerm(), Optional.of(Refusal.IN_VAIN), Optional.of(reason));
     }
 
     private Transferred answer(AdminRequest.Transfer request, Optional<Refusal> refusal) {

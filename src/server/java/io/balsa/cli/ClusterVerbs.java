@@ -3,6 +3,7 @@ package io.balsa.cli;
 import io.balsa.client.NodeAdmin;
 import io.balsa.measure.ProgramInfo;
 import io.balsa.protocol.reply.AdminReply.Status;
+import io.balsa.protocol.reply.AdminReply.Transferred;
 import io.balsa.protocol.reply.AdminReply.Transferred.Refusal;
 import io.balsa.show.Answer;
 import io.balsa.show.ClusterView;
@@ -188,11 +189,13 @@ final class ClusterVerbs {
         });
         Status leader = view.leading().orElseThrow(() -> noLeader(view));
         String address = view.leaderAddress().orElseThrow(() -> noLeader(view));
-        Optional<Refusal> refusal =
-                Verb.await(client.cluster().nodes().transfer(address, target)).refusal();
+        Transferred answer = Verb.await(client.cluster().nodes().transfer(address, target));
+        answer.reason().ifPresent(reason -> {
+            throw new Failure(ClientExitCode.UNSAFE, reason, "client.sh diagnose shows the state of each member");
+        });
         // The client may have repeated the request after the leader had stepped down. The next leader shows the
         // outcome.
-        refusal.filter(why -> why != Refusal.NOT_LEADER).ifPresent(why -> {
+        answer.refusal().filter(why -> why != Refusal.NOT_LEADER).ifPresent(why -> {
             throw failure(why, leader.node(), target.orElse("the next leader"));
         });
         boolean leadsAlready = target.equals(Optional.of(leader.node()));

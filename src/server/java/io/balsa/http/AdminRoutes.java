@@ -160,6 +160,9 @@ final class AdminRoutes {
         long end = System.nanoTime() + timeout.toNanos();
         return unavailableIsUnknown(gateway.ask(nodes -> nodes.transfer(address, target)))
                 .thenCompose(answer -> {
+                    answer.reason().ifPresent(reason -> {
+                        throw HttpProblem.of(ProblemType.CONFLICT, reason);
+                    });
                     // The client may have repeated the request after the leader had stepped down. The next leader shows
                     // the outcome.
                     answer.refusal()

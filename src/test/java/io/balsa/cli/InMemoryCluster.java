@@ -64,6 +64,7 @@ final class InMemoryCluster implements Cluster, NodeAdmin {
     private String leader = "n1";
     private long term = 1;
     private Optional<Refusal> refusal = Optional.empty();
+    private Optional<String> refusalReason = Optional.empty();
     private final List<String> transferRequests = new ArrayList<>();
     private final List<Freshness> asked = new ArrayList<>();
     private final List<String> changes = new ArrayList<>();
@@ -114,6 +115,11 @@ final class InMemoryCluster implements Cluster, NodeAdmin {
     /** Makes the leader refuse every further transfer. */
     void refuseTransfers(Refusal why) {
         this.refusal = Optional.of(why);
+    }
+
+    void refuseTransfers(Refusal why, String reason) {
+        refuseTransfers(why);
+        this.refusalReason = Optional.of(reason);
     }
 
     /** Makes the leader step down at the first request for a transfer, and answer only a repeated one. */
@@ -287,7 +293,7 @@ final class InMemoryCluster implements Cluster, NodeAdmin {
             leader = to.orElse("n2");
             term++;
         }
-        return answer(new Transferred(1, term, refusal));
+        return answer(new Transferred(1, term, refusal, refusalReason));
     }
 
     /** The requested changes of members. */

@@ -76,6 +76,16 @@ final class TransferVerbsTest {
         assertThat(result.err()).startsWith("error: no member has taken over from n1 in time; one may still do so\n");
     }
 
+    @Test
+    void theLeadersOwnReasonIsShown() {
+        cluster.refuseTransfers(Refusal.IN_VAIN, "n2 is suspended");
+
+        Result result = clientProcess.run("leader", "transfer", "n2");
+
+        assertThat(result.code()).isEqualTo(7);
+        assertThat(result.err()).startsWith("error: n2 is suspended\n");
+    }
+
     @ParameterizedTest
     @CsvSource({"NOT_A_VOTER, 7", "NOBODY_ELSE, 7", "IN_VAIN, 3", "UNDER_WAY, 3"})
     void aRefusalHasAReasonAndAHint(Refusal refusal, int code) {

@@ -34,6 +34,7 @@ final class GrowingMessagesTest {
             "AdminReply$MembersChanged.reason",
             "AdminReply$Status.formats",
             "AdminReply$Status.replica",
+            "AdminReply$Transferred.reason",
             "ClientRequest$OpenSession.expireAfterMillis",
             "ClientRequest$Query.waitMillis",
             "Subscription$Deliver.generation",

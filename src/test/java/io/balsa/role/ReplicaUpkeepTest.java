@@ -26,6 +26,7 @@ import io.balsa.protocol.reply.ClientReply.Reason;
 import io.balsa.protocol.reply.Digests;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -142,6 +143,16 @@ final class ReplicaUpkeepTest {
                 .isEqualTo(Reason.BUSY);
         assertThat(staleRead()).isInstanceOf(ClientReply.Queried.class);
         assertThat(alarms()).containsExactly(Alarm.POISON_COMMAND);
+    }
+
+    @Test
+    void aTransferToASuspendedMemberIsRefusedAtOnceWithTheReason() {
+        server.announceReplica(N2, new Hello.Replica(32 * MIB, Digests.NONE, true, 0, 0, -1, List.of()));
+
+        server.tell(new AdminRequest.Transfer(TARGET, 1, operator.ref(), Optional.of("n2")));
+
+        assertThat(operator.expectMessageClass(AdminReply.Transferred.class).toString())
+                .contains("IN_VAIN", "n2 is suspended", "refill n2");
     }
 
     private Begun skip(long index) {

@@ -192,11 +192,19 @@ public sealed interface AdminReply {
      * @param term the term in which this server led; the next leader has a newer one
      * @param refusal why this server still leads; without one it has stepped down, or is itself the leader that was
      *     asked for
+     * @param reason why the named server cannot lead, for people to read; missing in answers of older versions
      */
     record Transferred(
             long request,
             long term,
-            @JsonProperty(required = true) Optional<Transferred.Refusal> refusal) implements AdminReply {
+            @JsonProperty(required = true) Optional<Transferred.Refusal> refusal,
+            Optional<String> reason)
+            implements AdminReply {
+        /** A result that needs no further reason. */
+        public Transferred(long request, long term, Optional<Transferred.Refusal> refusal) {
+            this(request, term, refusal, Optional.empty());
+        }
+
         /** Why the leadership was not transferred. */
         public enum Refusal {
             /** This server does not lead. */
