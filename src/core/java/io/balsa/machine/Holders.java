@@ -5,37 +5,78 @@ import io.balsa.model.Payload;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The sessions that hold something in one of the machines that are {@link Holdings}. */
+/**
+ * The sessions that hold something in one of the machines that are {@link Holdings}.
+ *
+ * <p>A session may hold something in several machines, so counting takes a look at each. The count is therefore kept,
+ * and follows the changes that a session makes for itself. Any other change only removes holders, and so shows in the
+ * sum of the machines' sizes.
+ */
 final class Holders {
     private final NamedMachines machines;
     private final List<Holdings> holdings;
+    private boolean counted;
+    private int count;
+
+    /** The sum of the machines' sizes for which the count is right. */
+    private long countedSum;
 
     Holders(NamedMachines machines) {
         this.machines = machines;
         this.holdings = machines.all(Holdings.class);
     }
 
-    /** Returns whether so many sessions hold something. Counts them only when the sizes of the machines leave doubt. */
+    /** Returns whether so many sessions hold something. Drops a count that is out of date. */
     boolean areAtLeast(int wanted) {
-        long sum = 0;
-        int largest = 0;
-        for (int i = 0; i < holdings.size(); i++) {
-            int size = holdings.get(i).holders().size();
-            sum += size;
-            largest = Math.max(largest, size);
-        }
-        return largest >= wanted || (sum >= wanted && count() >= wanted);
+        long sum = sum();
+        counted &= sum == countedSum;
+        return sum >= wanted && count() >= wanted;
     }
 
     /** Counts each session once, in the first machine that has it. */
     int count() {
-        int count = holdings.isEmpty() ? 0 : holdings.get(0).holders().size();
-        for (int i = 1; i < holdings.size(); i++) {
-            for (Long session : holdings.get(i).holders()) {
-                count += isInFirst(i, session) ? 0 : 1;
+        if (!counted || sum() != countedSum) {
+            count = holdings.isEmpty() ? 0 : holdings.get(0).holders().size();
+            for (int i = 1; i < holdings.size(); i++) {
+                for (Long session : holdings.get(i).holders()) {
+                    count += isInFirst(i, session) ? 0 : 1;
+                }
             }
+            countedSum = sum();
+            counted = true;
         }
         return count;
+    }
+
+    /** Call this before a command of the session is applied or the session ends, and {@link #afterChange} after it. */
+    void beforeChange(long session) {
+        adjust(session, -1);
+    }
+
+    void afterChange(long session) {
+        adjust(session, 1);
+    }
+
+    /** Call this when the machines restore a snapshot. */
+    void forgetCount() {
+        counted = false;
+    }
+
+    private void adjust(long session, int sign) {
+        int places = 0;
+        for (int i = 0; counted && i < holdings.size(); i++) {
+            places += holdings.get(i).holders().contains(session) ? 1 : 0;
+        }
+        countedSum += (long) sign * places;
+        count += places > 0 ? sign : 0;
+    }
+
+    private long sum() {
+        long sum = 0;
+        for (int i = 0; i < holdings.size(); i++) {
+            sum += holdings.get(i).holders().size();
+        }
+        return sum;
     }
 
     /** Returns whether the command could add its session to the holders. */

@@ -12,7 +12,7 @@ import org.apache.pekko.annotation.InternalApi;
 @InternalApi
 public interface Holdings {
 
-    /** Returns a view of the sessions that hold something. */
+    /** Returns a view of the sessions that hold something. Only a command of its own may add a session. */
     Set<Long> holders();
 
     /** Returns whether the session could hold something new after this command. Does not change the state. */

@@ -14,6 +14,7 @@ import java.io.DataOutput;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -228,6 +229,7 @@ final class Sessions {
     /** Replaces the whole table by one that {@link #write} has written. */
     void read(DataInput in) throws IOException {
         table.clear();
+        holders.forgetCount();
         recentId = 0;
         replyBytes = 0;
         earliestEnd = 0;
@@ -353,14 +355,25 @@ final class Sessions {
     /**
      * Removes the oldest barely used session among the first sessions that hold nothing. So a client that opens
      * sessions in a loop replaces its own, and a session that was just opened has time for its commands.
+     *
+     * <p>The holders that it passes count as used now, so that the next search need not pass them again.
      */
     private void evictBarelyUsed(int among) {
-        table.entrySet().stream()
-                .filter(session -> session.getKey() != recentId && !isHolder(session.getKey()))
-                .limit(among)
-                .filter(session -> session.getValue().isBarelyUsed())
-                .findFirst()
-                .ifPresent(session -> close(session.getKey()));
+        List<Long> passed = new ArrayList<>();
+        Iterator<Map.Entry<Long, Session>> eldest = table.entrySet().iterator();
+        for (int left = among; left > 0 && eldest.hasNext(); ) {
+            Map.Entry<Long, Session> next = eldest.next();
+            if (isHolder(next.getKey())) {
+                passed.add(next.getKey());
+            } else if (next.getKey() != recentId && next.getValue().isBarelyUsed()) {
+                close(next.getKey());
+                break;
+            } else {
+                left--;
+            }
+        }
+        passed.add(recentId); // it must stay the last one
+        passed.forEach(table::get);
     }
 
     /**
@@ -419,7 +432,9 @@ final class Sessions {
             recentId = 0;
         }
         if (machine instanceof SessionMachine timed) {
+            holders.beforeChange(id);
             timed.sessionEnded(origin(id));
+            holders.afterChange(id);
         }
     }
 
@@ -441,9 +456,11 @@ final class Sessions {
     }
 
     private byte[] applied(Payload.Command command) {
+        holders.beforeChange(command.session());
         byte[] reply = machine instanceof SessionMachine timed
                 ? timed.apply(origin(command.session()), command.command())
                 : machine.apply(index, command.command());
+        holders.afterChange(command.session());
         Invariant.check(reply != null, "%s answered null to the command at index %s", machine.getClass(), index);
         return reply;
     }

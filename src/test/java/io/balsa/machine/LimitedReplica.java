@@ -55,17 +55,22 @@ final class LimitedReplica {
 
     /** Returns another replica, which has restored a snapshot of this one. */
     LimitedReplica restored() throws IOException {
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
-        sessions.freeze().write(out);
-        machines.snapshot(out);
         LimitedReplica copy = new LimitedReplica(
                 configuration.formatLevel(), configuration.decisions().quotaBytes(), maxSessions);
-        DataInputStream in = new DataInputStream(new ByteArrayInputStream(out.toByteArray()));
-        copy.sessions.read(in);
-        copy.machines.restore(in);
-        copy.sequences.putAll(sequences);
-        copy.index = index;
+        copy.install(this);
         return copy;
+    }
+
+    /** Replaces the state by a snapshot of another replica. */
+    void install(LimitedReplica source) throws IOException {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        source.sessions.freeze().write(out);
+        source.machines.snapshot(out);
+        DataInputStream in = new DataInputStream(new ByteArrayInputStream(out.toByteArray()));
+        sessions.read(in);
+        machines.restore(in);
+        sequences.putAll(source.sequences);
+        index = source.index;
     }
 
     Sessions sessions() {

@@ -13,10 +13,16 @@ import io.balsa.model.Holding;
 import io.balsa.protocol.SessionList;
 import io.balsa.protocol.reply.Alarm;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** One client cannot take the room of all sessions, and an operator sees who holds what. */
@@ -52,6 +58,18 @@ final class SessionRoomTest {
     }
 
     @Test
+    void theHoldersOfAnInstalledSnapshotAreCountedAnew() throws IOException {
+        replica.apply(hold(replica, 17).get(0), ephemeral("key"));
+        assertThat(replica.alarms()).isEmpty();
+        LimitedReplica leader = new LimitedReplica(FormatLevel.FOURTH, 0, 20);
+        hold(leader, 18);
+
+        replica.install(leader);
+
+        assertThat(replica.alarms()).containsExactly(Alarm.SESSIONS_FULL);
+    }
+
+    @Test
     void aFullTableOfAnOlderLevelIsReportedAndHasRoomAfterTheUpgrade() {
         LimitedReplica released = new LimitedReplica(FormatLevel.THIRD, 0, 20);
         hold(released, 20);
@@ -77,6 +95,59 @@ final class SessionRoomTest {
         assertThat(replica.outcome(steady, put("k", 1))).isEqualTo("DONE");
         assertThat(replica.outcome(fresh, put("k", 1))).isEqualTo("DONE");
         assertThat(replica.sessions().count()).isEqualTo(20);
+    }
+
+    @Test
+    void aFullTableLooksAtFewHoldersForEachEntry() {
+        LookedAt main = new LookedAt();
+        LimitedReplica full = new LimitedReplica(main, FormatLevel.FOURTH, 0, 2_000);
+        hold(full, 1_000).forEach(session -> full.apply(session, bytes("hold")));
+        IntStream.range(0, 1_100).forEach(i -> full.open());
+        main.looks = 0;
+
+        for (int i = 0; i < 1_000; i++) {
+            long session = full.open();
+            full.apply(session, acquire("brief"));
+            assertThat(full.alarms()).isEmpty();
+            full.apply(session, i % 2 == 0 ? lock(new LockCommand.Release("brief", 1)) : bytes("hold"));
+            full.close(i % 2 == 0 ? 0 : session);
+        }
+
+        assertThat(main.looks / 1_000).isLessThan(100);
+    }
+
+    /** A replica that has just read a snapshot counts the holders anew, and has no recent session. */
+    @Test
+    void aReplicaDecidesAsOneThatRestoresASnapshotBeforeEachEntry() throws IOException {
+        Random random = new Random(1);
+        LimitedReplica restarting = replica.restored();
+        List<Long> ids = new ArrayList<>();
+        List<String> outcomes = new ArrayList<>();
+        for (int i = 0; i < 3_000; i++) {
+            restarting = restarting.restored();
+            if (ids.isEmpty() || random.nextInt(4) == 0) {
+                ids.add(0, replica.open());
+                restarting.open();
+            } else {
+                long session = ids.get(random.nextInt(Math.min(ids.size(), 1 + random.nextInt(60))));
+                byte[] command = anyCommand("k" + random.nextInt(30), random);
+                outcomes.add(replica.outcome(session, command));
+                restarting.apply(session, command);
+            }
+            assertThat(replica.alarms()).isEqualTo(restarting.alarms());
+            assertThat(replica.sessions().hash())
+                    .isEqualTo(restarting.sessions().hash());
+        }
+        assertThat(outcomes).contains("DONE", "SESSIONS_FULL", "SESSION_EXPIRED");
+    }
+
+    private static byte[] anyCommand(String name, Random random) {
+        return switch (random.nextInt(8)) {
+            case 0 -> acquire(name);
+            case 1 -> lock(new LockCommand.Release(name, 1));
+            case 2 -> put(name, 1);
+            default -> ephemeral(name);
+        };
     }
 
     @Test
@@ -161,5 +232,62 @@ final class SessionRoomTest {
             assertThat(replica.outcome(holders.get(i), acquire("job" + i))).isEqualTo("DONE");
         }
         return holders;
+    }
+
+    /** Each command makes its session a holder. Counts how often the host asks about a session. */
+    private static final class LookedAt implements SessionMachine, Holdings {
+        private final Set<Long> holders = new HashSet<>();
+        private int looks;
+
+        @Override
+        public byte[] apply(Origin origin, byte[] command) {
+            holders.add(origin.session());
+            return command;
+        }
+
+        @Override
+        public void sessionEnded(Origin origin) {
+            holders.remove(origin.session());
+        }
+
+        @Override
+        public boolean isHolder(long session) {
+            return holders().contains(session);
+        }
+
+        @Override
+        public Set<Long> holders() {
+            looks++;
+            return holders;
+        }
+
+        @Override
+        public boolean mayHold(long session, byte[] command) {
+            return true;
+        }
+
+        @Override
+        public Stream<Holding> heldBy(long session) {
+            return Stream.empty();
+        }
+
+        @Override
+        public long nextExpiry() {
+            return NEVER;
+        }
+
+        @Override
+        public void expire(Origin origin) {}
+
+        @Override
+        public byte[] query(byte[] query) {
+            return query;
+        }
+
+        @Override
+        public void snapshot(OutputStream out) {}
+
+        @Override
+        public void restore(InputStream in) {}
     }
 }
