@@ -2,11 +2,14 @@ package io.balsa.http;
 
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.stream.javadsl.Flow;
 
 /**
  * Limits the bytes of the large bodies of all requests that are under way. Without it, each connection could have a
- * body in memory, which is more than a small heap holds. A body counts by its {@code Content-Length}.
+ * body in memory, which is more than a small heap holds. A body counts by its {@code Content-Length}, or as its
+ * chunks arrive.
  */
 final class BodyLimit {
     /** Bodies up to this size are never refused, so that large writes cannot keep deletes and locks out. */
@@ -32,22 +35,62 @@ final class BodyLimit {
     }
 
     private CompletionStage<HttpResponse> answer(Route route, RoutedRequest routed) {
+        Body body = new Body();
         long length = routed.request().entity().getContentLengthOption().orElse(0);
-        if (length <= SMALL || length > routed.limits().bodyBytes()) {
-            return route.handler().answer(routed);
+        if (length <= routed.limits().bodyBytes() && !body.grow(length)) {
+            routed.discardBody();
+            throw noRoom();
         }
-        long before = underWay.getAndAdd(length);
         try {
-            if (before > 0 && before + length > most) {
-                routed.discardBody();
-                throw HttpProblem.of(
-                        ProblemType.UNAVAILABLE,
-                        "the bodies of the requests under way have twice the size of raft.client.max-pending");
-            }
-            return route.handler().answer(routed).whenComplete((response, failure) -> underWay.addAndGet(-length));
+            return route.handler()
+                    .answer(routed.request().entity().isChunked() ? counting(routed, body) : routed)
+                    .whenComplete((response, failure) -> body.release());
         } catch (RuntimeException refused) {
-            underWay.addAndGet(-length);
+            body.release();
             throw refused;
+        }
+    }
+
+    private static RoutedRequest counting(RoutedRequest routed, Body body) {
+        HttpRequest request = routed.request().transformEntityDataBytes(Flow.fromFunction(chunk -> {
+            if (!body.grow(chunk.size())) {
+                throw noRoom();
+            }
+            return chunk;
+        }));
+        return new RoutedRequest(request, routed.words(), routed.system(), routed.limits());
+    }
+
+    private static HttpProblem noRoom() {
+        return HttpProblem.of(
+                ProblemType.UNAVAILABLE,
+                "the bodies of the requests under way have twice the size of raft.client.max-pending");
+    }
+
+    /** The body of one request. */
+    private final class Body {
+        private long length;
+        private long counted;
+        private boolean released;
+
+        /** Returns false, and counts nothing more, when there is no room. A body that is alone always has room. */
+        synchronized boolean grow(long bytes) {
+            length += bytes;
+            if (length <= SMALL || released) {
+                return true;
+            }
+            long others = underWay.getAndAdd(length - counted) - counted;
+            counted = length;
+            if (others > 0 && others + length > most) {
+                release();
+            }
+            return !released;
+        }
+
+        synchronized void release() {
+            underWay.addAndGet(-counted);
+            counted = 0;
+            released = true;
         }
     }
 }

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.it.fixture.HttpNodes;
 import io.balsa.it.fixture.HttpNodes.Answer;
+import io.balsa.it.fixture.RawHttp;
 import io.balsa.it.fixture.Waiting;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.net.http.HttpRequest.BodyPublishers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Map;
@@ -66,6 +68,43 @@ final class HttpLimitsIT {
 
             Waiting.await("room", () -> nodes.put(1, "/api/v1/kv/k", large).status() == 201);
         }
+    }
+
+    @Test
+    void bodiesInChunksCountAsTheyArrive() throws Exception {
+        Map<String, Object> settings = Map.of("raft.client.max-pending", "64 KiB", "raft.http.body-timeout", "10 m");
+        try (HttpNodes nodes = new HttpNodes(folder, 1, settings)) {
+            nodes.start(1);
+            nodes.awaitReady(1);
+
+            try (Socket one = beginInChunks(nodes.port(1));
+                    Socket other = beginInChunks(nodes.port(1))) {
+                Waiting.await("a refusal", () -> hasAnswer(one) || hasAnswer(other));
+                assertThat((hasAnswer(one) ? one : other).getInputStream().readNBytes(12))
+                        .asString(StandardCharsets.US_ASCII)
+                        .isEqualTo("HTTP/1.1 503");
+                assertThat(putInChunks(nodes, 100)).isEqualTo(201);
+            }
+
+            Waiting.await("room", () -> putInChunks(nodes, 40_000) < 300);
+        }
+    }
+
+    private static Socket beginInChunks(int port) throws Exception {
+        String head = "PUT /api/v1/kv/slow HTTP/1.1\r\nHost: 127.0.0.1:" + port;
+        return RawHttp.send(port, head, "Transfer-Encoding: chunked", "", "20000", "x".repeat(0x20000), "");
+    }
+
+    private static boolean hasAnswer(Socket socket) throws Exception {
+        return socket.getInputStream().available() > 0;
+    }
+
+    private static int putInChunks(HttpNodes nodes, int bytes) throws Exception {
+        return nodes.send(
+                        1,
+                        "PUT /api/v1/kv/k",
+                        BodyPublishers.fromPublisher(BodyPublishers.ofByteArray(new byte[bytes])))
+                .status();
     }
 
     /** Announces ten bytes and sends one. */
