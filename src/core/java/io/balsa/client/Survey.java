@@ -72,7 +72,8 @@ public final class Survey {
         return status.role().equals("Leader");
     }
 
-    private static boolean isHeard(Peer peer) {
+    /** Returns whether the member that has answered hears this one. */
+    public static boolean isHeard(Peer peer) {
         return !List.of(Peer.QUIET, Peer.SET_BACK).contains(peer.state());
     }
 

@@ -1,6 +1,7 @@
 package io.balsa.show.diagnosis;
 
 import io.balsa.client.RefusedException;
+import io.balsa.client.Survey;
 import io.balsa.protocol.reply.AdminReply.Condition;
 import io.balsa.protocol.reply.AdminReply.Peer;
 import io.balsa.protocol.reply.AdminReply.Status;
@@ -10,22 +11,28 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /**
  * Asks every given member, and then those that the answers name. Until one has answered, it waits as long as a request
- * may take; after that, each of the others gets the same limited time.
+ * may take; after that, each of the others gets the same limited time. A member that another one hears is alive, and
+ * gets five times as long: on an overloaded machine a first connection takes seconds.
  */
 public final class DiagnosisCollector {
+    private static final int MORE_IF_HEARD = 4;
+
     private final Questions questions;
     private final Duration timeout;
     private final LongSupplier clock;
+    private final Set<String> heard = ConcurrentHashMap.newKeySet();
     private final CompletableFuture<Void> answered = new CompletableFuture<>();
 
     /** The requests to a single server. A stage fails within a bounded time when there is no answer. */
@@ -95,23 +102,30 @@ public final class DiagnosisCollector {
                 .thenApply(report -> Optional.of(new ProbeResult.Timed(report, asked, clock.getAsLong())))
                 .exceptionally(silent -> Optional.empty())
                 .toCompletableFuture();
-        return limited(reply, Reply.NONE)
+        return limited(address, reply, Reply.NONE)
                 .thenCombine(
-                        limited(condition, Optional.empty()),
+                        limited(address, condition, Optional.empty()),
                         (said, timed) -> new ProbeResult(address, said.status(), said.refusal(), timed));
     }
 
     private Reply noted(Reply reply) {
+        reply.status().stream()
+                .flatMap(status -> status.peers().stream())
+                .filter(Survey::isHeard)
+                .forEach(peer -> heard.add(peer.address()));
         if (!reply.equals(Reply.NONE)) {
             answered.complete(null);
         }
         return reply;
     }
 
-    private <T> CompletableFuture<T> limited(CompletableFuture<T> answer, T otherwise) {
-        return answer.applyToEither(
-                answered.thenCompose(done -> TimerThread.completeAfter(answer.copy(), otherwise, timeout)),
-                either -> either);
+    private <T> CompletableFuture<T> limited(String address, CompletableFuture<T> answer, T otherwise) {
+        CompletableFuture<T> late = answered.thenCompose(
+                        first -> TimerThread.completeAfter(answer.copy(), otherwise, timeout))
+                .thenCompose(soFar -> heard.contains(address)
+                        ? TimerThread.completeAfter(answer.copy(), otherwise, timeout.multipliedBy(MORE_IF_HEARD))
+                        : CompletableFuture.completedFuture(soFar));
+        return answer.applyToEither(late, either -> either);
     }
 
     private static Optional<String> refusal(Throwable failure) {

@@ -12,6 +12,7 @@ import io.balsa.protocol.reply.AdminReply.Refused;
 import io.balsa.protocol.reply.AdminReply.Status;
 import io.balsa.show.Answer;
 import io.balsa.show.diagnosis.Finding.Kind;
+import io.balsa.threads.TimerThread;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -201,6 +202,9 @@ final class DiagnosisTest {
     /** A new client takes time for its first connection, and reports no node for that. */
     @Test
     void theFirstAnswerMayTakeLongerThanTheOthers() {
+        List<Peer> peers = List.of(peer("n1", "connected", 20), peer("n2", "connected", 20), peer("n3", "quiet", -1));
+        statuses.put("a1", status("n1", "Leader", 5000, peers));
+        statuses.put("a2", status("n2", "Follower", 5000, peers));
         CompletableFuture<Void> atLast =
                 CompletableFuture.runAsync(() -> {}, CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS));
         DiagnosisCollector.Questions questions = new DiagnosisCollector.Questions(
@@ -217,6 +221,21 @@ final class DiagnosisTest {
 
         assertThat(diagnosis.findings()).singleElement().satisfies(finding -> assertThat(finding.kind())
                 .isEqualTo(Kind.NODE_DOWN));
+    }
+
+    /** Balsa's one timer keeps the order of the answer and the limits also on a busy machine. */
+    @Test
+    void aSlowNodeThatTheOthersHearIsNotDown() {
+        CompletableFuture<Void> atLast = TimerThread.pause(Duration.ofMillis(300));
+        DiagnosisCollector.Questions questions = new DiagnosisCollector.Questions(
+                address -> address.equals("a3")
+                        ? atLast.thenCompose(now -> answer(address, statuses))
+                        : answer(address, statuses),
+                address -> answer(address, conditions));
+
+        assertThat(new DiagnosisCollector(questions, Duration.ofMillis(100), () -> NOW).examine(asked, LIMITS))
+                .succeedsWithin(Duration.ofMinutes(1))
+                .satisfies(diagnosis -> assertThat(diagnosis.findings()).isEmpty());
     }
 
     private List<Kind> found() {
