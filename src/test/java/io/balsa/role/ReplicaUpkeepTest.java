@@ -147,7 +147,7 @@ final class ReplicaUpkeepTest {
 
     @Test
     void aTransferToASuspendedMemberIsRefusedAtOnceWithTheReason() {
-        server.announceReplica(N2, new Hello.Replica(32 * MIB, Digests.NONE, true, 0, 0, -1, List.of()));
+        server.announceReplica(N2, new Hello.Replica(32 * MIB, Digests.NONE, true, 0, 0, -1, List.of(), List.of()));
 
         server.tell(new AdminRequest.Transfer(TARGET, 1, operator.ref(), Optional.of("n2")));
 
