@@ -33,19 +33,23 @@ final class Holders {
         return sum >= wanted && count() >= wanted;
     }
 
-    /** Counts each session once, in the first machine that has it. */
     int count() {
         if (!counted || sum() != countedSum) {
-            count = holdings.isEmpty() ? 0 : holdings.get(0).holders().size();
-            for (int i = 1; i < holdings.size(); i++) {
-                for (Long session : holdings.get(i).holders()) {
-                    count += isInFirst(i, session) ? 0 : 1;
-                }
-            }
-            countedSum = sum();
-            counted = true;
+            recount();
         }
         return count;
+    }
+
+    /** Counts each session once, in the first machine that has it. */
+    private void recount() {
+        count = holdings.isEmpty() ? 0 : holdings.get(0).holders().size();
+        for (int i = 1; i < holdings.size(); i++) {
+            for (Long session : holdings.get(i).holders()) {
+                count += isInFirst(i, session) ? 0 : 1;
+            }
+        }
+        countedSum = sum();
+        counted = true;
     }
 
     /** Call this before a command of the session is applied or the session ends, and {@link #afterChange} after it. */
