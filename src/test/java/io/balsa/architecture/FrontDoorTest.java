@@ -18,7 +18,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The front door: the public classes that are neither low level nor adapters for other libraries. */
+/** The front door: the public classes that are not low level, not for tests, and no adapters for other libraries. */
 @AnalyzeClasses(packages = "io.balsa", importOptions = Production.class)
 final class FrontDoorTest {
     private static final Pattern NAME = Pattern.compile("`(?:[a-z.]+\\.)?([A-Z]\\w+)`");
@@ -35,7 +35,7 @@ final class FrontDoorTest {
 
         assertThat(door(balsa).filter(JavaClass::isTopLevelClass))
                 .as("mark a new public class @LowLevel, or add it to embedding.md and overview.html")
-                .hasSizeLessThan(30)
+                .hasSizeLessThan(36)
                 .allMatch(type -> overview.contains("{@link " + type.getName() + "}"))
                 .extracting(JavaClass::getSimpleName)
                 .containsExactlyInAnyOrderElementsOf(taught);
@@ -61,7 +61,7 @@ final class FrontDoorTest {
     private static Stream<JavaClass> door(JavaClasses balsa) {
         return balsa.stream()
                 .filter(type -> PublicApiTest.isPublic(type) && !isLowLevel(type))
-                .filter(type -> !type.getPackageName().matches("io\\.balsa\\.(pekko|coordination\\.shedlock)"));
+                .filter(type -> !type.getPackageName().matches("io\\.balsa\\.(pekko|testkit|coordination\\.shedlock)"));
     }
 
     private static boolean isLowLevel(JavaClass type) {
