@@ -13,7 +13,7 @@ final class VersionChanges {
     private final Map<String, Versioned> machines;
     private final PlayableVersions playable;
     private final Logger log;
-    private final Map<StateMachine, Integer> played = new IdentityHashMap<>();
+    private final IdentityHashMap<StateMachine, Integer> played = new IdentityHashMap<>();
 
     VersionChanges(StateMachine all, Logger log) {
         this.all = all;

@@ -30,10 +30,10 @@ public interface Codecs {
     /**
      * Returns the default codecs, which write JSON with sorted fields, maps and sets.
      *
-     * <p>They know records, sealed interfaces of records, enums, texts, numbers, arrays, {@code UUID}, {@code Optional},
-     * the types of {@code java.time}, and {@code List}, {@code Set} and {@code Map} of all these. The collections that
-     * they read are unmodifiable. Of Jackson's annotations, requests and states may have {@code JsonProperty},
-     * {@code JsonAlias}, {@code JsonCreator} and {@code JsonValue}.
+     * <p>They know records, sealed interfaces of records, enums, texts, numbers, arrays, {@code UUID}, {@code
+     * Optional}, the types of {@code java.time}, and {@code List}, {@code Set} and {@code Map} of all these. The
+     * collections that they read are unmodifiable. Of Jackson's annotations, requests and states may have {@code
+     * JsonProperty}, {@code JsonAlias}, {@code JsonCreator} and {@code JsonValue}.
      */
     static Codecs jackson() {
         return JacksonCodecs.DEFAULT;

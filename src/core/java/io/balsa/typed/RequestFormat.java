@@ -7,7 +7,9 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.lang.reflect.Type;
 import java.util.Arrays;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The bytes of one kind of command or query, and of its reply; see the package's description.
@@ -121,11 +123,13 @@ record RequestFormat<Q, R>(String name, Codec<Q> requests, Optional<Codec<R>> re
         try {
             return codec.read(new ByteArrayInputStream(bytes, from, bytes.length - from));
         } catch (IOException | RuntimeException e) {
-            Throwable cause = e;
-            for (int depth = 0; depth < DEEPEST_CAUSE && cause != null; depth++, cause = cause.getCause()) {
-                if (cause instanceof Error error) {
-                    throw error;
-                }
+            Optional<Error> error = Stream.<Throwable>iterate(e, Objects::nonNull, Throwable::getCause)
+                    .limit(DEEPEST_CAUSE)
+                    .filter(Error.class::isInstance)
+                    .map(Error.class::cast)
+                    .findFirst();
+            if (error.isPresent()) {
+                throw error.get();
             }
             throw e instanceof IOException unreadable ? unreadable : new IOException(e);
         }

@@ -17,8 +17,8 @@ import java.util.function.Function;
  * The client of a {@link TypedMachine}. It needs only the records of the commands and queries, not the machine.
  *
  * <p>Its requests end as those of a {@link BalsaClient} do. A request that the played version of the machine cannot
- * read fails with a {@link RefusedException} that says why. A method throws an {@link IllegalArgumentException} when the
- * request cannot be encoded.
+ * read fails with a {@link RefusedException} that says why. A method throws an {@link IllegalArgumentException} when
+ * the request cannot be encoded.
  */
 public final class TypedClient {
     private final BalsaClient client;

@@ -28,10 +28,10 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -64,7 +64,7 @@ final class JacksonCodecsTest {
     record Everything(
             Map<Id, List<Shape>> byId,
             Map<Long, Set<Colour>> byNumber,
-            SortedMap<String, Optional<Shape>> byName,
+            NavigableMap<String, Optional<Shape>> byName,
             Box<Shape> box,
             Times times,
             UUID uuid,
@@ -97,7 +97,7 @@ final class JacksonCodecsTest {
                     Duration.ofMillis(1500)),
             new UUID(1, 2),
             new BigDecimal("1.50"),
-            2e23,
+            Double.parseDouble("2e23"),
             null);
 
     /** Logs and snapshots have these bytes, and replicas compare them. */

@@ -281,11 +281,14 @@ final class TypedMachineTest {
                 .withMessageContaining("$Add has no handler");
     }
 
+    interface Elsewhere {
+        record Clear() implements Command<Void> {}
+    }
+
     @Test
     void twoRecordsOfOneNameAreFoundAtTheStart() {
-        record Clear() implements Command<Void> {}
         Notebook notebook = new Notebook(
-                handlers -> clearing(handlers).onCommand(Clear.class, (notes, clear) -> Effect.reply(null)));
+                handlers -> clearing(handlers).onCommand(Elsewhere.Clear.class, (notes, clear) -> Effect.reply(null)));
 
         assertThatIllegalArgumentException().isThrownBy(notebook::newestVersion).withMessageContaining("rename one");
     }
