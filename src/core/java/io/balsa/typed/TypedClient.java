@@ -17,8 +17,8 @@ import java.util.function.Function;
  * The client of a {@link TypedMachine}. It needs only the records of the commands and queries, not the machine.
  *
  * <p>Its requests end as those of a {@link BalsaClient} do. A request that the played version of the machine cannot
- * read fails with a {@link RefusedException} that says why. A method throws an {@link IllegalArgumentException} when the
- * request cannot be encoded.
+ * read fails with a {@link RefusedException} that says why. A method throws an {@link IllegalArgumentException} when
+ * the request cannot be encoded.
  */
 public final class TypedClient {
     private final BalsaClient client;
@@ -90,7 +90,7 @@ public final class TypedClient {
             format.decode(request);
         } catch (IOException e) {
             return "not applied: this " + format.name() + " cannot be read back (" + e.getMessage()
-                    + "); no part of a request may be null, so use Optional";
+                    + "); no part of a request may be null: use Optional for a field";
         }
         return "not applied: the cluster plays version " + version + " of the state machine, which cannot read this "
                 + format.name()

@@ -43,7 +43,7 @@ public final class ReservedPort implements AutoCloseable {
     }
 
     /** Reserves a free port from {@code first} to before {@code end}. */
-    static ReservedPort take(int first, int end) {
+    public static ReservedPort take(int first, int end) {
         IOException last = null;
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
             try {
