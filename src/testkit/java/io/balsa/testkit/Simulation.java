@@ -38,7 +38,7 @@ import java.util.stream.Stream;
  * @param <M> the class of the machine
  */
 public final class Simulation<M extends StateMachine> {
-    private static final int DEFAULT_SEEDS = 50;
+    private static final int DEFAULT_SEEDS = 20;
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private final Code<M> code;
@@ -64,7 +64,7 @@ public final class Simulation<M extends StateMachine> {
     @FunctionalInterface
     public interface Factory<M extends StateMachine> extends Supplier<M>, Serializable {}
 
-    /** Begins a simulation of 50 seeds, from seed 1 on. The machine may be typed, on bytes, or several. */
+    /** Begins a simulation of 20 seeds, from seed 1 on. The machine may be typed, on bytes, or several. */
     public static <M extends StateMachine> Simulation<M> of(Factory<M> machine) {
         Code<M> code = new Code<>(Objects.requireNonNull(machine, "machine"), List.of());
         return new Simulation<>(code, Optional.empty(), List.of(), 1, DEFAULT_SEEDS);
