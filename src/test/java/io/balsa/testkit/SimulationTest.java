@@ -17,6 +17,7 @@ import io.balsa.typed.Handlers;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.Charset;
@@ -29,6 +30,7 @@ import java.util.Map;
 import java.util.TimeZone;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.assertj.core.api.AbstractThrowableAssert;
 import org.junit.jupiter.api.Tag;
@@ -84,6 +86,7 @@ final class SimulationTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(Simulation.of(() -> counterOfThisTest()).commands(random -> "")::run)
                 .withMessageContaining("captures a " + getClass().getName());
+        fails(counter.commands(random -> "" + random.nextInt(0))).hasMessageContaining("A generator has thrown");
         fails(counter.commands(random -> 42)).hasMessageContaining("has returned 42: return a byte[] or a String");
         fails(Simulation.of(Bank::new).upgradeFrom(BankV2::new).commands(random -> ""))
                 .hasMessageContaining("the old code plays version 2");
@@ -129,6 +132,71 @@ final class SimulationTest {
         fails(table(DefaultCharset::new)).hasMessageContainingAll("second JVM", "calls Charset.defaultCharset");
         fails(table(Years::new)).hasMessageContainingAll("depends on the clock", "calls Calendar.getInstance");
         fails(table(Seconds::new)).hasMessageContaining("calls System.currentTimeMillis");
+    }
+
+    static final class Uptime extends Table {
+        private final long started = System.nanoTime();
+
+        @Override
+        String stored(String key, String value) {
+            return System.nanoTime() - started > TimeUnit.HOURS.toNanos(1) ? "late" : value;
+        }
+    }
+
+    static final class Deadline extends Table {
+        @Override
+        String stored(String key, String value) {
+            return System.currentTimeMillis() > 1_000_000_000 ? "expired" : value;
+        }
+    }
+
+    @Test
+    void soHasOneThatMeasuresADurationOrComparesWithThePast() {
+        fails(table(Uptime::new)).hasMessageContainingAll("depends on the clock", "calls System.nanoTime");
+        fails(table(Deadline::new)).hasMessageContainingAll("depends on the clock", "calls System.currentTimeMillis");
+    }
+
+    /** Depends on the locale, but only a Turkish one shows it, and only in one command. */
+    static final class RarelyCapitals extends Table {
+        @Override
+        String stored(String key, String value) {
+            return value.equals("vip") ? value.toUpperCase(Locale.getDefault()) : value;
+        }
+    }
+
+    @Test
+    void everySeedIsReplayedUnderAllConditions() {
+        AtomicLong ofFirstSeed = new AtomicLong();
+        Simulation<Table> rare = Simulation.of(RarelyCapitals::new);
+        rare.commands(random -> "a=" + ofFirstSeed.incrementAndGet()).seed(1).run();
+        AtomicLong all = new AtomicLong();
+        Simulation<Table> three = rare.seeds(3).commands(random -> {
+            long ofSecondSeed = all.incrementAndGet() - ofFirstSeed.get();
+            return ofSecondSeed > 10 && ofSecondSeed < 30 ? "a=vip" : "a=" + all.get();
+        });
+
+        assertThatThrownBy(three::run).hasMessageContainingAll("Seed 2 fails", "depends on the default locale");
+    }
+
+    static final class Large extends Table {
+        private static final byte[] PADDING = new byte[1 << 20];
+
+        @Override
+        public void snapshot(OutputStream out) throws IOException {
+            out.write(PADDING);
+            super.snapshot(out);
+        }
+
+        @Override
+        public void restore(InputStream in) throws IOException {
+            in.skipNBytes(PADDING.length);
+            super.restore(in);
+        }
+    }
+
+    @Test
+    void aStateOfAMegabyteFitsIntoTheHeap() {
+        assertThat(table(Large::new).seed(1).run().commands()).isPositive();
     }
 
     /** Writes its entries in an order that depends on whether it was restored. */
@@ -227,7 +295,9 @@ final class SimulationTest {
         @Override
         protected Handlers<Orders> handlers() {
             return super.handlers()
-                    .after(new Shop(), orders -> new Orders(1 / (1 - Math.min(orders.count(), 1)), Map.of()));
+                    .after(
+                            new Shop(),
+                            orders -> new Orders(orders.count() / (1 - Math.min(orders.count(), 1)), Map.of()));
         }
     }
 

@@ -63,7 +63,11 @@ public final class MachineSimulation {
         }
 
         Object next(RandomGenerator random) {
-            return function.apply(random);
+            try {
+                return function.apply(random);
+            } catch (RuntimeException failure) {
+                throw new AssertionError("A generator has thrown " + StackText.of(failure), failure);
+            }
         }
     }
 

@@ -29,7 +29,6 @@ import org.apache.pekko.actor.typed.javadsl.AskPattern;
  */
 final class RunningNode {
     private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(5);
-    private static final Duration END_TIMEOUT = Duration.ofSeconds(30);
 
     private final StateMachine machine;
     private final Raft raft;
@@ -132,8 +131,8 @@ final class RunningNode {
     }
 
     /** Waits for the end of the actors, also on an interrupted thread, and returns whether they have ended. */
-    boolean awaitEnd() {
-        boolean ended = Waits.uninterruptibly(ActorSystemStarter.whenEnded(system), END_TIMEOUT);
+    boolean awaitEnd(Duration limit) {
+        boolean ended = Waits.uninterruptibly(ActorSystemStarter.whenEnded(system), limit);
         if (ended) {
             raft.close();
         }

@@ -107,7 +107,7 @@ public final class TestCluster implements AutoCloseable {
             return new Builder(machines, nodes, all, timeout, allowsFailures);
         }
 
-        /** Sets the time limit of each wait. The default is one minute, and the start never has less. */
+        /** Sets the time limit of each wait. The default is one minute; the start has no less, the end 30 s. */
         public Builder timeout(Duration limit) {
             if (limit.isNegative() || limit.isZero()) {
                 throw new IllegalArgumentException("a timeout of " + limit + " ends every wait: use a positive one");
@@ -342,8 +342,11 @@ public final class TestCluster implements AutoCloseable {
     private void release() {
         clients.forEach(Connection::close);
         nodes.forEach(node -> node.process().ifPresent(RunningNode::terminate));
+        long begin = System.nanoTime();
         List<TestNode> hanging = nodes.stream()
-                .filter(node -> !node.process().map(RunningNode::awaitEnd).orElse(true))
+                .filter(node -> !node.process()
+                        .map(running -> running.awaitEnd(TestNode.END_TIMEOUT.minusNanos(System.nanoTime() - begin)))
+                        .orElse(true))
                 .toList();
         nodes.forEach(TestNode::releasePort);
         files.delete();

@@ -3,17 +3,24 @@ package io.balsa.testkit;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigValueFactory;
 import io.balsa.Raft;
+import io.balsa.machine.Applier;
 import io.balsa.machine.StateMachine;
+import io.balsa.sim.replay.StackText;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.Address;
 
 /** One node of a {@link TestCluster}. It keeps its id, its port and its data folder when it restarts. */
 public final class TestNode {
+    static final Duration END_TIMEOUT = Duration.ofSeconds(30);
+
     private final TestCluster cluster;
     private final String id;
     private final ReservedPort port;
@@ -195,13 +202,20 @@ public final class TestNode {
     }
 
     private void awaitEnd() {
-        if (!process.awaitEnd()) {
+        if (!process.awaitEnd(END_TIMEOUT)) {
             throw doesNotEnd();
         }
     }
 
+    /** Shows the threads that are in a state machine, because a build server keeps no thread dump. */
     AssertionError doesNotEnd() {
-        return new AssertionError(id + " does not end: look in a thread dump for a call of its machine that hangs");
+        String stacks = Thread.getAllStackTraces().values().stream()
+                .filter(stack ->
+                        Stream.of(stack).anyMatch(frame -> frame.getClassName().equals(Applier.class.getName())))
+                .map(StackText::of)
+                .distinct()
+                .collect(Collectors.joining("\n"));
+        return new AssertionError(id + " does not end; a call of its machine may hang" + stacks);
     }
 
     void releasePort() {

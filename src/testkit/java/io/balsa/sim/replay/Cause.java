@@ -54,7 +54,7 @@ enum Cause {
             "snapshot() leaves something out, or restore() does not read it back. Write every field that a reply or"
                     + " a later state depends on. A typed machine must keep all of them in its state, and must not"
                     + " rely on the order of a map or set.",
-            ""),
+            Calls.RANDOM),
     RESTORE_KEEPS_OLD_STATE(
             "restore() keeps something of the state before",
             "never restored",
@@ -72,7 +72,7 @@ enum Cause {
             "the machine depends on the clock",
             "today",
             "at another time",
-            "Let the client put the time into the command, or use the log time that a SessionMachine gets.",
+            "Let the client put the time into the command, or use the log time in the Origin of a command.",
             Calls.CLOCK),
     LOCALE(
             "the machine depends on the default locale",
@@ -97,8 +97,18 @@ enum Cause {
             "in this JVM",
             "in the second JVM",
             "The machine depends on the hash code of an enum or another object, as the order of a HashSet does; on the"
-                    + " default charset; or on a static field. Use an EnumSet or a TreeMap, and name the charset.",
-            String.join("|", Calls.HASHED, Calls.IDENTITY, Calls.CHARSET, Calls.STATIC, Calls.SALTED, Calls.LOCALE)),
+                    + " default charset; or on a static field, perhaps one that is set from a clock or at random. Use"
+                    + " an EnumSet or a TreeMap, name the charset, and keep only constants in static fields.",
+            String.join(
+                    "|",
+                    Calls.CLOCK,
+                    Calls.RANDOM,
+                    Calls.HASHED,
+                    Calls.IDENTITY,
+                    Calls.CHARSET,
+                    Calls.STATIC,
+                    Calls.SALTED,
+                    Calls.LOCALE)),
     ONLY_IN_CLUSTER(
             "the cluster fails, although no replay of its steps does",
             "",

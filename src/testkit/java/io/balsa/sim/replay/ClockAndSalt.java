@@ -1,5 +1,6 @@
 package io.balsa.sim.replay;
 
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
@@ -14,19 +15,30 @@ public final class ClockAndSalt {
     /** Replaces the field of {@code java.util.ImmutableCollections}. */
     public static boolean REVERSE;
 
-    private static volatile long aheadMillis;
+    private static final AtomicLong AHEAD_MILLIS = new AtomicLong();
+    private static volatile long jumpMillis;
 
     private ClockAndSalt() {}
 
-    public static void set(long ahead, long salt, boolean ascending) {
-        aheadMillis = ahead;
+    /**
+     * @param ahead in ms; with a negative one the clock begins at 1970
+     * @param jump how far the clock jumps ahead after each reading, in ms
+     */
+    public static void set(long ahead, long jump, long salt, boolean ascending) {
+        AHEAD_MILLIS.set(ahead < 0 ? -System.currentTimeMillis() : ahead);
+        jumpMillis = jump;
         SALT32L = salt;
         REVERSE = ascending;
     }
 
     /** Replaces the method of {@link System}. */
     public static long currentTimeMillis() {
-        return System.currentTimeMillis() + aheadMillis;
+        return System.currentTimeMillis() + AHEAD_MILLIS.getAndAdd(jumpMillis);
+    }
+
+    /** Replaces the method of {@link System}. */
+    public static long nanoTime() {
+        return System.nanoTime() + AHEAD_MILLIS.getAndAdd(jumpMillis) * 1_000_000;
     }
 
     /** Replaces the method of {@code jdk.internal.misc.VM}, from which {@code java.time} has its clock. */

@@ -12,13 +12,17 @@ import java.util.stream.IntStream;
 /**
  * What may differ between the JVMs of a cluster, and can be set in the second JVM.
  *
- * @param aheadMillis how far the clock is ahead
+ * @param aheadMillis how far the clock is ahead; negative for one that begins at 1970
+ * @param jumpMillis how far it jumps ahead after each reading, which shows in a machine that measures a duration
  * @param salt 32 bits that say where in its table the iteration of a {@code Set.of} or {@code Map.of} begins
  * @param ascending whether the iteration goes up from there
  */
-record Conditions(Locale locale, String zone, long aheadMillis, long salt, boolean ascending) implements Serializable {
+record Conditions(Locale locale, String zone, long aheadMillis, long jumpMillis, long salt, boolean ascending)
+        implements Serializable {
     /** Changes the year, the month, the day, the day of the week, and each part of the time. */
     private static final Duration AHEAD = Duration.parse("P400DT7H31M13.123S");
+
+    private static final Duration JUMP = Duration.parse("P1DT1H1M1.001S");
 
     private static final int PROBE_BITS = 16;
 
@@ -32,22 +36,28 @@ record Conditions(Locale locale, String zone, long aheadMillis, long salt, boole
         boolean ascending = Math.floorMod(order.next() - first, slots) == 2;
         long start = Math.floorMod(ascending ? first - 1 : first + 1, slots);
         return new Conditions(
-                Locale.getDefault(), TimeZone.getDefault().getID(), 0, start << (Integer.SIZE - PROBE_BITS), ascending);
+                Locale.getDefault(),
+                TimeZone.getDefault().getID(),
+                0,
+                0,
+                start << (Integer.SIZE - PROBE_BITS),
+                ascending);
     }
 
     /**
-     * Returns other conditions. Even rounds have a dotless i, a decimal comma, and each set in the opposite order. Odd
-     * rounds have other digits, and any order.
+     * Returns other conditions. Even rounds have a dotless i, a decimal comma, each set in the opposite order, and a
+     * clock that is ahead and jumps. Odd rounds have other digits, any order, and a clock in the past.
      */
     Conditions other(int round) {
         long ahead = AHEAD.toMillis() * (1 + round % 20);
         if (round % 2 == 0) {
-            return new Conditions(Locale.forLanguageTag("tr-TR"), "Pacific/Chatham", ahead, salt, !ascending);
+            return new Conditions(
+                    Locale.forLanguageTag("tr-TR"), "Pacific/Chatham", ahead, JUMP.toMillis(), salt, !ascending);
         }
         SplittableRandom random = new SplittableRandom(round);
         Locale arabic = Locale.forLanguageTag("ar-EG-u-nu-arab");
         return new Conditions(
-                arabic, "America/St_Johns", ahead, random.nextLong(1L << Integer.SIZE), random.nextBoolean());
+                arabic, "America/St_Johns", -1, 0, random.nextLong(1L << Integer.SIZE), random.nextBoolean());
     }
 
     /** Returns these conditions, with the one that a cause names taken from others. */
@@ -56,6 +66,7 @@ record Conditions(Locale locale, String zone, long aheadMillis, long salt, boole
                 cause == Cause.LOCALE ? other.locale : locale,
                 cause == Cause.TIME_ZONE ? other.zone : zone,
                 cause == Cause.CLOCK ? other.aheadMillis : aheadMillis,
+                cause == Cause.CLOCK ? other.jumpMillis : jumpMillis,
                 cause == Cause.SALT ? other.salt : salt,
                 cause == Cause.SALT ? other.ascending : ascending);
     }
@@ -64,6 +75,6 @@ record Conditions(Locale locale, String zone, long aheadMillis, long salt, boole
     void establish() {
         Locale.setDefault(locale);
         TimeZone.setDefault(TimeZone.getTimeZone(zone));
-        ClockAndSalt.set(aheadMillis, salt, ascending);
+        ClockAndSalt.set(aheadMillis, jumpMillis, salt, ascending);
     }
 }

@@ -78,7 +78,8 @@ final class ConstantPool {
             return false;
         }
         return switch (nameIn(file.getChar(offset + 1))) {
-            case "java/lang/System" -> memberAt(offset).equals("currentTimeMillis");
+            case "java/lang/System" ->
+                memberAt(offset).equals("currentTimeMillis") || memberAt(offset).equals("nanoTime");
             case "jdk/internal/misc/VM" -> memberAt(offset).equals("getNanoTimeAdjustment");
             case "java/util/ImmutableCollections" ->
                 memberAt(offset).equals("SALT32L") || memberAt(offset).equals("REVERSE");

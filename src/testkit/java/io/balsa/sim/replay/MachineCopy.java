@@ -87,6 +87,8 @@ public final class MachineCopy {
     static Observation guarded(Callable<Observation> code) {
         try {
             return code.call();
+        } catch (OutOfMemoryError ofTheWholeJvm) {
+            throw ofTheWholeJvm;
         } catch (Exception | Error failure) {
             return Observation.ofFailure(failure);
         }

@@ -44,7 +44,7 @@ public final class ReplayChecks implements AutoCloseable {
     public List<Observation> check(long seed, List<Step> steps, boolean last) {
         List<Observation> model = local.model(steps);
         Optional<Counterexample> found = local.findAny(steps, model).or(() -> secondJvm.findAny(steps, model));
-        while (found.isEmpty() && last && secondJvm.rounds() < SecondJvmReplays.RELOADS) {
+        while (found.isEmpty() && last && secondJvm.rounds() < SecondJvmReplays.FEWEST_ROUNDS) {
             found = secondJvm.findAny(steps, model);
         }
         if (found.isPresent()) {

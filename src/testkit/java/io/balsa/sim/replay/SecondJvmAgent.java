@@ -26,7 +26,7 @@ public final class SecondJvmAgent implements ClassFileTransformer {
     private SecondJvmAgent() {}
 
     public static void premain(String arguments, Instrumentation instrumentation) throws UnmodifiableClassException {
-        ClockAndSalt.set(0, 0, false);
+        ClockAndSalt.set(0, 0, 0, false);
         ConstantPool.redirect(new byte[0]); // loads the class before it is needed to load one
         instrumentation.addTransformer(new SecondJvmAgent(), true);
         for (Class<?> loaded : instrumentation.getAllLoadedClasses()) {

@@ -12,10 +12,13 @@ import java.util.TreeMap;
 /** The replays in the second JVM, which starts when it is first needed. Each is a round with other conditions. */
 final class SecondJvmReplays implements AutoCloseable {
     /**
-     * So many rounds load the user's classes again, and a simulation has at least so many. Two enums keep their order
-     * in a hash table in every second round, and so in all of them once in a million simulations.
+     * A simulation has at least so many rounds. Two enums keep their order in a hash table in every second round, and
+     * so in all of these once in a million simulations, if every seed reaches that table.
      */
-    static final int RELOADS = 20;
+    static final int FEWEST_ROUNDS = 20;
+
+    /** So many rounds load the user's classes again, which gives their enums new hash codes. */
+    private static final int RELOADS = 40;
 
     private static final List<Cause> CONDITIONS = List.of(Cause.CLOCK, Cause.LOCALE, Cause.TIME_ZONE, Cause.SALT);
 
@@ -57,8 +60,13 @@ final class SecondJvmReplays implements AutoCloseable {
         return rounds;
     }
 
-    /** Plays the next round. If it differs from the model, finds out which of its conditions is the cause. */
+    /** Plays an even and an odd round, because these steps may be the only ones that reach a mistake. */
     Optional<Counterexample> findAny(List<Step> steps, List<Observation> model) {
+        return playRound(steps, model).or(() -> playRound(steps, model));
+    }
+
+    /** If the round differs from the model, finds out which of its conditions is the cause. */
+    private Optional<Counterexample> playRound(List<Step> steps, List<Observation> model) {
         other = here.other(rounds);
         List<Observation> seen = replay(steps, other, rounds++ < RELOADS, false);
         return Counterexample.between(Cause.OTHER_JVM, steps, model, seen).map(found -> CONDITIONS.stream()
