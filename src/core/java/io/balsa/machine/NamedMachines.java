@@ -259,8 +259,15 @@ public class NamedMachines implements SessionMachine, Watchable, FormatLevelAwar
         return formatLevel >= FormatLevel.THIRD;
     }
 
+    /** Returns all names, with the empty one of the main machine. */
+    @InternalApi
+    public final Set<String> names() {
+        return Collections.unmodifiableSet(byName.keySet());
+    }
+
     /** Returns each machine once, by the name that snapshots have for it. */
-    final Map<String, StateMachine> sections() {
+    @InternalApi
+    public final Map<String, StateMachine> sections() {
         Map<String, StateMachine> sections = new TreeMap<>(byName);
         sections.values().removeIf(machine -> machine == main);
         sections.put(MAIN, main);

@@ -18,14 +18,13 @@ import io.balsa.storage.SnapshotFile;
 import io.balsa.storage.SnapshotStore;
 import io.balsa.storage.Storage;
 import io.balsa.storage.StorageOptions;
+import io.balsa.threads.ActorLog;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.ChildFailed;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.slf4j.Logger;
-import org.slf4j.helpers.NOPLogger;
 
 /**
  * A Raft server as an actor. It recovers from its disk and then becomes a {@link Follower}.
@@ -58,7 +57,8 @@ public final class RaftNode {
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
             environment.links().requireSystem(environment.settings(), context);
             if (!environment.settings().storage().sync()) {
-                logger(context).warn(SYNC_OFF_WARNING, environment.settings().nodeId());
+                ActorLog.of(context)
+                        .warn(SYNC_OFF_WARNING, environment.settings().nodeId());
             }
             Storage storage = Storage.open(environment.disk(), options(environment));
             boolean started = false;
@@ -74,20 +74,11 @@ public final class RaftNode {
         }));
     }
 
-    /**
-     * The logger of this actor, which is silent when {@code pekko.loglevel} is off. Typed actors ignore that setting.
-     * Without this, the elections of a warm-up would appear in the application's log among the real ones.
-     */
-    static Logger logger(ActorContext<?> context) {
-        String level = context.getSystem().settings().config().getString("pekko.loglevel");
-        return level.equalsIgnoreCase("off") ? NOPLogger.NOP_LOGGER : context.getLog();
-    }
-
     private static Behavior<RaftMessage> start(
             ActorContext<RaftMessage> context, Clock clock, Environment environment, Storage storage) {
-        storage.warning().ifPresent(cut -> logger(context)
+        storage.warning().ifPresent(cut -> ActorLog.of(context)
                 .warn("{} {}", environment.settings().nodeId(), cut));
-        logger(context).info("{} recovered: {}", environment.settings().nodeId(), storage.report());
+        ActorLog.of(context).info("{} recovered: {}", environment.settings().nodeId(), storage.report());
         Node node = new Node(context, environment, clock, parts(context, environment, storage));
         environment.observer().recovered(node);
         clock.startHello();

@@ -7,7 +7,9 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.lang.reflect.Type;
 import java.util.Arrays;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The bytes of one kind of command or query, and of its reply; see the package's description.
@@ -16,6 +18,7 @@ import java.util.Optional;
  */
 record RequestFormat<Q, R>(String name, Codec<Q> requests, Optional<Codec<R>> replies) {
     private static final int LONGEST_NAME = 255;
+    private static final int DEEPEST_CAUSE = 20;
     private static final byte BLANK = ' ';
     private static final byte REPLY = '+';
     private static final byte REFUSAL = '-';
@@ -115,11 +118,20 @@ record RequestFormat<Q, R>(String name, Codec<Q> requests, Optional<Codec<R>> re
         return out.toByteArray();
     }
 
+    /** An {@link Error} is no reason to refuse: a stack or heap that runs out here may suffice on other nodes. */
     private static <T> T read(Codec<T> codec, byte[] bytes, int from) throws IOException {
         try {
             return codec.read(new ByteArrayInputStream(bytes, from, bytes.length - from));
-        } catch (RuntimeException | AssertionError | StackOverflowError e) {
-            throw new IOException(e);
+        } catch (IOException | RuntimeException e) {
+            Optional<Error> error = Stream.<Throwable>iterate(e, Objects::nonNull, Throwable::getCause)
+                    .limit(DEEPEST_CAUSE)
+                    .filter(Error.class::isInstance)
+                    .map(Error.class::cast)
+                    .findFirst();
+            if (error.isPresent()) {
+                throw error.get();
+            }
+            throw e instanceof IOException unreadable ? unreadable : new IOException(e);
         }
     }
 }

@@ -171,6 +171,25 @@ final class SafetyChecks implements SimServer.Watcher {
         }
     }
 
+    /** Returns a watcher that checks only why processes end. */
+    SimServer.Watcher onlyOfEnds() {
+        return new SimServer.Watcher() {
+            @Override
+            public void recovered(SimServer server) {}
+
+            @Override
+            public void applied(SimServer server, long index, String word) {}
+
+            @Override
+            public void restored(SimServer server, List<String> words) {}
+
+            @Override
+            public void ended(SimServer server, Optional<Throwable> cause) {
+                SafetyChecks.this.ended(server, cause);
+            }
+        };
+    }
+
     /**
      * Whether the server has refused its disk. A changed bit may also make a folder look like one of a newer version.
      */
@@ -201,8 +220,8 @@ final class SafetyChecks implements SimServer.Watcher {
     }
 
     private static void checkEventRate() {
-        long seconds = TimeUnit.NANOSECONDS.toSeconds(SimRuntime.INSTANCE.nanos());
-        long events = SimRuntime.INSTANCE.events();
+        long seconds = TimeUnit.NANOSECONDS.toSeconds(SimRuntime.current().nanos());
+        long events = SimRuntime.current().events();
         if (events > EVENTS_AT_THE_START + seconds * MAX_EVENTS_PER_SECOND) {
             throw new Violation("Traffic is limited", events + " events in " + seconds + " s");
         }

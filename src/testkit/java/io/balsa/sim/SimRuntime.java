@@ -22,10 +22,10 @@ import org.apache.pekko.dispatch.Mailbox;
  */
 final class SimRuntime {
     /**
-     * There is one for the whole JVM, because the actor system creates executors, mailboxes and the scheduler by the
+     * There is one for each thread, because the actor system creates executors, mailboxes and the scheduler by the
      * names of their classes.
      */
-    static final SimRuntime INSTANCE = new SimRuntime();
+    private static final ThreadLocal<SimRuntime> OF_THREAD = ThreadLocal.withInitial(SimRuntime::new);
 
     private final Thread owner = Thread.currentThread();
     private final List<Runnable> ready = new ArrayList<>();
@@ -37,6 +37,7 @@ final class SimRuntime {
     private SimProcess runningProcess = SimProcess.NONE;
     private Optional<ActorState> runningActor = Optional.empty();
     private SimProcess lastProcess = SimProcess.NONE;
+    private boolean silencesDead;
     private long now;
     private long stalled;
     private long order;
@@ -44,6 +45,11 @@ final class SimRuntime {
     private TraceHash traceHash = new TraceHash();
 
     private SimRuntime() {}
+
+    /** Returns the runtime of this thread. */
+    static SimRuntime current() {
+        return OF_THREAD.get();
+    }
 
     /** One actor: its process, until when it waits for its disk, and how many of its messages leave only then. */
     private static final class ActorState {
@@ -99,9 +105,20 @@ final class SimRuntime {
         traceHash = new TraceHash();
         runningProcess = SimProcess.NONE;
         runningActor = Optional.empty();
+        silencesDead = false;
         now = 0;
         stalled = 0;
         events = 0;
+    }
+
+    /** Lets the actors of a dead process take no more messages in this run: they would log that their disk fails. */
+    void silenceDeadProcesses() {
+        silencesDead = true;
+    }
+
+    /** Whether the running actor must drop its messages. */
+    boolean isSilenced() {
+        return silencesDead && !runningProcess.isUp();
     }
 
     /** Sets the check that runs after every event. */
