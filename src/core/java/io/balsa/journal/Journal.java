@@ -338,7 +338,8 @@ public final class Journal extends AbstractBehavior<Journal.Command> {
             log.seal();
             log.sync();
         } catch (StorageException e) {
-            ActorLog.of(getContext()).debug("the rest of the log could not be written", e);
+            ActorLog.unlessOff(getContext().getLog(), getContext())
+                    .debug("the rest of the log could not be written", e);
         }
         return this;
     }

@@ -32,6 +32,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.apache.pekko.annotation.InternalApi;
+import org.slf4j.Logger;
 
 /**
  * The actor that hosts the state machine. It applies committed entries once and in order, and answers the clients that
@@ -200,17 +201,17 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
         super(context);
         this.parts = parts;
         this.sessions = new Sessions(parts.machine());
+        Logger log = ActorLog.unlessOff(context.getLog(), context);
         FrameLimit limit = FrameLimit.of(context.getSystem());
         this.replies = new PendingReplies(limit);
-        this.queries =
-                new QueriesAwaitingApply(parts.machine(), sessions, parts.queries(), limit, ActorLog.of(context));
+        this.queries = new QueriesAwaitingApply(parts.machine(), sessions, parts.queries(), limit, log);
         this.logPageReader =
                 new LogPageReader(parts.reader(), context.messageAdapter(LogRead.Found.class, PageFound::new), timers);
         this.subscriptions = new Subscriptions(
                 parts, logPageReader, timers, context.messageAdapter(Subscription.Processed.class, Confirmed::new));
-        this.digester = new Digester(parts, sessions, context.getSelf(), ActorLog.of(context));
-        this.versions = new VersionChanges(parts.machine(), ActorLog.of(context));
-        this.poison = new PoisonCommands(parts, sessions, versions, timers, ActorLog.of(context));
+        this.digester = new Digester(parts, sessions, context.getSelf(), log);
+        this.versions = new VersionChanges(parts.machine(), log);
+        this.poison = new PoisonCommands(parts, sessions, versions, timers, log);
         this.snapshots = new MachineSnapshots(parts, sessions, poison, digester);
         this.generations = new Generations(parts.machine(), sessions, parts.applied());
         this.timers = timers;

@@ -28,7 +28,6 @@ import io.balsa.role.read.VoterLease;
 import io.balsa.storage.HardState;
 import io.balsa.storage.ReplicaFiles;
 import io.balsa.storage.Storage;
-import io.balsa.threads.ActorLog;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -90,7 +89,7 @@ final class Node implements Observer.Inspection {
         peers.openSeedLinks(
                 settings().membership().join() ? settings().bootstrap().members() : Collections.emptySortedMap());
         peers.applyConfiguration(log.configuration());
-        this.replica = new Replica(this, new ReplicaFiles(environment.disk()), parts.versions());
+        this.replica = new Replica(this, new ReplicaFiles(environment.disk()), parts.versions(), environment.machine());
         this.admission = new PeerAdmission(this);
         this.stallDetector =
                 new StallDetector(clock.timing().heartbeat(), clock.timing().electionMax());
@@ -422,7 +421,7 @@ final class Node implements Observer.Inspection {
     }
 
     Logger logger() {
-        return ActorLog.of(context);
+        return RaftNode.logger(context);
     }
 
     Sender sender(NodeId to) {

@@ -25,6 +25,7 @@ import org.apache.pekko.actor.typed.ChildFailed;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.slf4j.Logger;
 
 /**
  * A Raft server as an actor. It recovers from its disk and then becomes a {@link Follower}.
@@ -57,8 +58,7 @@ public final class RaftNode {
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
             environment.links().requireSystem(environment.settings(), context);
             if (!environment.settings().storage().sync()) {
-                ActorLog.of(context)
-                        .warn(SYNC_OFF_WARNING, environment.settings().nodeId());
+                logger(context).warn(SYNC_OFF_WARNING, environment.settings().nodeId());
             }
             Storage storage = Storage.open(environment.disk(), options(environment));
             boolean started = false;
@@ -74,11 +74,15 @@ public final class RaftNode {
         }));
     }
 
+    static Logger logger(ActorContext<?> context) {
+        return ActorLog.unlessOff(context.getLog(), context);
+    }
+
     private static Behavior<RaftMessage> start(
             ActorContext<RaftMessage> context, Clock clock, Environment environment, Storage storage) {
-        storage.warning().ifPresent(cut -> ActorLog.of(context)
+        storage.warning().ifPresent(cut -> logger(context)
                 .warn("{} {}", environment.settings().nodeId(), cut));
-        ActorLog.of(context).info("{} recovered: {}", environment.settings().nodeId(), storage.report());
+        logger(context).info("{} recovered: {}", environment.settings().nodeId(), storage.report());
         Node node = new Node(context, environment, clock, parts(context, environment, storage));
         environment.observer().recovered(node);
         clock.startHello();

@@ -3,6 +3,8 @@ package io.balsa.role;
 import io.balsa.Consistency;
 import io.balsa.machine.Applier;
 import io.balsa.machine.PlayableVersions;
+import io.balsa.machine.PlayedShapes;
+import io.balsa.machine.StateMachine;
 import io.balsa.machine.Usage;
 import io.balsa.model.Decisions;
 import io.balsa.model.FormatLevel;
@@ -40,6 +42,7 @@ final class Replica {
     private final Node node;
     private final ReplicaFiles files;
     private final PlayableVersions versions;
+    private final PlayedShapes shapes;
     private final Differences differences = new Differences();
     private final Set<String> loggedAlarms = new TreeSet<>();
     private Local.Digested digested = new Local.Digested(Digests.NONE, 0);
@@ -51,7 +54,7 @@ final class Replica {
     private long replacedAt;
 
     /** @throws io.balsa.storage.FolderRefusedException when the log has a version that the machines cannot play */
-    Replica(Node node, ReplicaFiles files, PlayableVersions versions) {
+    Replica(Node node, ReplicaFiles files, PlayableVersions versions, StateMachine machine) {
         this.node = node;
         this.files = files;
         this.versions = versions;
@@ -64,6 +67,8 @@ final class Replica {
             throw new IllegalArgumentException("a state machine that cannot play version 1 needs format level "
                     + FormatLevel.FOURTH + ": remove raft.format-level");
         }
+        this.shapes = new PlayedShapes(machine, files);
+        shapes.save(node.log().configuration().decisions());
     }
 
     /** The versions that this server's state machines can play. */
@@ -228,6 +233,7 @@ final class Replica {
         if (digested.digests().index() > 0) {
             compare();
         }
+        shapes.save(committedDecisions());
         logAlarms(alarms());
     }
 

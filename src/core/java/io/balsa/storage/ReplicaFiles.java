@@ -5,13 +5,16 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 
 /**
- * The files in a data folder that exist only while something is wrong with its replica of the state. None of them
- * holds anything that the server has promised, so an operator may delete them while the server is stopped.
+ * The files in a data folder about its replica of the state. All but the first exist only while something is wrong.
+ * None holds anything that the server has promised, so an operator may delete them while the server is stopped.
  *
  * <pre>
+ * shapes-1       a line for each request and state of a typed machine: its name, its version, and the record
  * suspended      one line of text: why the server answers no reads and does not lead
  * poison         one line of text: the index of the command that the state machine has failed on
  * poison.state   the state before that command, while the server tries the command again
@@ -20,6 +23,7 @@ import java.util.Optional;
  * <p>All methods throw {@link StorageException} when the disk fails. A full disk is not a failure.
  */
 public final class ReplicaFiles {
+    private static final String SHAPES = "shapes-1";
     private static final String SUSPENDED = "suspended";
     private static final String POISON = "poison";
     private static final String STATE = "poison.state";
@@ -28,6 +32,15 @@ public final class ReplicaFiles {
 
     public ReplicaFiles(Disk disk) {
         this.disk = disk;
+    }
+
+    public List<String> shapes() {
+        return read(SHAPES).stream().flatMap(String::lines).toList();
+    }
+
+    /** @return false when the disk is full */
+    public boolean saveShapes(Collection<String> lines) {
+        return write(SHAPES, String.join("\n", lines));
     }
 
     /** Returns why the server is suspended, if it is. */

@@ -10,9 +10,13 @@ import org.slf4j.helpers.NOPLogger;
 public final class ActorLog {
     private ActorLog() {}
 
-    /** Without this, a warm-up or a simulation would appear in the application's log among the real events. */
-    public static Logger of(ActorContext<?> context) {
+    /**
+     * Without this, a warm-up or a simulation would appear in the application's log among the real events.
+     *
+     * @param own the actor's logger. Pekko names it after the class that asks for it, so this class must not
+     */
+    public static Logger unlessOff(Logger own, ActorContext<?> context) {
         String level = context.getSystem().settings().config().getString("pekko.loglevel");
-        return level.equalsIgnoreCase("off") ? NOPLogger.NOP_LOGGER : context.getLog();
+        return level.equalsIgnoreCase("off") ? NOPLogger.NOP_LOGGER : own;
     }
 }

@@ -194,6 +194,10 @@ public final class Handlers<S> {
                 .map(decoded -> (Command<?>) decoded);
     }
 
+    Stream<String> shapes() {
+        return cases.values().stream().map(known -> RequestFormat.shapeOf(known.type()));
+    }
+
     Size<S> size() {
         return size;
     }

@@ -44,6 +44,11 @@ record RequestFormat<Q, R>(String name, Codec<Q> requests, Optional<Codec<R>> re
                 reply == Void.class ? Optional.empty() : Optional.of(codecs.of(reply, Codecs.Use.VALUE)));
     }
 
+    /** Returns the {@link Shapes} of a request and of its reply. */
+    static String shapeOf(Class<?> type) {
+        return Shapes.of(type) + " answered by " + Shapes.of(REPLY_TYPES.get(type));
+    }
+
     /** Returns the name at the beginning of a request; an empty text when there is none. */
     static String nameIn(byte[] request) {
         return new String(request, 0, Math.max(0, blankIn(request)), UTF_8);

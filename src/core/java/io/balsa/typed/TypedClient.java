@@ -60,7 +60,8 @@ public final class TypedClient {
     }
 
     private <R> CompletionStage<R> ask(Object request, Function<byte[], CompletionStage<Applied>> send) {
-        RequestFormat<Object, R> format = RequestFormat.of(request.getClass(), codecs);
+        RequestFormat<Object, R> format = RequestFormat.of(
+                Objects.requireNonNull(request, "the command or query").getClass(), codecs);
         byte[] bytes = format.encode(request);
         boolean isCommand = request instanceof Command<?>;
         return send.apply(bytes).thenApply(applied -> {
@@ -76,7 +77,7 @@ public final class TypedClient {
         try {
             return format.decodeReply(applied.reply());
         } catch (IOException e) {
-            String problem = "the reply to " + format.name() + " cannot be read (" + e.getMessage()
+            String problem = "the reply to " + format.name() + " cannot be read (" + firstLine(e)
                     + "); check that the client names the right machine, and has its records";
             throw isCommand
                     ? new OutcomeUnknownException("it was applied at index " + applied.index() + ", but " + problem)
@@ -89,11 +90,15 @@ public final class TypedClient {
         try {
             format.decode(request);
         } catch (IOException e) {
-            return "not applied: this " + format.name() + " cannot be read back (" + e.getMessage()
+            return "not applied: this " + format.name() + " cannot be read back (" + firstLine(e)
                     + "); no part of a request may be null: use Optional for a field";
         }
         return "not applied: the cluster plays version " + version + " of the state machine, which cannot read this "
                 + format.name()
                 + "; if a later version can, start all nodes with it (client.sh status shows the versions)";
+    }
+
+    private static String firstLine(IOException failure) {
+        return String.valueOf(failure.getMessage()).lines().findFirst().orElse("");
     }
 }

@@ -4,6 +4,7 @@ import io.balsa.LowLevel;
 import io.balsa.machine.CanonicalSnapshot;
 import io.balsa.machine.Freezable;
 import io.balsa.machine.SessionMachine;
+import io.balsa.machine.Shaped;
 import io.balsa.machine.Sized;
 import io.balsa.machine.Versioned;
 import java.io.ByteArrayInputStream;
@@ -15,9 +16,12 @@ import java.io.UncheckedIOException;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * A state machine of records. Extend it, give an {@link #emptyState} and the {@link #handlers}, and start a node with
@@ -33,8 +37,8 @@ import org.slf4j.LoggerFactory;
  *
  * @param <S> the type of the state: a record, or a sealed interface of records
  */
-public abstract class TypedMachine<S> implements SessionMachine, Versioned, Sized, Freezable, CanonicalSnapshot {
-    private static final Logger LOG = LoggerFactory.getLogger(TypedMachine.class);
+public abstract class TypedMachine<S>
+        implements SessionMachine, Versioned, Shaped, Sized, Freezable, CanonicalSnapshot {
     private static final Origin OF_A_QUERY = new Origin(0, 0, 0);
 
     /** Made at the first use, because the fields of a subclass are not set in this class's constructor. */
@@ -42,8 +46,6 @@ public abstract class TypedMachine<S> implements SessionMachine, Versioned, Size
 
     /** Null while an earlier version is played. */
     private volatile S state;
-
-    private long refused;
 
     private record Definition<S>(Handlers<S> handlers, Codecs codecs, Codec<S> states, S empty) {}
 
@@ -107,8 +109,8 @@ public abstract class TypedMachine<S> implements SessionMachine, Versioned, Size
         if (playsEarlier()) {
             return previous().apply(origin, command);
         }
-        Effect<? extends S, byte[]> effect =
-                handle(command, Command.class, origin).orElseGet(() -> refuse(origin));
+        Effect<? extends S, byte[]> effect = handle(command, Command.class, origin)
+                .orElseGet(() -> Effect.reply(RequestFormat.refusal(newestVersion())));
         effect.nextState().ifPresent(next -> state = next);
         return effect.replied();
     }
@@ -124,19 +126,6 @@ public abstract class TypedMachine<S> implements SessionMachine, Versioned, Size
 
     private Optional<Effect<? extends S, byte[]>> handle(byte[] request, Class<?> kind, Origin origin) {
         return definition.handlers().find(request, kind).flatMap(known -> known.handle(state, request, origin));
-    }
-
-    /** Logs the first refusal, the second, the fourth and so on, because any client can cause one. */
-    private Effect<S, byte[]> refuse(Origin origin) {
-        if (Long.bitCount(++refused) == 1) {
-            LOG.warn(
-                    "{} cannot read the command at index {}, and refuses it ({} so far). If it was applied before a"
-                            + " restart, a record has changed without a new version: start the old code again",
-                    getClass().getName(),
-                    origin.index(),
-                    refused);
-        }
-        return Effect.reply(RequestFormat.refusal(newestVersion()));
     }
 
     @Override
@@ -209,6 +198,17 @@ public abstract class TypedMachine<S> implements SessionMachine, Versioned, Size
     @Override
     public final int newestVersion() {
         return defined().handlers().number();
+    }
+
+    @InternalApi
+    @Override
+    public final SortedSet<String> shapes(int version) {
+        if (version < newestVersion()) {
+            return previous().shapes(version);
+        }
+        String ofState = "the state " + Shapes.of(TypeArguments.of(getClass(), TypedMachine.class));
+        return Stream.concat(Stream.of(ofState), definition.handlers().shapes())
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 
     @Override

@@ -72,6 +72,10 @@ final class SimulationTest {
         fails(Simulation.of(Bank::new)).hasMessageContaining("add .commands(");
         fails(Simulation.of(Bank::new).commands(random -> new BankV2.Freeze("ann")))
                 .hasMessageContaining("has played no commands. The machine could not read");
+        fails(Simulation.of(Bank::new)
+                        .commands(random -> new Bank.Transfer("ann", "bob", 1))
+                        .commands(random -> new BankV2.Freeze("ann")))
+                .hasMessageContaining("has refused every " + BankV2.Freeze.class.getName());
         fails(Simulation.of(Table::new).commands(random -> "nobody")).hasMessageContaining("has changed the snapshot");
     }
 

@@ -15,6 +15,7 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.math.BigDecimal;
+import java.time.DayOfWeek;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.YearMonth;
@@ -113,6 +114,18 @@ final class JacksonCodecsTest {
 
         assertThat(write(Everything.class, Use.STATE, EVERYTHING)).isEqualTo(json);
         assertThat(read(Everything.class, Use.STATE, json)).isEqualTo(EVERYTHING);
+    }
+
+    /** Data folders have these texts, and a node does not start when they differ. */
+    @Test
+    void theShapesStay() {
+        assertThat(Shapes.of(Unordered.class))
+                .isEqualTo("Unordered{colours Set<Colour(BLUE, GREEN, RED)>, names Map<Colour, Set<String>>, shapes"
+                        + " Set<Shape(Group{parts Set<Shape>}, Nothing{}, Round(Circle{radius long}))>}");
+        record Mixed(Box<? extends Id> box, List<String>[] lists, byte[] bytes, DayOfWeek day) {}
+        assertThat(Shapes.of(Mixed.class))
+                .isEqualTo("Mixed{box Box{content T}<Id{number int, region String}>, bytes byte[], day DayOfWeek,"
+                        + " lists List<String>[]}");
     }
 
     @Test

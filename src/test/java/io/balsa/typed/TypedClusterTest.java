@@ -14,6 +14,7 @@ import io.balsa.example.Counter;
 import io.balsa.machine.NamedMachines;
 import io.balsa.protocol.reply.Digests;
 import io.balsa.protocol.reply.MachineVersion;
+import io.balsa.testkit.Simulation;
 import io.balsa.testkit.TestCluster;
 import io.balsa.testkit.TestNode;
 import java.io.ByteArrayOutputStream;
@@ -114,6 +115,26 @@ final class TypedClusterTest {
             node.restart(Adder.only(3));
             assertThat(add(cluster, 1)).isEqualTo(103);
         }
+    }
+
+    @Test
+    void changedRecordsWithoutANewVersionDoNotStart() {
+        try (TestCluster cluster = TestCluster.of(() -> Adder.upTo(1)).nodes(1).start()) {
+            TestNode node = cluster.leader();
+            add(cluster, 4);
+            node.crash();
+
+            assertThatThrownBy(() -> node.restart(RenamedAdder::new))
+                    .hasMessageContaining("the old code had Add{number long} answered by Long, and the new code has"
+                            + " Add{amount long} answered by Long");
+
+            node.restart(() -> Adder.upTo(1));
+            assertThat(add(cluster, 1)).isEqualTo(5);
+        }
+        assertThatThrownBy(Simulation.of(RenamedAdder::new)
+                        .upgradeFrom(() -> Adder.upTo(1))
+                        .commands(random -> "")::run)
+                .hasMessageContaining("it changes the records of version 1");
     }
 
     @Test

@@ -1,6 +1,8 @@
 package io.balsa.sim;
 
 import io.balsa.machine.NamedMachines;
+import io.balsa.machine.PlayedShapes;
+import io.balsa.machine.Shaped;
 import io.balsa.machine.StateMachine;
 import io.balsa.sim.replay.Code;
 import io.balsa.sim.replay.MachineCopy;
@@ -105,6 +107,14 @@ public final class MachineSimulation {
                         + ", and " + next.getClass().getName() + " only " + MachineCopy.oldestVersion(next) + " to "
                         + MachineCopy.newestVersion(next) + ". Let the new code play the old version too.");
             }
+            if (machine instanceof Shaped one
+                    && next instanceof Shaped other
+                    && !one.shapes(version).equals(other.shapes(version))) {
+                throw new AssertionError(
+                        "No node would start with the new code, because it changes the records of version "
+                                + version + ": " + PlayedShapes.difference(one.shapes(version), other.shapes(version))
+                                + ". Make the change a new version, with after(...) in its handlers.");
+            }
         });
     }
 
@@ -122,6 +132,7 @@ public final class MachineSimulation {
             }
         }
         checkPlayed(counts, plan.generators().stream().anyMatch(generator -> !generator.makesCommands()));
+        requests.checkHandled();
         return counts;
     }
 

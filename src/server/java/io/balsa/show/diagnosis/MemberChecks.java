@@ -30,6 +30,7 @@ final class MemberChecks {
     List<Finding> check() {
         checkLeader();
         checkFormats();
+        checkMachineVersions();
         view.nodes().values().forEach(node -> {
             if (node.status().isEmpty()) {
                 checkSilent(node);
@@ -96,6 +97,20 @@ final class MemberChecks {
                             + String.join(", ", agreed.get(agreed.firstKey())),
                     "upgrade all nodes to the newest version, one by one, and remove raft.format-level"));
         }
+    }
+
+    /** Checks whether a state machine stays at a version although some member could play a newer one. */
+    private void checkMachineVersions() {
+        Map<String, Integer> waiting = new TreeMap<>();
+        views().flatMap(status -> status.versions().stream())
+                .filter(version -> version.newest() > version.played())
+                .forEach(version -> waiting.merge(version.machine(), version.played(), Math::max));
+        waiting.forEach((machine, played) -> findings.add(Finding.of(
+                Kind.VERSION_MIX,
+                "cluster",
+                "the state machine " + machine + " stays at version " + played
+                        + ", although a member can play a newer one",
+                "start all members with the new code; client.sh status shows what each can play")));
     }
 
     private void checkSilent(Node node) {

@@ -1,5 +1,7 @@
 package io.balsa.sim.replay;
 
+import io.balsa.machine.StateMachine;
+import io.balsa.typed.TypedMachine;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -39,7 +41,23 @@ final class CounterexampleReport {
             lines.add("First difference, at index " + index + ":");
             addDifferences(found);
         }
+        addHintsForTypedMachines(found);
         return withAdvice(cause);
+    }
+
+    private void addHintsForTypedMachines(Counterexample found) {
+        List<StateMachine> typed = requests.machines().stream()
+                .filter(TypedMachine.class::isInstance)
+                .toList();
+        if (!typed.isEmpty() && found.actual().thrown().startsWith(UnsupportedOperationException.class.getName())) {
+            lines.add("The collections of a typed state are unmodifiable: copy one before you change it.");
+        }
+        boolean upgraded = found.steps().stream().anyMatch(step -> step.kind() == Step.Kind.UPGRADE);
+        if (found.cause() == Cause.INVARIANT
+                && !upgraded
+                && typed.stream().anyMatch(one -> MachineCopy.oldestVersion(one) < MachineCopy.newestVersion(one))) {
+            lines.add("An earlier version is played here, and state() is what the migration makes of it: check that.");
+        }
     }
 
     String ofCluster(String problem) {

@@ -11,6 +11,7 @@ import io.balsa.typed.TypedMachine;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.apache.pekko.annotation.InternalApi;
 
 /** Turns what the user's generators return into bytes, and steps into text. */
@@ -18,6 +19,9 @@ import org.apache.pekko.annotation.InternalApi;
 public final class Requests {
     private final NamedMachines group;
     private final Map<String, StateMachine> machines;
+
+    /** For each class of the generated commands, whether the machine could read one of them. */
+    private final Map<String, Boolean> readable = new TreeMap<>();
 
     /** @param machine lends its codec, and takes no step */
     public Requests(StateMachine machine) {
@@ -62,7 +66,11 @@ public final class Requests {
             throw unusable(isCommand, request, "a byte[] or a String, because the machine is no TypedMachine");
         }
         if (isCommand && request instanceof Command<?> command) {
-            return typed.encode(command);
+            byte[] bytes = typed.encode(command);
+            if (!readable.getOrDefault(command.getClass().getName(), false)) {
+                readable.put(command.getClass().getName(), typed.decode(bytes).isPresent());
+            }
+            return bytes;
         }
         if (!isCommand && request instanceof Query<?> query) {
             return typed.encode(query);
@@ -73,6 +81,16 @@ public final class Requests {
     private static IllegalArgumentException unusable(boolean isCommand, Object request, String wanted) {
         return new IllegalArgumentException("the generator of " + (isCommand ? "commands" : "queries")
                 + " has returned " + request + ": return " + wanted);
+    }
+
+    /** @throws AssertionError when no version of a typed machine could read any generated command of some class */
+    public void checkHandled() {
+        readable.forEach((name, read) -> {
+            if (!read) {
+                throw new AssertionError("The machine has refused every " + name
+                        + ". Add a handler for it with onCommand, and generate some without a null.");
+            }
+        });
     }
 
     /** Returns whether a typed machine has refused a request because it cannot read it. */
