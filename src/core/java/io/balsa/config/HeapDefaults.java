@@ -1,11 +1,14 @@
 package io.balsa.config;
 
+import org.apache.pekko.annotation.InternalApi;
+
 /**
  * The defaults that depend on the heap.
  *
  * @param heap the largest heap of this process, in bytes
  */
-record HeapDefaults(long heap) {
+@InternalApi
+public record HeapDefaults(long heap) {
     private static final long MIB = 1024 * 1024;
 
     /** What a node needs without any state and load. */
@@ -19,10 +22,11 @@ record HeapDefaults(long heap) {
 
     private static final long TLS_CONNECTION = 160 * 1024;
 
+    private static final long MOST_READS = 50_000;
     private static final long FEWEST_READS = 10_000;
     private static final long HEAP_FOR_READ = 32 * 1024;
 
-    static HeapDefaults ofThisProcess() {
+    public static HeapDefaults ofThisProcess() {
         return new HeapDefaults(Runtime.getRuntime().maxMemory());
     }
 
@@ -49,9 +53,9 @@ record HeapDefaults(long heap) {
         return room / (tls ? TLS_CONNECTION : CONNECTION);
     }
 
-    /** Returns the default of {@code raft.max-pending-reads}. {@code kv.UnchangedKeys} has room for as many. */
-    int pendingReads(int usual) {
-        return (int) Math.min(usual, Math.max(FEWEST_READS, heap / HEAP_FOR_READ));
+    /** Returns the default of {@code raft.max-pending-reads}. */
+    public int pendingReads() {
+        return (int) Math.min(MOST_READS, Math.max(FEWEST_READS, heap / HEAP_FOR_READ));
     }
 
     private long spare() {

@@ -281,7 +281,7 @@ final class SettingsReader {
         return new Settings.Limits(
                 maxCommandBytes(),
                 buffer("raft.max-pending", 64 * KIB),
-                configReader.origin(key).isPresent() ? reads : heap.pendingReads(reads));
+                configReader.origin(key).isPresent() ? reads : heap.pendingReads());
     }
 
     private Settings.Sessions sessions() {

@@ -1,5 +1,6 @@
 package io.balsa.kv;
 
+import io.balsa.machine.UnansweredQueries;
 import java.nio.ByteBuffer;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -17,8 +18,7 @@ final class UnchangedKeys {
      * Largest number of keys and prefixes. A new one replaces the least recently used one. It is the default of {@code
      * raft.max-pending-reads}, so each waiting query has room.
      */
-    static final int MAX_KEYS =
-            (int) Math.max(10_000, Math.min(50_000, Runtime.getRuntime().maxMemory() / (32 * 1024)));
+    static final int MAX_KEYS = UnansweredQueries.defaultLimit();
 
     /** Largest size of all of them in bytes. */
     private static final int MAX_BYTES = MAX_KEYS * 210;

@@ -1,5 +1,6 @@
 package io.balsa.machine;
 
+import io.balsa.model.MachineAddress;
 import io.balsa.protocol.Client;
 import io.balsa.protocol.ClientRequest;
 import java.time.Duration;
@@ -27,21 +28,35 @@ final class QueriesAwaitingChange {
     /** Artery drops messages when more than 1024 wait for a connection, and the clients may share one. */
     private static final int ANSWERS_PER_TICK = 500;
 
-    /** While more than a few wait. One large value could otherwise be copied for all of them at once. */
+    /**
+     * For each {@link Budget}, while more than a few wait. One large value could otherwise be copied for all of them at
+     * once.
+     */
     private static final long BYTES_PER_TICK = 1024 * 1024;
 
     private final UnansweredQueries open;
     private final ToLongFunction<ClientRequest.Query> answer;
     private final Map<Client, Set<Long>> requests = new HashMap<>();
+    private final Map<Budget, Long> spentBytes = new HashMap<>();
     private List<Waiting> waiting = new ArrayList<>();
     private long ticks;
     private int checksLeft = CHECKS_PER_TICK;
     private int answersLeft = ANSWERS_PER_TICK;
-    private long bytesLeft = BYTES_PER_TICK;
     private boolean changed;
 
     /** A query that waits at most until a tick. */
     private record Waiting(ClientRequest.Query query, BooleanSupplier ready, long lastTick) {}
+
+    /**
+     * The answers that share {@link #BYTES_PER_TICK}. So a large value delays neither the grant of a lock, which
+     * another machine gives, nor a query whose time is over without a change.
+     */
+    private record Budget(String machine, boolean ready) {
+        static Budget of(ClientRequest.Query query, boolean ready) {
+            byte[] bytes = query.queries()[0];
+            return new Budget(MachineAddress.isIn(bytes) ? MachineAddress.name(bytes) : "", ready);
+        }
+    }
 
     /**
      * @param answer answers a query from the present state, and returns the bytes of the answer
@@ -84,7 +99,7 @@ final class QueriesAwaitingChange {
         ticks++;
         checksLeft = CHECKS_PER_TICK;
         answersLeft = ANSWERS_PER_TICK;
-        bytesLeft = BYTES_PER_TICK;
+        spentBytes.clear();
         check();
     }
 
@@ -101,15 +116,27 @@ final class QueriesAwaitingChange {
         List<Waiting> before = waiting;
         checksLeft -= before.size();
         waiting = new ArrayList<>();
+        boolean many = before.size() > open.largeAnswers();
+        boolean deferred = false;
         for (Waiting one : before) {
-            if (answersLeft > 0 && (ticks >= one.lastTick() || (changed && isReady(one)))) {
-                bytesLeft -= end(one.query());
-                answersLeft = bytesLeft <= 0 && before.size() > open.largeAnswers() ? 0 : answersLeft - 1;
-            } else {
+            boolean ready = answersLeft > 0 && changed && isReady(one);
+            boolean due = ready || (answersLeft > 0 && ticks >= one.lastTick());
+            if (!due || !answerWithin(Budget.of(one.query(), ready), one.query(), many)) {
                 waiting.add(one);
+                deferred |= ready;
             }
         }
-        changed &= answersLeft == 0;
+        changed &= deferred || answersLeft == 0;
+    }
+
+    /** Returns false if the query has to wait for the next tick. */
+    private boolean answerWithin(Budget budget, ClientRequest.Query query, boolean many) {
+        if (many && spentBytes.getOrDefault(budget, 0L) >= BYTES_PER_TICK) {
+            return false;
+        }
+        answersLeft--;
+        spentBytes.merge(budget, end(query), Long::sum);
+        return true;
     }
 
     private long end(ClientRequest.Query query) {

@@ -1,5 +1,6 @@
 package io.balsa.machine;
 
+import io.balsa.config.HeapDefaults;
 import io.balsa.protocol.ClientRequest;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -29,6 +30,11 @@ public final class UnansweredQueries {
     public UnansweredQueries(int most, long mostBytes) {
         this.most = most;
         this.mostBytes = mostBytes;
+    }
+
+    /** Returns how many queries may wait in this process by default, for machines that keep something for each. */
+    public static int defaultLimit() {
+        return HeapDefaults.ofThisProcess().pendingReads();
     }
 
     /** Returns whether no more queries may be accepted. */

@@ -3,6 +3,7 @@ package io.balsa.http;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -13,6 +14,7 @@ import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpEntity;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.headers.Connection;
 import org.apache.pekko.japi.function.Function;
 import org.apache.pekko.stream.Attributes;
 import org.apache.pekko.stream.BackpressureTimeoutException;
@@ -42,6 +44,12 @@ final class ConnectionStage extends GraphStage<FlowShape<HttpRequest, HttpRespon
      * until a write fails, which may take a quarter of an hour.
      */
     private static final AttributeKey<Reader> READER = AttributeKey.create("reader", Reader.class);
+
+    private static final HttpProblem STOPPING =
+            HttpProblem.of(ProblemType.OUTCOME_UNKNOWN, "the node stops before it has the answer; ask another node");
+
+    private static final HttpProblem BACKLOG = HttpProblem.of(
+            ProblemType.UNAVAILABLE, "too many clients have not read their large answers yet; ask again");
 
     private final Inlet<HttpRequest> requests = Inlet.create("Connection.requests");
     private final Outlet<HttpResponse> responses = Outlet.create("Connection.responses");
@@ -101,6 +109,9 @@ final class ConnectionStage extends GraphStage<FlowShape<HttpRequest, HttpRespon
         private boolean closing;
         private boolean unanswered;
 
+        /** Whether the newest request is done only once, however often it is sent. */
+        private boolean repeatable;
+
         Logic(OpenConnection connection) {
             super(shape);
             this.connection = connection;
@@ -156,6 +167,8 @@ final class ConnectionStage extends GraphStage<FlowShape<HttpRequest, HttpRespon
             underWay.add(reader);
             cancelTimer(IDLE);
             unanswered = true;
+            repeatable = request.method().isSafe()
+                    || request.getHeader(IdempotencyKey.HEADER).isPresent();
             connection.begin(request);
             handler.apply(request.addAttribute(READER, reader)).whenComplete((response, failure) -> {
                 if (failure == null) {
@@ -168,7 +181,7 @@ final class ConnectionStage extends GraphStage<FlowShape<HttpRequest, HttpRespon
 
         private void answer(Answer given) {
             unanswered = false;
-            HttpResponse response = given.response();
+            HttpResponse response = withClose(ifRoom(given.response()));
             if (response.entity() instanceof HttpEntity.Strict whole) {
                 connection.answerBytes(whole.getData().size());
                 push(responses, response);
@@ -177,6 +190,16 @@ final class ConnectionStage extends GraphStage<FlowShape<HttpRequest, HttpRespon
                 connection.answerBytes(0);
                 push(responses, response.transformEntityDataBytes(watched(given)));
             }
+        }
+
+        private HttpResponse ifRoom(HttpResponse response) {
+            long bytes = response.entity().getContentLengthOption().orElse(0);
+            return connection.hasRoomFor(bytes) ? response : BACKLOG.toResponse(Optional.empty());
+        }
+
+        /** Tells the client of a closing connection to send no further request on it. */
+        private HttpResponse withClose(HttpResponse response) {
+            return closing ? response.addHeader(Connection.create("close")) : response;
         }
 
         /**
@@ -213,9 +236,12 @@ final class ConnectionStage extends GraphStage<FlowShape<HttpRequest, HttpRespon
             }
         }
 
+        /** Ends the connection because the node stops. The cluster may still commit the request under way. */
         private void giveUp() {
+            closing = true;
             if (unanswered && isAvailable(responses)) {
-                push(responses, HttpResponse.create().withStatus(ProblemType.UNAVAILABLE.status()));
+                HttpProblem problem = repeatable ? STOPPING.repeatable() : STOPPING;
+                push(responses, withClose(problem.toResponse(Optional.empty())));
             }
             completeStage();
         }

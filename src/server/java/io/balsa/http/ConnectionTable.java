@@ -1,11 +1,11 @@
 package io.balsa.http;
 
 import io.balsa.config.HttpSettings;
+import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -19,7 +19,8 @@ import java.util.function.Consumer;
  *
  * <p>Thousands of connections fit into the heap only while each is small. One that has received a large request, or
  * whose client does not read its answer, may hold a megabyte. There may be about as many of each of these as ordinary
- * requests.
+ * requests. While there is a backlog of unread answers, new work is held back, and clients that have stopped reading
+ * lose their connections.
  */
 final class ConnectionTable {
     /**
@@ -36,18 +37,18 @@ final class ConnectionTable {
     private final Set<Connection> waiting = new HashSet<>();
     private final Set<Connection> largeWaiting = new HashSet<>();
 
-    /** These three have the oldest entry first. */
+    /** The connections that hold an unread answer, with its bytes. */
+    private final Map<Connection, Long> blocked = new HashMap<>();
+
+    /** These two have the oldest entry first. */
     private final Set<Connection> idle = new LinkedHashSet<>();
 
     private final Set<Connection> large = new LinkedHashSet<>();
-    private final Map<Connection, Long> blocked = new LinkedHashMap<>();
-
-    private long blockedBytes;
 
     /**
      * @param limit the most ordinary requests under way at a time
      * @param openLimit the most ordinary and waiting requests together; see {@link HttpSettings.Limits#open}
-     * @param unreadLimit the most bytes of answers whose clients are slow to read them
+     * @param unreadLimit the bytes of unread answers above which they are a backlog
      */
     ConnectionTable(int limit, int openLimit, long unreadLimit) {
         this.unreadLimit = unreadLimit;
@@ -60,7 +61,7 @@ final class ConnectionTable {
         /** Closes it once no request is under way. */
         void close();
 
-        /** Answers the request under way with 503, because the node stops. */
+        /** Answers the request under way with 504, because the node stops. The request may still be done. */
         void giveUp();
 
         /** Closes it now, and drops what it has not sent. */
@@ -72,9 +73,41 @@ final class ConnectionTable {
         return openLimit + 2 * SPARE;
     }
 
-    /** Returns true if more requests are under way than their limits allow. */
+    /** Returns true if more requests are under way than their limits allow. A backlog takes ordinary places. */
     synchronized boolean isCrowded() {
-        return busy.size() > limit || busy.size() + waiting.size() > openLimit;
+        long ordinary = busy.size() + (hasBacklog() ? unread().getCount() : 0);
+        return ordinary > limit || busy.size() + waiting.size() > openLimit;
+    }
+
+    /** Returns true if the requests under way have taken the reserved places too. */
+    synchronized boolean isOverrun() {
+        return busy.size() > limit + 2 * SPARE;
+    }
+
+    /** Returns true if unread answers have too many bytes, or are more than half as many as the ordinary places. */
+    synchronized boolean hasBacklog() {
+        LongSummaryStatistics unread = unread();
+        return unread.getCount() > limit / 2 || unread.getSum() > unreadLimit;
+    }
+
+    /**
+     * Returns false if a connection may not get a large answer now. Nothing else holds back the answers that the leader
+     * sends for thousands of waiting requests.
+     */
+    synchronized boolean hasRoomForAnswer(Connection connection) {
+        if (!waiting.contains(connection)) {
+            return true;
+        }
+        LongSummaryStatistics unread = unread();
+        return unread.getCount() < limit + 2 * SPARE || unread.getSum() <= unreadLimit;
+    }
+
+    /** Leaves out busy connections, such as those that stream their answer: they have an ordinary place. */
+    private LongSummaryStatistics unread() {
+        return blocked.entrySet().stream()
+                .filter(one -> !busy.contains(one.getKey()))
+                .mapToLong(Map.Entry::getValue)
+                .summaryStatistics();
     }
 
     synchronized boolean isEmpty() {
@@ -135,29 +168,21 @@ final class ConnectionTable {
         large.remove(connection);
     }
 
-    /**
-     * Notes that a connection holds an answer which its client has not read. While too many do, or the answers are too
-     * large, aborts the other one that has done so for longest, unless that one streams its answer.
-     */
+    /** Notes that a connection holds an answer which its client has not read yet. */
     synchronized void markBlocked(Connection connection, long bytes) {
-        markUnblocked(connection);
         blocked.put(connection, bytes);
-        blockedBytes += bytes;
-        while (blocked.size() > limit + 2 * SPARE || blockedBytes > unreadLimit) {
-            Optional<Connection> slowest = blocked.keySet().stream()
-                    .filter(one -> !one.equals(connection) && !busy.contains(one))
-                    .findFirst();
-            if (slowest.isEmpty()) {
-                return;
-            }
-            markUnblocked(slowest.get());
-            slowest.get().abort();
+    }
+
+    /** Aborts a blocked connection whose client has stopped reading, if it is part of a backlog. */
+    synchronized void stalled(Connection connection) {
+        if (!busy.contains(connection) && hasBacklog()) {
+            markUnblocked(connection);
+            connection.abort();
         }
     }
 
     synchronized void markUnblocked(Connection connection) {
-        Long bytes = blocked.remove(connection);
-        blockedBytes -= bytes == null ? 0 : bytes;
+        blocked.remove(connection);
     }
 
     synchronized void closed(Connection connection) {

@@ -29,6 +29,7 @@ import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.TLS;
 import org.apache.pekko.stream.javadsl.TLSPlacebo;
 import org.apache.pekko.stream.javadsl.Tcp;
+import org.apache.pekko.stream.scaladsl.TcpAttributes;
 import org.apache.pekko.util.ByteString;
 
 /**
@@ -46,6 +47,9 @@ final class HttpPort {
 
     /** Room for a TLS handshake with the certificate of a client. */
     private static final int HANDSHAKE_BYTES = 8192;
+
+    /** With the smallest buffer, Pekko's socket asks for more only when the kernel has taken all earlier bytes. */
+    private static final Attributes UNBUFFERED = TcpAttributes.tcpWriteBufferSize(1);
 
     private final ActorSystem<?> system;
     private final HttpSettings http;
@@ -80,7 +84,10 @@ final class HttpPort {
     private CompletionStage<Done> serve(Tcp.IncomingConnection socket, Flow<ByteString, ByteString, NotUsed> server) {
         OpenConnection connection = new OpenConnection(table, http.access().tls() ? HANDSHAKE_BYTES : 0);
         try {
-            socket.handleWith(server.addAttributes(Attributes.apply(connection)), system);
+            socket.flow()
+                    .addAttributes(UNBUFFERED)
+                    .join(server.addAttributes(Attributes.apply(connection)))
+                    .run(system);
             return connection.ended();
         } catch (RuntimeException failure) {
             system.log().warn("An HTTP connection could not be served", failure);

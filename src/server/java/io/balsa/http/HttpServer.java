@@ -20,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
@@ -115,7 +114,7 @@ public final class HttpServer {
                     http.limits().connections(),
                     http.limits().open(),
                     setup.config().client().maxPendingBytes());
-            List<Route> routes = routes(setup, gateway, httpAddresses, connections::isCrowded);
+            List<Route> routes = routes(setup, gateway, httpAddresses, connections);
             Router router = new Router(context.getSystem(), setup, routes, httpAddresses::isOwn);
             ConnectionStage stage = new ConnectionStage(
                     http.limits().idleTimeout(), new CrossOriginPolicy(httpAddresses).around(router::handle));
@@ -194,9 +193,9 @@ public final class HttpServer {
     /**
      * Returns all routes.
      *
-     * @param crowded returns true while too many requests are under way; then only {@link HealthRoutes} answer
+     * @param connections while they are crowded, only {@link HealthRoutes} answer
      */
-    static List<Route> routes(Setup setup, Gateway gateway, HttpAddresses httpAddresses, BooleanSupplier crowded) {
+    static List<Route> routes(Setup setup, Gateway gateway, HttpAddresses httpAddresses, ConnectionTable connections) {
         NodeConfig config = setup.config();
         HttpSettings.Limits limits = config.http().limits();
         NodeMeters meters = setup.listener().meters();
@@ -204,7 +203,7 @@ public final class HttpServer {
         EventRoutes events = new EventRoutes(setup.listener().ring(), limits.eventStreams(), keepAlive);
         meters.streams(events::streams);
         WaitingRequests waiting =
-                new WaitingRequests(limits.waiting(), config.client().maxPendingBytes());
+                new WaitingRequests(limits.waiting(), config.client().maxPendingBytes(), connections::hasBacklog);
         meters.waiting(waiting::count);
         meters.measures(setup.view().measures());
         Stream<Route> ordinary = Stream.of(
@@ -221,9 +220,10 @@ public final class HttpServer {
                         events.routes())
                 .flatMap(List::stream)
                 .map(new BodyLimit(2 * config.client().maxPendingBytes())::around)
-                .map(route -> route.unless(crowded));
+                .map(route -> route.unless(connections::isCrowded));
         HealthRoutes health = new HealthRoutes(gateway, setup.listener().health(), meters, setup.view());
-        return Stream.concat(ordinary, health.routes().stream()).toList();
+        Stream<Route> probes = health.routes().stream().map(route -> route.unless(connections::isOverrun));
+        return Stream.concat(ordinary, probes).toList();
     }
 
     private static List<Route> keyValues(Setup setup, Gateway gateway, WaitingRequests waiting) {

@@ -92,6 +92,7 @@ record LockClaim(Gateway gateway, IdempotencyKey key, LockQuery.Await query) {
 
     private CompletionStage<Long> awaitGrant(WaitLimit waitLimit) {
         return waitLimit
+                .forGrant()
                 .until(reply -> reply.status() != Status.WAITING, wait -> gateway.await(
                                 CoordinationMachines.LOCKS, query.encode(), wait)
                         .thenApply(applied -> decoded(applied.reply())))

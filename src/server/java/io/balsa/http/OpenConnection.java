@@ -35,6 +35,7 @@ final class OpenConnection implements ConnectionTable.Connection, Attributes.Att
     /** The buffers of the parser grow with the largest head, and never shrink. */
     private boolean hadLargeHead;
 
+    private volatile boolean hadRequest;
     private volatile boolean underWay;
     private volatile long answerBytes;
 
@@ -58,6 +59,7 @@ final class OpenConnection implements ConnectionTable.Connection, Attributes.Att
 
     /** Notes that a request begins. A small request that has arrived by itself makes the connection small again. */
     void begin(HttpRequest request) {
+        hadRequest = true;
         underWay = true;
         long bytes = received.getAndSet(0);
         hadLargeHead = hadLargeHead || isLargeHead(request);
@@ -72,6 +74,11 @@ final class OpenConnection implements ConnectionTable.Connection, Attributes.Att
     /** Notes that the request begins to wait. Returns false if it is too large for that now. */
     boolean startWaiting() {
         return table.markWaiting(this);
+    }
+
+    /** Returns whether the request under way may get an answer of this size now. */
+    boolean hasRoomFor(long bytes) {
+        return bytes <= SocketStage.PIECE || table.hasRoomForAnswer(this);
     }
 
     /** Notes the size of an answer that is in memory as a whole; 0 for a streamed one. */
@@ -94,6 +101,10 @@ final class OpenConnection implements ConnectionTable.Connection, Attributes.Att
     void finish() {
         underWay = false;
         close();
+    }
+
+    boolean hadRequest() {
+        return hadRequest;
     }
 
     boolean isUnderWay() {

@@ -17,13 +17,22 @@ import org.apache.pekko.util.ByteString;
 /**
  * The stream stage next to the socket of a connection. It has the connection's place in the {@link ConnectionTable},
  * and tells the table what no request shows: how many bytes have arrived, and whether the client reads its answers.
+ *
+ * <p>The socket must ask for more only when the kernel has all earlier bytes; {@link HttpPort} sees to that. The stage
+ * keeps the place until then, so no socket with an unread answer is left without a time limit.
  */
 final class SocketStage extends GraphStage<BidiShape<ByteString, ByteString, ByteString, ByteString>> {
-    /** The most bytes that the socket gets at once. It takes two pieces before it shows that its client is slow. */
-    private static final int PIECE = 32 * 1024;
+    /** The most bytes that the socket gets at once. Each piece that it takes shows that its client reads. */
+    static final int PIECE = 32 * 1024;
 
-    /** How long a closing connection may send nothing. TLS would wait for ever for the end of a handshake. */
-    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
+    /**
+     * After so long without progress, a client counts as stalled, and a closing connection that has had no request is
+     * closed. TLS would wait for ever for the end of a handshake.
+     */
+    private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(1);
+
+    /** Time without progress is counted in ticks, so that one long pause of this process does not count in full. */
+    private static final Duration TICK = Duration.ofMillis(500);
 
     private final Inlet<ByteString> fromServer = Inlet.create("Socket.fromServer");
     private final Outlet<ByteString> toClient = Outlet.create("Socket.toClient");
@@ -35,7 +44,7 @@ final class SocketStage extends GraphStage<BidiShape<ByteString, ByteString, Byt
     private final Duration idleTimeout;
 
     /**
-     * @param idleTimeout how long the client of a closing connection may read nothing of its last answer
+     * @param idleTimeout how long a client may read nothing of an answer, and a closing connection may send nothing
      */
     SocketStage(ConnectionTable table, Duration idleTimeout) {
         this.table = table;
@@ -54,10 +63,9 @@ final class SocketStage extends GraphStage<BidiShape<ByteString, ByteString, Byt
 
     /** One connection. */
     private final class Logic extends TimerGraphStageLogic {
-        private static final String CLOSE = "close";
-
         private final OpenConnection connection;
         private ByteString unsent = ByteString.emptyByteString();
+        private Duration withoutProgress = Duration.ZERO;
         private boolean blocked;
         private boolean closing;
 
@@ -117,7 +125,7 @@ final class SocketStage extends GraphStage<BidiShape<ByteString, ByteString, Byt
         public void preStart() {
             AsyncCallback<Done> close = createAsyncCallback(done -> {
                 closing = true;
-                restartTimer();
+                startTimer();
             });
             AsyncCallback<Done> abort = createAsyncCallback(done -> abort());
             connection.onClose(() -> close.invoke(Done.getInstance()));
@@ -133,12 +141,20 @@ final class SocketStage extends GraphStage<BidiShape<ByteString, ByteString, Byt
                 unsent = unsent.drop(PIECE);
             }
             setBlocked(unsent.nonEmpty());
-            restartTimer();
-            if (!blocked && isClosed(fromServer)) {
-                complete(toClient);
-            } else if (!blocked && !hasBeenPulled(fromServer)) {
+            withoutProgress = isTimerActive(TICK) ? TICK.negated() : Duration.ZERO;
+            if (isFlushed() && isClosed(fromServer)) {
+                completeStage();
+                return;
+            }
+            startTimer();
+            if (!blocked && !isClosed(fromServer) && !hasBeenPulled(fromServer)) {
                 pull(fromServer);
             }
+        }
+
+        /** Returns whether the kernel has all that the server has sent so far. */
+        private boolean isFlushed() {
+            return unsent.isEmpty() && isAvailable(toClient);
         }
 
         private void setBlocked(boolean now) {
@@ -150,21 +166,36 @@ final class SocketStage extends GraphStage<BidiShape<ByteString, ByteString, Byt
             blocked = now;
         }
 
-        private void restartTimer() {
-            if (closing) {
-                scheduleOnce(CLOSE, blocked ? idleTimeout : CLOSE_TIMEOUT);
+        private void startTimer() {
+            if ((closing || !isFlushed()) && !isTimerActive(TICK)) {
+                scheduleOnce(TICK, TICK);
             }
         }
 
         @Override
-        public void onTimer(Object close) {
-            if (connection.isUnderWay() && !isClosed(fromServer)) {
-                restartTimer();
-            } else if (blocked) {
-                abort();
-            } else {
+        public void onTimer(Object tick) {
+            withoutProgress = withoutProgress.plus(TICK);
+            startTimer();
+            if (!isFlushed()) {
+                checkReader();
+            } else if (!closing || connection.isUnderWay()) {
+                withoutProgress = Duration.ZERO;
+            } else if (hasPassed(connection.hadRequest() ? idleTimeout : SHORT_TIMEOUT)) {
                 completeStage();
             }
+        }
+
+        private void checkReader() {
+            if (hasPassed(idleTimeout)) {
+                abort();
+            } else if (hasPassed(SHORT_TIMEOUT)) {
+                setBlocked(true);
+                table.stalled(connection);
+            }
+        }
+
+        private boolean hasPassed(Duration timeout) {
+            return withoutProgress.compareTo(timeout) >= 0;
         }
 
         private void abort() {

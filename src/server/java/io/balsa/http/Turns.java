@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -18,10 +19,15 @@ final class Turns {
 
     private final Queue<CompletableFuture<Void>> queue = new ArrayDeque<>();
     private final int atOnce;
+    private final BooleanSupplier held;
     private int free;
     private CompletableFuture<Void> beat = CompletableFuture.completedFuture(null);
 
-    Turns(int atOnce) {
+    /**
+     * @param held returns true while no read may begin, because clients have not read the earlier answers
+     */
+    Turns(int atOnce, BooleanSupplier held) {
+        this.held = held;
         this.atOnce = atOnce;
         this.free = atOnce;
     }
@@ -37,9 +43,14 @@ final class Turns {
      * @param read its stage must complete on an executor, or a long queue would overflow the stack
      */
     <T> CompletionStage<T> run(Supplier<CompletionStage<T>> read) {
-        return take().thenCompose(turn -> CompletableFuture.completedFuture(null)
-                .thenCompose(now -> read.get())
-                .whenComplete((answer, failure) -> end(failure)));
+        return take().thenCompose(turn ->
+                untilReleased().thenCompose(now -> read.get()).whenComplete((answer, failure) -> end(failure)));
+    }
+
+    private CompletionStage<Void> untilReleased() {
+        return held.getAsBoolean()
+                ? nextBeat().thenCompose(later -> untilReleased())
+                : CompletableFuture.completedFuture(null);
     }
 
     /** Returns a stage that completes within {@link #BEAT}, the same one for all callers until then. */

@@ -32,6 +32,9 @@ final class WaitLimit {
 
     private static final Duration PAUSE_FOR_EACH = Duration.ofMillis(1);
 
+    /** Nobody else can have a lock while its new holder has not heard of the grant. */
+    private static final Duration LONGEST_PAUSE_FOR_GRANT = Duration.ofMillis(300);
+
     /** Above so many, queries that wait are sent together: the client looks through all open ones for each sending. */
     private static final int MANY = 256;
 
@@ -40,6 +43,7 @@ final class WaitLimit {
     private final long end;
     private final CompletionStage<?> clientGone;
     private final Load load;
+    private final boolean forGrant;
 
     /**
      * What the waiting requests of a node share.
@@ -50,7 +54,7 @@ final class WaitLimit {
      */
     record Load(IntSupplier requests, AtomicInteger queries, Turns turns) {
         static Load none() {
-            return new Load(() -> 0, new AtomicInteger(), new Turns(1));
+            return new Load(() -> 0, new AtomicInteger(), new Turns(1, () -> false));
         }
     }
 
@@ -58,9 +62,19 @@ final class WaitLimit {
      * @param clientGone completes when the client has closed the connection
      */
     WaitLimit(Duration wait, CompletionStage<?> clientGone, Load load) {
-        this.end = System.nanoTime() + wait.toNanos();
+        this(System.nanoTime() + wait.toNanos(), clientGone, load, false);
+    }
+
+    private WaitLimit(long end, CompletionStage<?> clientGone, Load load, boolean forGrant) {
+        this.end = end;
         this.clientGone = clientGone;
         this.load = load;
+        this.forGrant = forGrant;
+    }
+
+    /** Returns this limit for a client that waits for a lock. Its answers are small, so its queries need no turn. */
+    WaitLimit forGrant() {
+        return new WaitLimit(end, clientGone, load, true);
     }
 
     /**
@@ -135,7 +149,9 @@ final class WaitLimit {
     }
 
     private <T> CompletionStage<T> askInTurn(Question<T> question) {
-        return load.turns().run(() -> question.query().apply(Duration.ZERO));
+        return forGrant
+                ? NOW.thenCompose(now -> question.query().apply(Duration.ZERO))
+                : load.turns().run(() -> question.query().apply(Duration.ZERO));
     }
 
     private <T> CompletionStage<T> askAndWait(Question<T> question, Duration wait) {
@@ -148,7 +164,9 @@ final class WaitLimit {
 
     /** Returns the pause after a query that the leader did not keep. */
     Duration longPause() {
-        return longer(PAUSE, shorter(PAUSE_FOR_EACH.multipliedBy(load.requests().getAsInt()), left()));
+        Duration pause = longer(
+                PAUSE, shorter(PAUSE_FOR_EACH.multipliedBy(load.requests().getAsInt()), left()));
+        return forGrant ? shorter(pause, LONGEST_PAUSE_FOR_GRANT) : pause;
     }
 
     /** Returns how long the next query may wait. */

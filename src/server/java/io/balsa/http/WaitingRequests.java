@@ -7,6 +7,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
@@ -38,10 +39,11 @@ final class WaitingRequests {
     /**
      * @param most {@code raft.http.max-waiting}
      * @param readBytes the memory for the answers to reads at the same time
+     * @param backlog returns true while clients have left too many answers unread
      */
-    WaitingRequests(int most, long readBytes) {
+    WaitingRequests(int most, long readBytes, BooleanSupplier backlog) {
         int reads = (int) Math.max(FEWEST_READS, Math.min(MOST_READS, readBytes / READ_BYTES));
-        this.load = new WaitLimit.Load(count::get, new AtomicInteger(), new Turns(reads));
+        this.load = new WaitLimit.Load(count::get, new AtomicInteger(), new Turns(reads, backlog));
         this.most = most;
     }
 

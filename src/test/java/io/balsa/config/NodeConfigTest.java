@@ -73,7 +73,7 @@ final class NodeConfigTest {
         assertThat(settings.replication()).isEqualTo(new Settings.Replication(60 << 10, 8, 65_536, 4 << 20, 16 << 20));
         assertThat(settings.limits())
                 .isEqualTo(new Settings.Limits(
-                        1 << 20, 64 << 20, HeapDefaults.ofThisProcess().pendingReads(50_000)));
+                        1 << 20, 64 << 20, HeapDefaults.ofThisProcess().pendingReads()));
         assertThat(settings.sessions()).isEqualTo(new Settings.Sessions(10_000, 8192, Duration.ofHours(1), 64 << 20));
         assertThat(settings.subscriptions()).isEqualTo(new Settings.Subscriptions(64, 1 << 20, Duration.ofSeconds(30)));
         assertThat(settings.tracing()).isEqualTo(new Settings.Tracing(Optional.empty(), 256 << 20, 16 << 20));

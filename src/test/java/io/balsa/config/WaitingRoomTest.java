@@ -33,8 +33,8 @@ final class WaitingRoomTest {
 
     @Test
     void theLeaderHasRoomForTheRequestsOfThreeNodes() {
-        assertThat(new HeapDefaults(2048 * MIB).pendingReads(50_000)).isEqualTo(50_000);
-        assertThat(new HeapDefaults(96 * MIB).pendingReads(50_000)).isEqualTo(10_000);
+        assertThat(new HeapDefaults(2048 * MIB).pendingReads()).isEqualTo(50_000);
+        assertThat(new HeapDefaults(96 * MIB).pendingReads()).isEqualTo(10_000);
     }
 
     private static WaitingRoom room(long heapMib, long files) {

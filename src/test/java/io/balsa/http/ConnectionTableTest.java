@@ -79,26 +79,44 @@ final class ConnectionTableTest {
     }
 
     @Test
-    void onlyFewClientsMayLeaveTheirAnswersUnread() {
+    void onlyStalledClientsOfABacklogLoseTheirConnections() {
         Client download = new Client();
         download.connection.begin(SMALL);
         table.markBlocked(download.connection, 1);
         List<Client> clients = open(50);
-
         clients.forEach(client -> table.markBlocked(client.connection, 1));
+        assertThat(clients).noneMatch(client -> client.aborted);
+        assertThat(table.isCrowded()).isTrue();
 
-        assertThat(clients.stream().filter(client -> !client.aborted))
-                .containsExactlyElementsOf(clients.subList(33, 50));
+        table.stalled(download.connection);
+        clients.forEach(client -> table.stalled(client.connection));
+
+        assertThat(clients.stream().filter(client -> !client.aborted)).containsExactly(clients.get(49));
         assertThat(download.aborted).isFalse();
+        assertThat(table.isCrowded()).isFalse();
     }
 
     @Test
     void unreadAnswersHaveALimitInBytes() {
-        List<Client> clients = open(5);
+        OpenConnection connection = new Client().connection;
 
-        clients.forEach(client -> table.markBlocked(client.connection, 400));
+        table.markBlocked(connection, 1000);
+        assertThat(table.hasBacklog()).isFalse();
+        table.markBlocked(connection, 1001);
+        assertThat(table.hasBacklog()).isTrue();
+    }
 
-        assertThat(clients.stream().filter(client -> !client.aborted)).containsExactlyElementsOf(clients.subList(3, 5));
+    @Test
+    void aWaitingRequestGetsNoLargeAnswerOnTopOfAFullBacklog() {
+        Client watcher = new Client();
+        assertThat(watcher.waits(SMALL, 100)).isTrue();
+        open(17).forEach(client -> table.markBlocked(client.connection, 400));
+        assertThat(watcher.connection.hasRoomFor(100_000)).isTrue();
+
+        table.markBlocked(new Client().connection, 400);
+
+        assertThat(watcher.connection.hasRoomFor(100_000)).isFalse();
+        assertThat(watcher.connection.hasRoomFor(100)).isTrue();
     }
 
     private Client after(HttpRequest request) {

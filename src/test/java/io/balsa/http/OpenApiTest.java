@@ -149,7 +149,8 @@ final class OpenApiTest {
                 "raft.http.courtesy", "on")));
         HttpServer.Setup setup = new HttpServer.Setup(config, new NodeView(), EventListener.of(config), true);
         Gateway unasked = new Gateway(null, null, config, Runnable::run);
-        return HttpServer.routes(setup, unasked, new HttpAddresses(config, unasked::members), () -> false);
+        return HttpServer.routes(
+                setup, unasked, new HttpAddresses(config, unasked::members), new ConnectionTable(1, 1, 1));
     }
 
     private static JsonNode description() {

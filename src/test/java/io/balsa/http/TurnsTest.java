@@ -3,14 +3,17 @@ package io.balsa.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.client.UnavailableException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 /** Reads run a few at a time. */
 final class TurnsTest {
-    private final Turns turns = new Turns(1);
+    private final AtomicBoolean held = new AtomicBoolean();
+    private final Turns turns = new Turns(1, held::get);
     private final List<CompletableFuture<String>> begun = new ArrayList<>();
 
     @Test
@@ -34,6 +37,18 @@ final class TurnsTest {
         assertThat(answers).allMatch(CompletableFuture::isCompletedExceptionally);
         assertThat(read()).isNotDone();
         assertThat(begun).as("the turn is free again").hasSize(2);
+    }
+
+    @Test
+    void noReadBeginsWhileEarlierAnswersAreUnread() {
+        held.set(true);
+        CompletableFuture<String> answer =
+                turns.run(() -> CompletableFuture.completedFuture("read")).toCompletableFuture();
+        assertThat(answer).isNotDone();
+
+        held.set(false);
+
+        assertThat(answer).succeedsWithin(Duration.ofSeconds(20));
     }
 
     private CompletableFuture<String> read() {

@@ -19,7 +19,8 @@ final class WaitLimitTest {
     private final CompletableFuture<Void> clientGone = new CompletableFuture<>();
 
     private final AtomicInteger requests = new AtomicInteger(1);
-    private final WaitLimit.Load load = new WaitLimit.Load(requests::get, new AtomicInteger(), new Turns(1));
+    private final WaitLimit.Load load =
+            new WaitLimit.Load(requests::get, new AtomicInteger(), new Turns(1, () -> false));
 
     /** How long each query was allowed to wait. */
     private final List<Duration> waits = new CopyOnWriteArrayList<>();
@@ -93,6 +94,17 @@ final class WaitLimitTest {
         assertThat(new WaitLimit(LONG, clientGone, load).longPause()).isEqualTo(Duration.ofSeconds(10));
         assertThat(new WaitLimit(Duration.ofSeconds(1), clientGone, load).longPause())
                 .isLessThanOrEqualTo(Duration.ofSeconds(1));
+    }
+
+    @Test
+    void aGrantWaitsNeitherForATurnNorThroughALongPause() {
+        requests.set(10_000);
+        load.turns().run(CompletableFuture::new);
+        WaitLimit limit = new WaitLimit(LONG, clientGone, load).forGrant();
+
+        assertThat(limit.until(granted -> granted, time -> CompletableFuture.completedFuture(true)))
+                .isCompleted();
+        assertThat(limit.longPause()).isEqualTo(Duration.ofMillis(300));
     }
 
     /** Waits for the third answer. The first query has the given result; the others are answered with their number. */

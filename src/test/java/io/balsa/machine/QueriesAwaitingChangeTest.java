@@ -3,6 +3,7 @@ package io.balsa.machine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.Consistency;
+import io.balsa.model.MachineAddress;
 import io.balsa.protocol.ClientRequest;
 import io.balsa.protocol.Target;
 import java.util.Optional;
@@ -34,17 +35,42 @@ final class QueriesAwaitingChangeTest {
         assertThat(answers).isEqualTo(32);
     }
 
+    @Test
+    void aGrantDoesNotWaitForTheCrowd() {
+        wake(100);
+        ready = false;
+        queries.add(query(100, MachineAddress.put("locks", new byte[1]), 60_000), () -> ready);
+        ready = true;
+
+        queries.applied();
+
+        assertThat(queries.requestsOf(null)).contains(99L).doesNotContain(100L);
+    }
+
+    @Test
+    void aWaitEndsInTimeBehindTheCrowd() {
+        wake(100);
+        queries.add(query(100, new byte[0], 50), () -> false);
+
+        queries.tick();
+
+        assertThat(queries.requestsOf(null)).contains(99L).doesNotContain(100L);
+    }
+
+    private static ClientRequest.Query query(int number, byte[] bytes, long waitMillis) {
+        return new ClientRequest.Query(
+                new Target("c", "main"),
+                number,
+                null,
+                Consistency.LINEARIZABLE,
+                ClientRequest.Query.ANY_AGE,
+                new byte[][] {bytes},
+                Optional.of(waitMillis));
+    }
+
     private void wake(int count) {
         for (int i = 0; i < count; i++) {
-            ClientRequest.Query query = new ClientRequest.Query(
-                    new Target("c", "main"),
-                    i,
-                    null,
-                    Consistency.LINEARIZABLE,
-                    ClientRequest.Query.ANY_AGE,
-                    new byte[1][0],
-                    Optional.of(60_000L));
-            queries.add(query, () -> ready);
+            queries.add(query(i, new byte[0], 60_000), () -> ready);
         }
         ready = true;
         queries.applied();

@@ -9,10 +9,14 @@ import io.balsa.it.fixture.RawHttp;
 import io.balsa.it.fixture.Waiting;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -43,6 +47,25 @@ final class HttpLimitsIT {
             assertProblem(beyond, 409, "beyond-window");
             assertThat(beyond.json().get("outcome").asText()).isEqualTo("none");
             assertThat(nodes.get(1, "/api/v1/kv/k").status()).isEqualTo(404);
+        }
+    }
+
+    @Test
+    void manyClientsMayFetchALargeValueAtOnce() throws Exception {
+        try (HttpNodes nodes = new HttpNodes(folder, 1, Map.of("raft.client.timeout", "1 m"))) {
+            nodes.start(1);
+            nodes.awaitReady(1);
+            assertThat(nodes.put(1, "/api/v1/kv/k", "v".repeat(1_000_000)).status())
+                    .isEqualTo(201);
+            HttpRequest get = nodes.request(1, "/api/v1/kv/k").build();
+
+            var answers = Stream.generate(() -> nodes.client().sendAsync(get, BodyHandlers.discarding()))
+                    .limit(100)
+                    .toList();
+
+            for (var answer : answers) {
+                assertThat(answer.get(1, TimeUnit.MINUTES).statusCode()).isEqualTo(200);
+            }
         }
     }
 
