@@ -45,11 +45,8 @@ final class ConnectionStage extends GraphStage<FlowShape<HttpRequest, HttpRespon
      */
     private static final AttributeKey<Reader> READER = AttributeKey.create("reader", Reader.class);
 
-    private static final HttpProblem STOPPING =
-            HttpProblem.of(ProblemType.OUTCOME_UNKNOWN, "the node stops before it has the answer; ask another node");
-
-    private static final HttpProblem BACKLOG = HttpProblem.of(
-            ProblemType.UNAVAILABLE, "too many clients have not read their large answers yet; ask again");
+    private static final String STOPPING = "the node stops before it has the answer; ask another node";
+    private static final String BACKLOG = "too many clients have not read their large answers yet; ask again";
 
     private final Inlet<HttpRequest> requests = Inlet.create("Connection.requests");
     private final Outlet<HttpResponse> responses = Outlet.create("Connection.responses");
@@ -194,7 +191,9 @@ final class ConnectionStage extends GraphStage<FlowShape<HttpRequest, HttpRespon
 
         private HttpResponse ifRoom(HttpResponse response) {
             long bytes = response.entity().getContentLengthOption().orElse(0);
-            return connection.hasRoomFor(bytes) ? response : BACKLOG.toResponse(Optional.empty());
+            return connection.hasRoomFor(bytes)
+                    ? response
+                    : HttpProblem.of(ProblemType.UNAVAILABLE, BACKLOG).toResponse(Optional.empty());
         }
 
         /** Tells the client of a closing connection to send no further request on it. */
@@ -240,7 +239,8 @@ final class ConnectionStage extends GraphStage<FlowShape<HttpRequest, HttpRespon
         private void giveUp() {
             closing = true;
             if (unanswered && isAvailable(responses)) {
-                HttpProblem problem = repeatable ? STOPPING.repeatable() : STOPPING;
+                HttpProblem unknown = HttpProblem.of(ProblemType.OUTCOME_UNKNOWN, STOPPING);
+                HttpProblem problem = repeatable ? unknown.repeatable() : unknown;
                 push(responses, withClose(problem.toResponse(Optional.empty())));
             }
             completeStage();
