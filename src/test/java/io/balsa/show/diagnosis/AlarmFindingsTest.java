@@ -6,11 +6,15 @@ import static io.balsa.client.ScriptedMembers.status;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.protocol.reply.AdminReply.Replica;
 import io.balsa.protocol.reply.AdminReply.Status;
 import io.balsa.protocol.reply.Alarm;
+import io.balsa.protocol.reply.Digests;
+import io.balsa.protocol.reply.MachineVersion;
 import io.balsa.show.Answer;
 import io.balsa.show.diagnosis.Finding.Kind;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -46,6 +50,19 @@ final class AlarmFindingsTest {
                         .findings())
                 .extracting(Finding::kind)
                 .containsExactly(Kind.POISON_COMMAND);
+    }
+
+    @Test
+    void aMachineThatWaitsForItsNextVersionIsShown() {
+        List<MachineVersion> versions = List.of(new MachineVersion("bank", 1, 1, 2));
+        Replica upgraded = new Replica(0, 0, 0, 0, Digests.NONE, 0, 0, false, List.of(), versions);
+        Diagnosis diagnosis = diagnose(status("n1"), status("n2"), status("n3", 1, 20_000, Optional.of(upgraded)));
+
+        assertThat(diagnosis.findings()).singleElement().satisfies(found -> assertThat(found.what())
+                .startsWith("the state machine bank stays at version 1"));
+        assertThat(new String(diagnosis.view().orElseThrow().toAnswer().in(Answer.Format.TABLE), UTF_8))
+                .containsPattern("bank +n2 +1 +1\n")
+                .containsPattern("bank +n3 +1 +1 to 2\n");
     }
 
     @Test
