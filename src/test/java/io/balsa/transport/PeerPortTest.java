@@ -25,6 +25,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.io.Tcp;
@@ -74,21 +75,22 @@ final class PeerPortTest {
         probe.expectMsg(PATIENCE, "hello");
     }
 
-    /** By default Pekko ends the actor system after five such messages within five seconds. */
+    /**
+     * By default Pekko ends the actor system after five such messages within five seconds. Each one makes it restart
+     * its streams, and now and then quarantine a peer that it knew before. So each round has a new peer.
+     */
     @Test
     void messagesThatPekkoCannotDeliverDoNotEndTheActorSystem() throws IOException {
         ActorSystem system = start("pekko.remote.artery.untrusted-mode = off");
         TestKit probe = new TestKit(system);
-        ActorSystem other = start("");
         String path = path(system, probe);
-        awaitAnswer(probe, other, path);
-        long uid = AddressUidExtension.get(other).longAddressUid();
+        List<ActorSystem> peers = Stream.generate(() -> start("")).limit(8).toList();
 
-        for (int i = 0; i < 10; i++) {
+        for (ActorSystem peer : peers) {
+            awaitAnswer(probe, peer, path); // until the restart is over, Pekko drops messages and closes nothing
+            long uid = AddressUidExtension.get(peer).longAddressUid();
             assertThat(isClosed(send(system, join(greeting(ORDINARY), ArteryFrames.nothing(uid, path)))))
                     .isTrue();
-            // Pekko restarts its streams now, and may drop the next message without closing its connection.
-            awaitAnswer(probe, other, path);
         }
     }
 
