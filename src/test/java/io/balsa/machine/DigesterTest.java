@@ -45,7 +45,7 @@ final class DigesterTest {
         KIT.shutdownTestKit();
     }
 
-    /** The value is the published one of FNV-1a for "a". Members of other versions compute it too. */
+    /** The halves are the CRC32C and the CRC32 of "a". Members of other versions compute it too. */
     @Test
     void theDigestIsThatOfTheStateAtTheEntry() {
         ApplierHarness server = start(new DigestingMachine(), UnaryOperator.identity());
@@ -56,7 +56,7 @@ final class DigesterTest {
         Local.Digested digested = finish(server);
         assertThat(digested.digests().index()).isEqualTo(2);
         assertThat(digested.digests().parts())
-                .contains(new Part(Digests.MAIN, 0xaf63dc4c8601ec8cL, true))
+                .contains(new Part(Digests.MAIN, 0xc1d04330_e8b7be43L, true))
                 .allMatch(Part::exact);
         assertThat(digested.blockingBytes()).isZero();
     }
