@@ -33,7 +33,11 @@ final class JacksonCodecs implements Codecs {
     private record Json<T>(ObjectWriter writer, ObjectReader reader, Use use) implements Codec<T> {
         @Override
         public void write(T value, OutputStream out) throws IOException {
-            writer.writeValue(out, value);
+            if (value instanceof Boolean || value instanceof Long || value instanceof Integer) {
+                out.write(value.toString().getBytes(UTF_8)); // the most frequent replies, which every node writes
+            } else {
+                writer.writeValue(out, value);
+            }
         }
 
         @Override

@@ -91,13 +91,12 @@ public final class Mappers {
     }
 
     /**
-     * The table of names is shared and has a random seed, so its overflow must not reject a request. The JDK prints
+     * It has no table of names, which has a random seed and could overflow on one node only. The JDK prints
      * some doubles differently from version 19 on, and Jackson's own writer does not.
      */
     private static JsonFactory factory(int depth, int digits) {
         return JsonFactory.builder()
-                .disable(JsonFactory.Feature.FAIL_ON_SYMBOL_HASH_OVERFLOW)
-                .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
+                .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
                 .enable(StreamWriteFeature.USE_FAST_DOUBLE_WRITER)
                 .disable(StreamWriteFeature.AUTO_CLOSE_TARGET, StreamWriteFeature.FLUSH_PASSED_TO_STREAM)
                 .disable(StreamReadFeature.AUTO_CLOSE_SOURCE)
