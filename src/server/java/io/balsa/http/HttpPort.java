@@ -7,17 +7,21 @@ import io.balsa.tls.RateLimitedLogger;
 import io.balsa.tls.TlsSettings;
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
+import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.CoordinatedShutdown;
+import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.actor.Props;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.Http;
 import org.apache.pekko.http.javadsl.settings.ServerSettings;
+import org.apache.pekko.io.TcpMessage;
 import org.apache.pekko.stream.Attributes;
 import org.apache.pekko.stream.TLSClosing;
 import org.apache.pekko.stream.TLSProtocol.SessionBytes;
@@ -25,16 +29,13 @@ import org.apache.pekko.stream.TLSProtocol.SslTlsInbound;
 import org.apache.pekko.stream.TLSProtocol.SslTlsOutbound;
 import org.apache.pekko.stream.javadsl.BidiFlow;
 import org.apache.pekko.stream.javadsl.Flow;
-import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.TLS;
 import org.apache.pekko.stream.javadsl.TLSPlacebo;
-import org.apache.pekko.stream.javadsl.Tcp;
-import org.apache.pekko.stream.scaladsl.TcpAttributes;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Listens at the HTTP port. Each connection is a stream from a {@link SocketStage} through TLS and Pekko's HTTP layer
- * to a {@link ConnectionStage}.
+ * Listens at the HTTP port. Each connection that the {@link Acceptor} takes is a stream from a {@link SocketStage}
+ * through TLS and Pekko's HTTP layer to a {@link ConnectionStage}.
  *
  * <p>Pekko's own binding has no place for a stage that sees the bytes of a connection. Without one, each of thousands
  * of connections could hold the largest head of a request.
@@ -47,9 +48,6 @@ final class HttpPort {
 
     /** Room for a TLS handshake with the certificate of a client. */
     private static final int HANDSHAKE_BYTES = 8192;
-
-    /** With the smallest buffer, Pekko's socket asks for more only when the kernel has taken all earlier bytes. */
-    private static final Attributes UNBUFFERED = TcpAttributes.tcpWriteBufferSize(1);
 
     private final ActorSystem<?> system;
     private final HttpSettings http;
@@ -64,33 +62,34 @@ final class HttpPort {
     /** Listens until the actor system ends. The kernel may queue a connection for each place, as far as it allows. */
     CompletionStage<InetSocketAddress> listen(ServerSettings settings, ConnectionStage requests) {
         Flow<ByteString, ByteString, NotUsed> server = Flow.fromGraph(requests)
-                .join(Http.get(system)
-                        .serverLayer(settings)
-                        .atop(encryption())
-                        .atop(BidiFlow.fromGraph(
-                                new SocketStage(table, http.limits().idleTimeout()))));
-        int backlog = Math.max(settings.getBacklog(), table.places());
-        CompletionStage<Tcp.ServerBinding> bound = Tcp.get(system)
-                .bind(http.host(), http.port(), backlog, settings.getSocketOptions(), false, Optional.empty())
-                .mapAsyncUnordered(table.places(), socket -> serve(socket, server))
-                .to(Sink.ignore())
-                .run(system);
-        return PekkoStages.direct(bound).thenApply(binding -> {
-            closeAtShutdown(binding);
-            return binding.localAddress();
+                .join(Http.get(system).serverLayer(settings).atop(encryption()));
+        Acceptor.Binding binding = new Acceptor.Binding(
+                new InetSocketAddress(http.host(), http.port()),
+                Math.max(settings.getBacklog(), table.places()),
+                settings.getSocketOptions(),
+                new CompletableFuture<>(),
+                new CompletableFuture<>());
+        Props props = Props.create(
+                        Acceptor.class, () -> new Acceptor(binding, table.places(), socket -> serve(socket, server)))
+                .withDispatcher(HttpServer.DISPATCHER);
+        ActorRef acceptor =
+                ((ExtendedActorSystem) system.classicSystem()).systemActorOf(props, "http-" + UUID.randomUUID());
+        return binding.bound().thenApply(address -> {
+            closeAtShutdown(acceptor, binding.unbound());
+            return address;
         });
     }
 
-    private CompletionStage<Done> serve(Tcp.IncomingConnection socket, Flow<ByteString, ByteString, NotUsed> server) {
+    private CompletionStage<Done> serve(ActorRef socket, Flow<ByteString, ByteString, NotUsed> server) {
         OpenConnection connection = new OpenConnection(table, http.access().tls() ? HANDSHAKE_BYTES : 0);
         try {
-            socket.flow()
-                    .addAttributes(UNBUFFERED)
-                    .join(server.addAttributes(Attributes.apply(connection)))
+            server.join(new SocketStage(socket, table, http.limits().idleTimeout()))
+                    .addAttributes(Attributes.apply(connection))
                     .run(system);
             return connection.ended();
         } catch (RuntimeException failure) {
             system.log().warn("An HTTP connection could not be served", failure);
+            socket.tell(TcpMessage.abort(), ActorRef.noSender());
             return CompletableFuture.completedFuture(Done.getInstance());
         }
     }
@@ -110,11 +109,12 @@ final class HttpPort {
         return TLS.create(engines, TLSClosing.eagerClose());
     }
 
-    private void closeAtShutdown(Tcp.ServerBinding binding) {
+    private void closeAtShutdown(ActorRef acceptor, CompletionStage<Done> unbound) {
         CoordinatedShutdown shutdown = CoordinatedShutdown.get(system);
-        shutdown.addTask(
-                CoordinatedShutdown.PhaseServiceUnbind(), "unbind HTTP", () -> PekkoStages.direct(binding.unbind())
-                        .thenApply(unbound -> Done.getInstance()));
+        shutdown.addTask(CoordinatedShutdown.PhaseServiceUnbind(), "unbind HTTP", () -> {
+            acceptor.tell(Acceptor.Signal.UNBIND, ActorRef.noSender());
+            return unbound;
+        });
         shutdown.addTask(CoordinatedShutdown.PhaseServiceRequestsDone(), "close HTTP connections", () -> {
             table.forEach(ConnectionTable.Connection::close);
             return untilEmpty(CLOSE_TIMEOUT).thenCompose(late -> {

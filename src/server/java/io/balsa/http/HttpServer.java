@@ -46,7 +46,7 @@ public final class HttpServer {
     /** The name of this actor. */
     public static final String NAME = HttpProvider.NAME;
 
-    private static final String DISPATCHER = "raft.http-dispatcher";
+    static final String DISPATCHER = "raft.http-dispatcher";
 
     /** The client for queries that wait. Thousands of them would slow down every request of the other client. */
     private static final String WAITING_CLIENT = "waiting-client";

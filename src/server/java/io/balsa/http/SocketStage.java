@@ -2,8 +2,12 @@ package io.balsa.http;
 
 import java.time.Duration;
 import org.apache.pekko.Done;
+import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.actor.Terminated;
+import org.apache.pekko.io.Tcp;
+import org.apache.pekko.io.TcpMessage;
 import org.apache.pekko.stream.Attributes;
-import org.apache.pekko.stream.BidiShape;
+import org.apache.pekko.stream.FlowShape;
 import org.apache.pekko.stream.Inlet;
 import org.apache.pekko.stream.Outlet;
 import org.apache.pekko.stream.StreamTcpException;
@@ -13,15 +17,17 @@ import org.apache.pekko.stream.stage.GraphStage;
 import org.apache.pekko.stream.stage.GraphStageLogic;
 import org.apache.pekko.stream.stage.TimerGraphStageLogic;
 import org.apache.pekko.util.ByteString;
+import scala.runtime.BoxedUnit;
 
 /**
- * The stream stage next to the socket of a connection. It has the connection's place in the {@link ConnectionTable},
- * and tells the table what no request shows: how many bytes have arrived, and whether the client reads its answers.
+ * The stream stage that reads and writes the socket of a connection, through Pekko's actor for that socket. It has the
+ * connection's place in the {@link ConnectionTable}, and tells the table what no request shows: how many bytes have
+ * arrived, and whether the client reads its answers.
  *
- * <p>The socket must ask for more only when the kernel has all earlier bytes; {@link HttpPort} sees to that. The stage
- * keeps the place until then, so no socket with an unread answer is left without a time limit.
+ * <p>The stage writes more only when the kernel has all earlier bytes. It keeps the place until then, so no socket with
+ * an unread answer is left without a time limit.
  */
-final class SocketStage extends GraphStage<BidiShape<ByteString, ByteString, ByteString, ByteString>> {
+final class SocketStage extends GraphStage<FlowShape<ByteString, ByteString>> {
     /** The most bytes that the socket gets at once. Each piece that it takes shows that its client reads. */
     static final int PIECE = 32 * 1024;
 
@@ -35,24 +41,23 @@ final class SocketStage extends GraphStage<BidiShape<ByteString, ByteString, Byt
     private static final Duration TICK = Duration.ofMillis(500);
 
     private final Inlet<ByteString> fromServer = Inlet.create("Socket.fromServer");
-    private final Outlet<ByteString> toClient = Outlet.create("Socket.toClient");
-    private final Inlet<ByteString> fromClient = Inlet.create("Socket.fromClient");
     private final Outlet<ByteString> toServer = Outlet.create("Socket.toServer");
-    private final BidiShape<ByteString, ByteString, ByteString, ByteString> shape =
-            BidiShape.of(fromServer, toClient, fromClient, toServer);
+    private final FlowShape<ByteString, ByteString> shape = FlowShape.of(fromServer, toServer);
+    private final ActorRef socket;
     private final ConnectionTable table;
     private final Duration idleTimeout;
 
     /**
      * @param idleTimeout how long a client may read nothing of an answer, and a closing connection may send nothing
      */
-    SocketStage(ConnectionTable table, Duration idleTimeout) {
+    SocketStage(ActorRef socket, ConnectionTable table, Duration idleTimeout) {
+        this.socket = socket;
         this.table = table;
         this.idleTimeout = idleTimeout;
     }
 
     @Override
-    public BidiShape<ByteString, ByteString, ByteString, ByteString> shape() {
+    public FlowShape<ByteString, ByteString> shape() {
         return shape;
     }
 
@@ -61,48 +66,30 @@ final class SocketStage extends GraphStage<BidiShape<ByteString, ByteString, Byt
         return new Logic(OpenConnection.of(attributes));
     }
 
+    /** The socket's message that the kernel has taken a piece. */
+    private enum Written implements Tcp.Event {
+        PIECE
+    }
+
     /** One connection. */
     private final class Logic extends TimerGraphStageLogic {
         private final OpenConnection connection;
         private ByteString unsent = ByteString.emptyByteString();
         private Duration withoutProgress = Duration.ZERO;
+        private boolean writing;
         private boolean blocked;
         private boolean closing;
+
+        /** How the socket is closed when the stage stops. A reset tells the client that its answer is incomplete. */
+        private Tcp.Command farewell = TcpMessage.abort();
 
         Logic(OpenConnection connection) {
             super(shape);
             this.connection = connection;
-            setHandlers(fromClient, toServer, new Receiving());
-            setHandlers(fromServer, toClient, new Sending());
+            setHandlers(fromServer, toServer, new Server());
         }
 
-        private final class Receiving extends AbstractInOutHandler {
-            @Override
-            public void onPush() {
-                ByteString bytes = grab(fromClient);
-                if (!isClosed(toServer)) {
-                    connection.received(bytes.size());
-                    push(toServer, bytes);
-                }
-            }
-
-            @Override
-            public void onPull() {
-                pull(fromClient);
-            }
-
-            @Override
-            public void onUpstreamFinish() {
-                complete(toServer);
-            }
-
-            @Override
-            public void onDownstreamFinish(Throwable cause) {
-                // Not passed on: the socket would close after its next write, in the middle of an answer.
-            }
-        }
-
-        private final class Sending extends AbstractInOutHandler {
+        private final class Server extends AbstractInOutHandler {
             @Override
             public void onPush() {
                 unsent = grab(fromServer);
@@ -110,14 +97,19 @@ final class SocketStage extends GraphStage<BidiShape<ByteString, ByteString, Byt
             }
 
             @Override
-            public void onPull() {
+            public void onUpstreamFinish() {
+                closing = true;
                 send();
             }
 
             @Override
-            public void onUpstreamFinish() {
-                closing = true;
-                send();
+            public void onPull() {
+                tell(TcpMessage.resumeReading());
+            }
+
+            @Override
+            public void onDownstreamFinish(Throwable cause) {
+                // The server reads no more, but may be in the middle of an answer.
             }
         }
 
@@ -131,19 +123,52 @@ final class SocketStage extends GraphStage<BidiShape<ByteString, ByteString, Byt
             connection.onClose(() -> close.invoke(Done.getInstance()));
             connection.onAbort(() -> abort.invoke(Done.getInstance()));
             table.opened(connection);
+            getStageActor(senderAndMessage -> {
+                        onSocket(senderAndMessage._2());
+                        return BoxedUnit.UNIT;
+                    })
+                    .watch(socket);
+            tell(TcpMessage.register(stageActor().ref(), true, false));
             pull(fromServer);
         }
 
+        private void tell(Tcp.Command command) {
+            socket.tell(command, stageActor().ref());
+        }
+
+        private void onSocket(Object event) {
+            if (event instanceof Tcp.Received received) {
+                receive(received.data());
+            } else if (event == Written.PIECE) {
+                writing = false;
+                send();
+            } else if (event instanceof Tcp.ConnectionClosed closed && closed.isPeerClosed()) {
+                complete(toServer);
+            } else if (event instanceof Tcp.ConnectionClosed
+                    || event instanceof Tcp.CommandFailed
+                    || event instanceof Terminated) {
+                failStage(new StreamTcpException("the connection has ended: " + event));
+            }
+        }
+
+        private void receive(ByteString bytes) {
+            if (!isClosed(toServer)) {
+                connection.received(bytes.size());
+                push(toServer, bytes);
+            }
+        }
+
         private void send() {
-            if (unsent.nonEmpty() && isAvailable(toClient)) {
+            if (unsent.nonEmpty() && !writing) {
                 // A copy, so that the last piece does not keep the whole answer in memory.
-                push(toClient, unsent.take(PIECE).compact());
+                tell(TcpMessage.write(unsent.take(PIECE).compact(), Written.PIECE));
+                writing = true;
                 unsent = unsent.drop(PIECE);
             }
             setBlocked(unsent.nonEmpty());
             withoutProgress = isTimerActive(TICK) ? TICK.negated() : Duration.ZERO;
             if (isFlushed() && isClosed(fromServer)) {
-                completeStage();
+                close();
                 return;
             }
             startTimer();
@@ -154,7 +179,7 @@ final class SocketStage extends GraphStage<BidiShape<ByteString, ByteString, Byt
 
         /** Returns whether the kernel has all that the server has sent so far. */
         private boolean isFlushed() {
-            return unsent.isEmpty() && isAvailable(toClient);
+            return unsent.isEmpty() && !writing;
         }
 
         private void setBlocked(boolean now) {
@@ -181,7 +206,7 @@ final class SocketStage extends GraphStage<BidiShape<ByteString, ByteString, Byt
             } else if (!closing || connection.isUnderWay()) {
                 withoutProgress = Duration.ZERO;
             } else if (hasPassed(connection.hadRequest() ? idleTimeout : SHORT_TIMEOUT)) {
-                completeStage();
+                close();
             }
         }
 
@@ -198,13 +223,18 @@ final class SocketStage extends GraphStage<BidiShape<ByteString, ByteString, Byt
             return withoutProgress.compareTo(timeout) >= 0;
         }
 
+        private void close() {
+            farewell = TcpMessage.close();
+            completeStage();
+        }
+
         private void abort() {
-            fail(toClient, new StreamTcpException("the node has closed the connection"));
             completeStage();
         }
 
         @Override
         public void postStop() {
+            socket.tell(farewell, ActorRef.noSender());
             table.closed(connection);
             connection.ended().complete(Done.getInstance());
         }

@@ -26,11 +26,14 @@ import java.util.concurrent.TimeUnit;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.io.Tcp;
+import org.apache.pekko.io.TcpMessage;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.settings.ServerSettings;
 import org.apache.pekko.stream.Attributes;
-import org.apache.pekko.stream.javadsl.BidiFlow;
 import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
@@ -151,12 +154,16 @@ final class HttpPortTest {
         Flow<ByteString, ByteString, NotUsed> server =
                 Flow.fromSinkAndSource(Sink.ignore(), Source.single(answer).initialDelay(Duration.ofSeconds(2)));
 
-        CompletionStage<List<ByteString>> sent = Source.<ByteString>never()
-                .via(server.join(BidiFlow.fromGraph(new SocketStage(table, LIMIT)))
-                        .addAttributes(Attributes.apply(connection)))
-                .runWith(Sink.seq(), kit.system());
+        TestProbe<Tcp.Command> socket = kit.createTestProbe();
 
-        assertThat(sent).succeedsWithin(LIMIT).isEqualTo(List.of(answer));
+        server.join(new SocketStage(Adapter.toClassic(socket.ref()), table, LIMIT))
+                .addAttributes(Attributes.apply(connection))
+                .run(kit.system());
+
+        socket.expectMessageClass(Tcp.Register.class, LIMIT);
+        socket.expectMessage(LIMIT, TcpMessage.resumeReading());
+        assertThat(socket.expectMessageClass(Tcp.Write.class, LIMIT).data().utf8String())
+                .isEqualTo("answer");
     }
 
     @Test
