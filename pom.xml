@@ -32,6 +32,7 @@
 
   <modules>
     <module>src/core</module>
+    <module>src/client</module>
     <module>src/server</module>
     <module>src/pekko</module>
     <module>src/testkit</module>
@@ -147,6 +148,11 @@
       <dependency>
         <groupId>io.balsa</groupId>
         <artifactId>balsa-core</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.balsa</groupId>
+        <artifactId>balsa-client</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

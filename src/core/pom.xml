@@ -54,6 +54,25 @@
       </resource>
     </resources>
     <plugins>
+      <!-- The jar has the classes of balsa-client too, so that no package is split between two jars (decisions.md). -->
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>build-helper-maven-plugin</artifactId>
+        <version>3.6.1</version>
+        <executions>
+          <execution>
+            <id>client</id>
+            <goals>
+              <goal>add-source</goal>
+            </goals>
+            <configuration>
+              <sources>
+                <source>../client/java</source>
+              </sources>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!-- mvn -pl src/core javadoc:javadoc. What is not named here is marked as internal: see PublicApiTest. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

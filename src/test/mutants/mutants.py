@@ -19,8 +19,12 @@ import subprocess
 import sys
 
 HOME = pathlib.Path(__file__).resolve().parents[3]
-SOURCES = HOME / "src/core/java/io/balsa"
+SOURCES = [HOME / "src/core/java/io/balsa", HOME / "src/client/java/io/balsa"]
 WORK = HOME / "target/mutants"
+
+
+def source(path):
+    return next((root / path for root in SOURCES if (root / path).exists()), SOURCES[0] / path)
 
 
 class Mutant:
@@ -31,7 +35,7 @@ class Mutant:
         """The changed sources; ends the script when a place for a change is not found."""
         texts = {}
         for path, old, new in self.changes:
-            text = texts.get(path) or (SOURCES / path).read_text()
+            text = texts.get(path) or source(path).read_text()
             texts[path] = replaced(text, old, new, f"{self.name}: {path}")
         return texts
 

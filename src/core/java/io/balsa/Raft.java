@@ -1,6 +1,7 @@
 package io.balsa;
 
 import com.typesafe.config.Config;
+import io.balsa.client.ActorTransport;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.Connection;
 import io.balsa.client.LogSubscription;
@@ -28,7 +29,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import org.apache.pekko.actor.typed.ActorRef;
-import org.apache.pekko.annotation.InternalApi;
 
 /**
  * A Raft server inside your program, with a client of its cluster. Requests work on any server, because the client
@@ -101,7 +101,8 @@ public final class Raft implements BalsaClient, AutoCloseable {
 
     private static CompletableFuture<Connection> connect(
             CompletableFuture<ActorRef<RaftClient.Command>> recovered, RequestQueue requestQueue) {
-        return recovered.thenApply(client -> requestQueue.connection(client).forProgram());
+        return recovered.thenApply(
+                client -> ActorTransport.connection(client, requestQueue).forProgram());
     }
 
     private static Optional<HttpProvider> http(NodeConfig node) {

@@ -2,6 +2,7 @@ package io.balsa.client;
 
 import io.balsa.client.delivery.Outcome;
 import io.balsa.client.delivery.RequestDispatcher;
+import io.balsa.client.link.ActorEndpoint;
 import io.balsa.client.link.Endpoint;
 import io.balsa.client.link.Endpoints;
 import io.balsa.client.link.PendingAdminRequests;
@@ -22,7 +23,7 @@ final class AdminRequests implements RequestDispatcher.Context {
     /** How long the client waits for an answer when it asks a server for the leader. */
     private static final long LEADER_TIMEOUT = Duration.ofSeconds(5).toNanos();
 
-    private final Endpoints endpoints;
+    private final Endpoints<ActorEndpoint> endpoints;
     private final LongSupplier nanos;
     private final Inbound inbound;
     private final PendingAdminRequests pendingAdminRequests;
@@ -37,7 +38,7 @@ final class AdminRequests implements RequestDispatcher.Context {
      */
     record Inbound(ActorRef<AdminReply> small, ActorRef<AdminReply> bulk) {}
 
-    AdminRequests(RaftClient.Setup setup, Endpoints endpoints, Inbound inbound) {
+    AdminRequests(RaftClient.Setup setup, Endpoints<ActorEndpoint> endpoints, Inbound inbound) {
         this.target = setup.target();
         this.endpoints = endpoints;
         this.nanos = setup.nanos();
@@ -56,7 +57,8 @@ final class AdminRequests implements RequestDispatcher.Context {
     }
 
     @Override
-    public void askWhoLeads(Endpoint endpoint) {
+    public void askWhoLeads(Endpoint server) {
+        ActorEndpoint endpoint = (ActorEndpoint) server;
         long now = nanos();
         if (endpoint.mayBeProbed(now) && asked.add(endpoint)) {
             PendingAdminRequests.Inquiry inquiry = new PendingAdminRequests.Inquiry(
@@ -79,7 +81,7 @@ final class AdminRequests implements RequestDispatcher.Context {
             Class<T> kind, boolean bulk, RaftClient.AskServer.Question message, Consumer<? super Outcome<T>> answer) {}
 
     <T extends AdminReply> void ask(String address, long deadline, Question<T> question) {
-        Endpoint endpoint = endpoints.at(PeerAddress.expand(address));
+        ActorEndpoint endpoint = endpoints.at(PeerAddress.expand(address));
         ActorRef<AdminReply> replyTo = question.bulk() ? inbound.bulk() : inbound.small();
         PendingAdminRequests.Inquiry inquiry = new PendingAdminRequests.Inquiry(
                 endpoint,

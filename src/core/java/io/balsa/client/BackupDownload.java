@@ -1,8 +1,8 @@
 package io.balsa.client;
 
+import io.balsa.InternalApi;
 import io.balsa.client.delivery.Outcome;
-import io.balsa.protocol.AdminRequest;
-import io.balsa.protocol.Target;
+import io.balsa.protocol.AdminQuestion;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.protocol.reply.Alarm;
 import io.balsa.threads.TimerThread;
@@ -10,8 +10,6 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadLocalRandom;
-import org.apache.pekko.actor.typed.ActorRef;
-import org.apache.pekko.annotation.InternalApi;
 
 /**
  * Fetches a backup of a running cluster from its leader, one piece at a time. The pieces in their order are the file.
@@ -36,14 +34,6 @@ public final class BackupDownload {
     private long pause;
     private int emptyInARow;
     private volatile boolean complete;
-
-    /** The request for a piece, whose answer needs the connection for large messages. */
-    record Question(long backup, long piece) implements RaftClient.AskServer.Question {
-        @Override
-        public AdminRequest of(Target target, long request, ActorRef<AdminReply> replyTo) {
-            return new AdminRequest.GetBackup(target, request, replyTo, backup, piece);
-        }
-    }
 
     /**
      * Prepares a download, and sends nothing yet.
@@ -113,6 +103,6 @@ public final class BackupDownload {
 
     /** Lets the leader free the files of this backup. The stage never fails: the leader frees them later by itself. */
     public CompletionStage<Void> release() {
-        return nodes.backup(address, id, AdminRequest.GetBackup.CANCEL).handle((answer, failure) -> null);
+        return nodes.backup(address, id, AdminQuestion.Backup.CANCEL).handle((answer, failure) -> null);
     }
 }

@@ -1,7 +1,7 @@
 package io.balsa.client;
 
 import io.balsa.client.delivery.Outcome;
-import io.balsa.client.link.Endpoint;
+import io.balsa.client.link.ActorEndpoint;
 import io.balsa.client.link.Endpoints;
 import io.balsa.model.Entries;
 import io.balsa.protocol.AdminRequest;
@@ -64,7 +64,7 @@ final class ClientSubscriptions {
 
     private final ActorContext<RaftClient.Command> context;
     private final TimerScheduler<RaftClient.Command> timers;
-    private final Endpoints endpoints;
+    private final Endpoints<ActorEndpoint> endpoints;
     private final Client client;
     private final AdminRequests adminRequests;
     private final Map<ActorRef<Deliver>, State> subscriptions = new LinkedHashMap<>();
@@ -89,10 +89,10 @@ final class ClientSubscriptions {
 
     private static final class State {
         private final ActorRef<Deliver> subscriber;
-        private final RaftClient.SubscribeAsync wish;
+        private final Subscriber wish;
         private final long deadline;
         private CompletionStage<?> processed = CompletableFuture.completedFuture(null);
-        private Optional<Endpoint> server = Optional.empty();
+        private Optional<ActorEndpoint> server = Optional.empty();
         private Optional<ActorRef<Processed>> feed = Optional.empty();
         private OptionalLong generation = OptionalLong.empty();
         private long next;
@@ -105,7 +105,7 @@ final class ClientSubscriptions {
         private int refusals;
         private String problem = "";
 
-        State(ActorRef<Deliver> subscriber, RaftClient.SubscribeAsync wish, long deadline) {
+        State(ActorRef<Deliver> subscriber, Subscriber wish, long deadline) {
             this.subscriber = subscriber;
             this.wish = wish;
             this.deadline = deadline;
@@ -116,7 +116,7 @@ final class ClientSubscriptions {
     ClientSubscriptions(
             ActorContext<RaftClient.Command> context,
             TimerScheduler<RaftClient.Command> timers,
-            Endpoints endpoints,
+            Endpoints<ActorEndpoint> endpoints,
             Client client,
             AdminRequests adminRequests) {
         this.context = context;
@@ -129,7 +129,7 @@ final class ClientSubscriptions {
     /**
      * @param deadline time by which a server must have started to deliver; later deliveries have no deadline
      */
-    void add(RaftClient.SubscribeAsync wish, long deadline) {
+    void add(Subscriber wish, long deadline) {
         Consumer<Event> events = events();
         ActorRef<Deliver> subscriber = context.spawn(decoding(events), SUBSCRIBER + ++spawned);
         State state = new State(subscriber, wish, deadline);
@@ -183,9 +183,7 @@ final class ClientSubscriptions {
         if (isInSameGeneration(state, received.delivered())) {
             onEntries(state, received);
         } else {
-            String reason = "the cluster was restored, recovered or set up anew: its log has generation "
-                    + received.delivered().generation() + ", and may have other entries before index " + state.next;
-            onEvent(new Ended(state.subscriber, new Outcome.Refused<>(Outcome.Refusal.OUT_OF_RANGE, reason)));
+            onEvent(new Ended(state.subscriber, Subscriber.otherGeneration(received.delivered(), state.next)));
         }
     }
 
@@ -288,7 +286,7 @@ final class ClientSubscriptions {
         if (unserved.isEmpty()) {
             return;
         }
-        List<Endpoint> answering = endpoints.all().stream()
+        List<ActorEndpoint> answering = endpoints.all().stream()
                 .filter(endpoint -> endpoint.answers(adminRequests.nanos())
                         && adminRequests.target().known())
                 .toList();
@@ -299,9 +297,9 @@ final class ClientSubscriptions {
         }
     }
 
-    private void subscribe(State state, List<Endpoint> answering) {
+    private void subscribe(State state, List<ActorEndpoint> answering) {
         int place = state.server.map(last -> answering.indexOf(last) + 1).orElseGet(() -> turn++);
-        Endpoint endpoint = answering.get(Math.floorMod(place, answering.size()));
+        ActorEndpoint endpoint = answering.get(Math.floorMod(place, answering.size()));
         state.server.filter(last -> !last.equals(endpoint)).ifPresent(last -> unsubscribe(last, state));
         state.needsServer = false;
         state.server = Optional.of(endpoint);
@@ -310,13 +308,13 @@ final class ClientSubscriptions {
                 new ClientRequest.Subscribe(adminRequests.target(), requests, client, state.next, state.subscriber), 0);
     }
 
-    private void unsubscribe(Endpoint server, State state) {
+    private void unsubscribe(ActorEndpoint server, State state) {
         server.send(new ClientRequest.Subscribe(adminRequests.target(), --requests, client, 0, state.subscriber), 0);
     }
 
     /** Returns the addresses of all servers that may deliver entries. */
     List<String> servers() {
-        return endpoints.all().stream().map(Endpoint::address).toList();
+        return endpoints.all().stream().map(ActorEndpoint::address).toList();
     }
 
     /** Returns whether all subscriptions are running. */

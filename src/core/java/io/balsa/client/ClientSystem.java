@@ -1,43 +1,104 @@
 package io.balsa.client;
 
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import io.balsa.config.ClassPath;
+import io.balsa.config.ClientConfig;
+import io.balsa.config.ClientSettings;
+import io.balsa.config.PekkoSettings;
 import io.balsa.config.host.ActorSystemStarter;
 import io.balsa.config.host.NetworkSettings;
+import io.balsa.model.PeerAddress;
+import io.balsa.protocol.Target;
 import io.balsa.threads.Waits;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
-/** Starts and stops the actor system of a {@link Connection}, whose only actor is a {@link RaftClient}. */
-final class ClientSystem {
+/**
+ * Opens connections that have an actor system of their own, whose only actor is a {@link RaftClient}. {@link Connection}
+ * finds this class by its name, because {@code balsa-client} lacks it.
+ */
+final class ClientSystem implements Transport.Actors {
     private static final String NAME = "client";
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration SESSION_TIMEOUT = Duration.ofMillis(500);
 
-    private ClientSystem() {}
+    @Override
+    public Connection open(List<String> nodes) {
+        return open(nodes, new Target("", ""), ConfigFactory.empty(), true);
+    }
+
+    @Override
+    public Connection open(Config config) {
+        ClientConfig client = ClientConfig.ofApplication(config);
+        Target target = new Target(client.clusterId(), client.group());
+        return open(List.copyOf(client.members().values()), target, client.config());
+    }
+
+    @Override
+    public Connection open(List<String> endpoints, Target target, Config config) {
+        return open(endpoints, target, config, false);
+    }
 
     /** The system has no shutdown hook, because the hooks of the program may need the client to the end. */
-    static ActorSystem<RaftClient.Command> start(RaftClient.Setup setup, RequestQueue requestQueue, Config config) {
-        return ActorSystemStarter.start(
+    private static Connection open(List<String> endpoints, Target target, Config given, boolean learnsMembers) {
+        Config config = ClassPath.withDefaults(given);
+        endpoints.forEach(PeerAddress::checked);
+        ClientSettings settings = ClientConfig.settingsOf(config);
+        if (PekkoSettings.isTls(config)) {
+            PekkoSettings.requireKeys(config, Optional.empty());
+        }
+        RequestQueue requestQueue = new RequestQueue(settings, System::nanoTime);
+        RaftClient.Setup setup = RaftClient.Setup.remote(target, endpoints, settings);
+        ActorSystem<RaftClient.Command> system = ActorSystemStarter.start(
                 guardian(setup, requestQueue),
                 NAME,
                 ActorSystemStarter.WITHOUT_HOOKS.withFallback(NetworkSettings.ofClient(config, setup.endpoints())));
+        if (learnsMembers) {
+            system.tell(new RaftClient.LearnMembers());
+        }
+        return Connection.owning(new Owned(system), requestQueue);
     }
 
-    /** Tries to close the client's session first. If that fails, the cluster removes the session later. */
-    static void stop(ActorSystem<RaftClient.Command> system) {
-        if (system.whenTerminated().isCompleted()) {
-            return;
+    /** The transport that ends together with its actor system. */
+    private static final class Owned extends ActorTransport {
+        private final ActorSystem<RaftClient.Command> system;
+
+        Owned(ActorSystem<RaftClient.Command> system) {
+            super(system);
+            this.system = system;
         }
-        OutcomeFuture<Long> left = new OutcomeFuture<>();
-        system.tell(new RaftClient.Leave(left));
-        Waits.uninterruptibly(left, SESSION_TIMEOUT);
-        system.terminate();
-        if (!Waits.uninterruptibly(ActorSystemStarter.whenEnded(system), STOP_TIMEOUT)) {
-            system.log().warn("the client's actor system does not stop in time; the client no longer waits for it");
+
+        /** Tries to close the client's session first. If that fails, the cluster removes the session later. */
+        @Override
+        public void stop() {
+            if (system.whenTerminated().isCompleted()) {
+                return;
+            }
+            OutcomeFuture<Long> left = new OutcomeFuture<>();
+            system.tell(new RaftClient.Leave(left));
+            Waits.uninterruptibly(left, SESSION_TIMEOUT);
+            system.terminate();
+            if (!Waits.uninterruptibly(ended(), STOP_TIMEOUT)) {
+                system.log().warn("the client's actor system does not stop in time; the client no longer waits for it");
+            }
+        }
+
+        @Override
+        public void abort() {
+            system.terminate();
+        }
+
+        @Override
+        public CompletionStage<?> ended() {
+            return ActorSystemStarter.whenEnded(system);
         }
     }
 

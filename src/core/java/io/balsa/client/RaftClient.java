@@ -6,13 +6,16 @@ import io.balsa.LowLevel;
 import io.balsa.client.delivery.Freshness;
 import io.balsa.client.delivery.InFlightRequests;
 import io.balsa.client.delivery.Outcome;
+import io.balsa.client.delivery.RelayedRequest;
 import io.balsa.client.delivery.RequestDispatcher;
 import io.balsa.client.delivery.SingleRequest;
+import io.balsa.client.link.ActorEndpoint;
 import io.balsa.client.link.Dialer;
 import io.balsa.client.link.Endpoints;
 import io.balsa.client.link.RemoteDialer;
 import io.balsa.config.ClientSettings;
 import io.balsa.model.PeerAddress;
+import io.balsa.protocol.AdminQuestion;
 import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.Client;
 import io.balsa.protocol.Target;
@@ -24,9 +27,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -156,17 +157,9 @@ public final class RaftClient extends AbstractBehavior<RaftClient.Command> {
     public record Subscribe(long from, Consumer<Delivered> subscriber, Consumer<? super Outcome<Void>> ended)
             implements Command {}
 
-    /**
-     * Subscribes until {@code cancelled} completes.
-     *
-     * @param consumer must not block; its stage completes when these entries and all before them are processed
-     */
-    record SubscribeAsync(
-            long from,
-            Function<Delivered, CompletionStage<?>> consumer,
-            CompletionStage<?> cancelled,
-            Consumer<? super Outcome<Void>> ended)
-            implements Command {}
+    record SubscribeAsync(Subscriber subscriber) implements Command {}
+
+    record Relay(RelayedRequest request) implements Command {}
 
     record ListServers(Consumer<? super Outcome<List<String>>> answer) implements Command {}
 
@@ -222,14 +215,15 @@ public final class RaftClient extends AbstractBehavior<RaftClient.Command> {
         this.sendSignal = new SendSignal(() -> self.tell(Signal.SEND));
         ActorRef<Object> bulk = context.spawn(receiveLarge(self), BULK);
         Client client = new Client(context.messageAdapter(ClientReply.class, Replied::new), bulk.narrow());
-        Endpoints endpoints = new Endpoints(address -> setup.dialer().dial(address, context));
+        Endpoints<ActorEndpoint> endpoints = new Endpoints<>(
+                address -> new ActorEndpoint(address, setup.dialer().dial(address, context), client));
         setup.endpoints().forEach(endpoints::at);
         AdminRequests.Inbound inbound =
                 new AdminRequests.Inbound(context.messageAdapter(AdminReply.class, AdminReplied::new), bulk.narrow());
         this.adminRequests = new AdminRequests(setup, endpoints, inbound);
         this.subscriptions = new ClientSubscriptions(context, timers, endpoints, client, adminRequests);
         this.dispatcher = new RequestDispatcher(
-                endpoints, new InFlightRequests(client, setup.numbers()), setup.settings(), requestQueue::release);
+                endpoints, new InFlightRequests(setup.numbers()), setup.settings(), requestQueue::release);
     }
 
     /** Creates a client that receives requests only as messages. */
@@ -262,6 +256,7 @@ public final class RaftClient extends AbstractBehavior<RaftClient.Command> {
                 .onMessage(OpenSession.class, this::onOpenSession)
                 .onMessage(OpenKept.class, this::onOpenKept)
                 .onMessage(SubmitKept.class, this::onSubmitKept)
+                .onMessage(Relay.class, this::onRelay)
                 .onMessage(Await.class, this::onAwait)
                 .onMessage(CloseSession.class, this::onCloseSession)
                 .onMessage(Leave.class, this::onLeave)
@@ -272,7 +267,7 @@ public final class RaftClient extends AbstractBehavior<RaftClient.Command> {
                 .onMessage(AskServer.class, this::onAskServer)
                 .onMessage(AdminReplied.class, this::onAdminReplied)
                 .onMessage(Subscribe.class, this::onSubscribe)
-                .onMessage(SubscribeAsync.class, this::onSubscribeAsync)
+                .onMessage(SubscribeAsync.class, request -> subscribe(request.subscriber()))
                 .onMessage(ListServers.class, this::onListServers)
                 .onMessage(LearnMembers.class, this::onLearnMembers)
                 .onMessage(OfSubscription.class, this::onSubscriptionEvent)
@@ -317,6 +312,11 @@ public final class RaftClient extends AbstractBehavior<RaftClient.Command> {
         requestQueue
                 .waitingQuery(request.query(), request.atMost(), guarded(request.answer()))
                 .ifPresent(dispatcher::accept);
+        return sendSoon();
+    }
+
+    private Behavior<Command> onRelay(Relay relay) {
+        dispatcher.accept(relay.request());
         return sendSoon();
     }
 
@@ -381,19 +381,13 @@ public final class RaftClient extends AbstractBehavior<RaftClient.Command> {
     }
 
     private Behavior<Command> onAskLog(AskLog ask) {
-        return ask(
-                ask.endpoint(),
-                AdminReply.LogPage.class,
-                (group, request, replyTo) -> new AdminRequest.GetLog(group, request, replyTo, ask.from(), ask.to()),
-                ask.answer());
+        AdminMessage message = new AdminMessage(new AdminQuestion.Log(ask.from(), ask.to()), Optional.empty());
+        return ask(ask.endpoint(), AdminReply.LogPage.class, message, ask.answer());
     }
 
     private Behavior<Command> onAskTransfer(AskTransfer ask) {
-        return ask(
-                ask.endpoint(),
-                AdminReply.Transferred.class,
-                (group, request, replyTo) -> new AdminRequest.Transfer(group, request, replyTo, ask.to()),
-                ask.answer());
+        AdminMessage message = new AdminMessage(new AdminQuestion.Transfer(ask.to()), Optional.empty());
+        return ask(ask.endpoint(), AdminReply.Transferred.class, message, ask.answer());
     }
 
     private Behavior<Command> onAskServer(AskServer ask) {
@@ -402,9 +396,12 @@ public final class RaftClient extends AbstractBehavior<RaftClient.Command> {
 
     private <T extends AdminReply> Behavior<Command> ask(
             String endpoint, Class<T> kind, AskServer.Question question, Consumer<? super Outcome<T>> answer) {
-        boolean bulk = kind == AdminReply.LogPage.class || question instanceof BackupDownload.Question;
-        adminRequests.ask(
-                endpoint, requestQueue.deadline(), new AdminRequests.Question<>(kind, bulk, question, guarded(answer)));
+        boolean bulk = question instanceof AdminMessage message && message.hasLargeAnswer();
+        long deadline =
+                question instanceof AdminMessage message && message.timeout().isPresent()
+                        ? adminRequests.nanos() + message.timeout().get().toNanos()
+                        : requestQueue.deadline();
+        adminRequests.ask(endpoint, deadline, new AdminRequests.Question<>(kind, bulk, question, guarded(answer)));
         return sendPending();
     }
 
@@ -415,12 +412,13 @@ public final class RaftClient extends AbstractBehavior<RaftClient.Command> {
     }
 
     private Behavior<Command> onSubscribe(Subscribe request) {
-        return onSubscribeAsync(BlockingSubscriber.of(request, new CompletableFuture<>()));
+        return subscribe(BlockingSubscriber.of(
+                request.from(), request.subscriber(), new CompletableFuture<>(), request.ended()));
     }
 
-    private Behavior<Command> onSubscribeAsync(SubscribeAsync request) {
+    private Behavior<Command> subscribe(Subscriber wish) {
         subscriptions.add(
-                new SubscribeAsync(request.from(), request.consumer(), request.cancelled(), guarded(request.ended())),
+                new Subscriber(wish.from(), wish.consumer(), wish.cancelled(), guarded(wish.ended())),
                 requestQueue.deadline());
         return sendPending();
     }

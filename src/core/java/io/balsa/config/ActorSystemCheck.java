@@ -1,13 +1,13 @@
 package io.balsa.config;
 
 import com.typesafe.config.Config;
+import io.balsa.InternalApi;
 import io.balsa.config.system.PekkoVersions;
 import io.balsa.model.PeerAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.apache.pekko.annotation.InternalApi;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,7 +39,7 @@ public final class ActorSystemCheck {
     private final Config system;
 
     private ActorSystemCheck(Config system) {
-        this.configReader = new ConfigReader(system, SOURCE);
+        this.configReader = ConfigFiles.reader(system, SOURCE);
         this.system = system;
     }
 
@@ -126,7 +126,7 @@ public final class ActorSystemCheck {
 
     /** Returns whether the actor system is a member of a Pekko Cluster. */
     static boolean isCluster(Config system) {
-        return ConfigFiles.find(system, PROVIDER)
+        return ConfigReader.find(system, PROVIDER)
                 .filter(provider -> CLUSTER.contains(String.valueOf(provider.unwrapped())))
                 .isPresent();
     }

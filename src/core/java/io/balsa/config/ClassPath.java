@@ -3,11 +3,11 @@ package io.balsa.config;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
+import io.balsa.InternalApi;
 import io.balsa.config.system.PekkoVersions;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
-import org.apache.pekko.annotation.InternalApi;
 
 /**
  * Where Balsa finds the defaults of its libraries, and the classes that settings name. Every start reads the defaults

@@ -2,6 +2,7 @@ package io.balsa.config;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigValueFactory;
+import io.balsa.InternalApi;
 import io.balsa.model.NodeId;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -9,7 +10,6 @@ import java.util.Collections;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.apache.pekko.annotation.InternalApi;
 
 /**
  * The configuration of a client, read from the file of any node or from the part that all nodes share. Environment
@@ -17,7 +17,8 @@ import org.apache.pekko.annotation.InternalApi;
  *
  * @param clusterId {@code raft.cluster-id}; empty when it is not set
  * @param group {@code raft.group}; empty when it is not set and there is no file. With a file it has its default
- * @param members addresses of the servers by node; empty when there is no file
+ * @param members addresses of the servers by node; empty when there is no file, or it has {@code
+ *     raft.client.endpoints}
  * @param settings settings of the client
  * @param config the whole configuration
  */
@@ -35,7 +36,7 @@ public record ClientConfig(
      * @throws BadConfigException naming every problem at once
      */
     public static ClientConfig load(Path file, Map<String, String> environment) {
-        return read(new ConfigReader(ConfigFiles.load(file, environment), file.toString()), environment);
+        return read(ConfigFiles.reader(ConfigFiles.load(file, environment), file.toString()), environment);
     }
 
     /**
@@ -44,16 +45,17 @@ public record ClientConfig(
      * @throws BadConfigException naming every problem at once
      */
     public static ClientConfig ofApplication(Config config) {
-        return read(new ConfigReader(ConfigFiles.withDefaults(config), "configuration"), Map.of());
+        return read(ConfigFiles.reader(ConfigFiles.withDefaults(config), "configuration"), Map.of());
     }
 
     private static ClientConfig read(ConfigReader configReader, Map<String, String> environment) {
         UnknownKeys.report(configReader);
         UnknownKeys.report(configReader, environment);
         SettingsReader reader = new SettingsReader(configReader);
-        String clusterId = reader.clusterId();
-        String group = reader.group();
-        SortedMap<NodeId, String> members = reader.peers();
+        boolean http = HttpClientSettings.hasEndpoints(configReader.config());
+        String clusterId = http && configReader.origin("raft.cluster-id").isEmpty() ? "" : reader.clusterId();
+        String group = http && configReader.origin("raft.group").isEmpty() ? "" : reader.group();
+        SortedMap<NodeId, String> members = http ? new TreeMap<>() : reader.peers();
         ClientSettings settings = reader.client();
         reader.checkTls();
         configReader.read("raft.extension.survive-downing", ValueType.SWITCH);
@@ -67,7 +69,7 @@ public record ClientConfig(
      * @throws BadConfigException naming every problem at once
      */
     public static ClientConfig of(Map<String, String> environment) {
-        ConfigReader configReader = new ConfigReader(ConfigFiles.load(environment), "environment");
+        ConfigReader configReader = ConfigFiles.reader(ConfigFiles.load(environment), "environment");
         UnknownKeys.report(configReader, environment);
         SettingsReader reader = new SettingsReader(configReader);
         String clusterId = configReader.origin("raft.cluster-id").isPresent() ? reader.clusterId() : "";
@@ -76,6 +78,19 @@ public record ClientConfig(
         reader.checkTls();
         configReader.throwIfInvalid();
         return new ClientConfig(clusterId, group, new TreeMap<>(), settings, configReader.config());
+    }
+
+    /**
+     * Reads the settings of an actor client.
+     *
+     * @param config a configuration with every {@code reference.conf}
+     * @throws BadConfigException naming every problem at once
+     */
+    public static ClientSettings settingsOf(Config config) {
+        ConfigReader configReader = ConfigFiles.reader(config, "configuration");
+        ClientSettings settings = new SettingsReader(configReader).client();
+        configReader.throwIfInvalid();
+        return settings;
     }
 
     /** Returns {@code raft.tls.enabled}. */

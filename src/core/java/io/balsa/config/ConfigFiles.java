@@ -5,7 +5,6 @@ import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigParseOptions;
-import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueType;
 import io.balsa.config.file.FileText;
@@ -62,7 +61,7 @@ final class ConfigFiles {
 
     /** Checks that no section was replaced by a plain value, which would hide all its defaults. */
     private static Config checkSections(Config config) {
-        Optional<ConfigValue> raft = find(config, "raft");
+        Optional<ConfigValue> raft = ConfigReader.find(config, "raft");
         if (raft.isPresent() && raft.get().valueType() != ConfigValueType.OBJECT) {
             throw new BadConfigException(
                     List.of(Problem.at(raft.get().origin(), "raft  must be a section; reference.conf lists its keys")));
@@ -99,13 +98,9 @@ final class ConfigFiles {
         }
     }
 
-    /** Returns the value at a path. Unlike the library it also finds null values. */
-    static Optional<ConfigValue> find(Config config, String path) {
-        ConfigValue value = config.root();
-        for (String key : ConfigUtil.splitPath(path)) {
-            value = value instanceof ConfigObject section ? section.get(key) : null;
-        }
-        return Optional.ofNullable(value);
+    /** Returns a reader of a whole configuration, with the defaults of all libraries. */
+    static ConfigReader reader(Config config, String source) {
+        return new ConfigReader(config, ClassPath.defaults(), source);
     }
 
     /**

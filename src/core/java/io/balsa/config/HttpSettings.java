@@ -1,5 +1,6 @@
 package io.balsa.config;
 
+import io.balsa.InternalApi;
 import io.balsa.LowLevel;
 import io.balsa.model.HostName;
 import java.nio.file.Path;
@@ -8,7 +9,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.apache.pekko.annotation.InternalApi;
 
 /**
  * The HTTP settings of a node.

@@ -1,10 +1,10 @@
 package io.balsa.config;
 
+import io.balsa.InternalApi;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
-import org.apache.pekko.annotation.InternalApi;
 
 /** Finds a configuration file by the name that the user has given, from any working directory. */
 @InternalApi

@@ -2,13 +2,13 @@ package io.balsa.config;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigValueFactory;
+import io.balsa.InternalApi;
 import io.balsa.LowLevel;
 import io.balsa.model.PeerAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
-import org.apache.pekko.annotation.InternalApi;
 
 /**
  * The complete configuration of a node.
@@ -69,7 +69,8 @@ public record NodeConfig(
      * @param source the source to name for problems that have no place in a file
      */
     private static NodeConfig of(Config config, String source, Map<String, String> environment) {
-        ConfigReader configReader = new ConfigReader(PekkoSettings.complete(ConfigFiles.withDefaults(config)), source);
+        ConfigReader configReader =
+                ConfigFiles.reader(PekkoSettings.complete(ConfigFiles.withDefaults(config)), source);
         UnknownKeys.report(configReader);
         UnknownKeys.report(configReader, environment);
         SettingsReader reader = new SettingsReader(configReader);
@@ -112,7 +113,7 @@ public record NodeConfig(
      * @throws BadConfigException naming every invalid member
      */
     public void requirePeers() {
-        ConfigReader configReader = new ConfigReader(actorSystemConfig, "configuration");
+        ConfigReader configReader = ConfigFiles.reader(actorSystemConfig, "configuration");
         new PeerReader(configReader).checkStrictly();
         configReader.throwIfInvalid();
     }

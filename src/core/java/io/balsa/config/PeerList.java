@@ -1,12 +1,12 @@
 package io.balsa.config;
 
+import io.balsa.InternalApi;
 import io.balsa.model.NodeId;
 import io.balsa.model.PeerAddress;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import org.apache.pekko.annotation.InternalApi;
 
 /**
  * Checks a list of members one after the other: those of {@code raft.peers}, of a restored backup, or of a change of

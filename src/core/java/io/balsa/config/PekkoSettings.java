@@ -3,9 +3,9 @@ package io.balsa.config;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
-import com.typesafe.config.ConfigOrigin;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueFactory;
+import io.balsa.InternalApi;
 import io.balsa.LowLevel;
 import io.balsa.config.file.UnexpandedPath;
 import io.balsa.model.HostName;
@@ -19,7 +19,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.apache.pekko.annotation.InternalApi;
 
 /**
  * Adds the Pekko settings that Balsa needs ({@code balsa-pekko.conf}) to a configuration.
@@ -155,7 +154,7 @@ public final class PekkoSettings {
     @InternalApi
     public static void requireKeys(Config config, Optional<NodeId> self) {
         TlsSettings tls = TlsSettings.of(config);
-        ConfigReader configReader = new ConfigReader(config, "configuration");
+        ConfigReader configReader = ConfigFiles.reader(config, "configuration");
         try {
             KeyFiles files = KeyFiles.read(tls);
             CertificateIdentity identity = files.identity();
@@ -183,7 +182,7 @@ public final class PekkoSettings {
      * @throws BadConfigException when it cannot be used
      */
     static void requireTokens(Config config, HttpSettings http) {
-        ConfigReader configReader = new ConfigReader(config, "configuration");
+        ConfigReader configReader = ConfigFiles.reader(config, "configuration");
         try {
             http.access().tokens().ifPresent(TokenFile::read);
         } catch (UnusableFileException unusable) {
@@ -232,20 +231,15 @@ public final class PekkoSettings {
     }
 
     private static boolean isOfFile(Config config, String path) {
-        return ConfigFiles.find(config, path)
+        return ConfigReader.find(config, path)
                 .filter(value -> value.origin().description().startsWith(RequiredPekkoEntries.FILE))
                 .isPresent();
     }
 
     /** Returns whether this key has its default from a {@code reference.conf}. */
     static boolean isDefault(Config config, String path) {
-        return ConfigFiles.find(config, path)
-                .map(value -> isDefault(value.origin()))
+        return ConfigReader.find(config, path)
+                .map(value -> ConfigReader.isDefault(value.origin()))
                 .orElse(true);
-    }
-
-    /** Returns whether a value comes from a {@code reference.conf}. */
-    static boolean isDefault(ConfigOrigin origin) {
-        return origin.description().startsWith("reference.conf");
     }
 }

@@ -43,7 +43,7 @@ final class RenamedSettings {
     Config replace(Config config) {
         Config replaced = config;
         for (Map.Entry<String, String> name : successors.entrySet()) {
-            ConfigValue value = ConfigFiles.find(config, name.getKey()).orElse(null);
+            ConfigValue value = ConfigReader.find(config, name.getKey()).orElse(null);
             if (value != null) {
                 report(Problem.at(value.origin(), name.getKey() + " still works; its new name is " + name.getValue()));
                 boolean free = PekkoSettings.isDefault(config, name.getValue());

@@ -61,7 +61,7 @@ final class RequiredPekkoEntries {
      * @param ours the value in {@code balsa-pekko.conf}
      */
     static ConfigValue merge(String key, ConfigValue ours, Config config) {
-        ConfigValue theirs = ConfigFiles.find(config, key).orElse(ours);
+        ConfigValue theirs = ConfigReader.find(config, key).orElse(ours);
         if (!(theirs instanceof ConfigList added && ours instanceof ConfigList own)) {
             return theirs;
         }
@@ -82,9 +82,9 @@ final class RequiredPekkoEntries {
      * Adds the Jackson modules that Balsa's messages need, if the user has set the list. Pekko's default list has them.
      */
     static Config withModules(Config config) {
-        return ConfigFiles.find(config, JACKSON_MODULES)
+        return ConfigReader.find(config, JACKSON_MODULES)
                 .filter(ConfigList.class::isInstance)
-                .filter(modules -> !PekkoSettings.isDefault(modules.origin()))
+                .filter(modules -> !ConfigReader.isDefault(modules.origin()))
                 .map(modules ->
                         config.withValue(JACKSON_MODULES, join(MODULES, ((ConfigList) modules).unwrapped(), modules)))
                 .orElse(config);
@@ -121,7 +121,7 @@ final class RequiredPekkoEntries {
 
     private void bindings() {
         List<String> missing = balsa.getObject(BINDINGS).keySet().stream()
-                .filter(message -> ConfigFiles.find(config, BINDINGS + "." + ConfigUtil.joinPath(message))
+                .filter(message -> ConfigReader.find(config, BINDINGS + "." + ConfigUtil.joinPath(message))
                         .filter(value -> !"none".equals(value.unwrapped()))
                         .isEmpty())
                 .sorted()

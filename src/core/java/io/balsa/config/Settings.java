@@ -1,12 +1,12 @@
 package io.balsa.config;
 
+import io.balsa.InternalApi;
 import io.balsa.LowLevel;
 import io.balsa.model.Configuration;
 import io.balsa.model.NodeId;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
-import org.apache.pekko.annotation.InternalApi;
 
 /**
  * The validated settings of a server. {@code reference.conf} explains each key.

@@ -7,7 +7,6 @@ import io.balsa.model.Configuration;
 import io.balsa.model.FormatLevel;
 import io.balsa.model.NodeId;
 import java.nio.file.Files;
-import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -38,10 +37,12 @@ final class SettingsReader {
     private static final Logger LOG = LoggerFactory.getLogger(SettingsReader.class);
 
     private final ConfigReader configReader;
+    private final ClientSettingsReader client;
     private final HeapDefaults heap = HeapDefaults.ofThisProcess();
 
     SettingsReader(ConfigReader configReader) {
         this.configReader = configReader;
+        this.client = new ClientSettingsReader(configReader);
     }
 
     /** Returns the settings of a server; valid only if the reader has no problems. */
@@ -74,14 +75,8 @@ final class SettingsReader {
     ClientSettings client() {
         serializer();
         configReader.read("raft.share-threads", ValueType.SWITCH);
-        return new ClientSettings(
-                configReader.read("raft.client.timeout", ValueType.DURATION, Duration.ofMillis(1), Duration.ofDays(1)),
-                configReader.count("raft.client.max-in-flight", 1000),
-                buffer("raft.client.max-pending", 64 * KIB),
-                maxCommandBytes(),
-                window(),
-                oneOf("raft.client.read-from", "leader", "any").equals("any"),
-                configReader.count("raft.read.clock-drift-percent", 99));
+        HttpClientSettings.check(configReader);
+        return client.read();
     }
 
     /** Returns the settings of the HTTP server; valid only if the reader has no problems. */
@@ -104,7 +99,7 @@ final class SettingsReader {
 
     private HttpSettings.Access httpAccess() {
         String tokens = configReader.read("raft.http.token-file", ValueType.TEXT);
-        Path file = path("raft.http.token-file", tokens, "must be the path of a file");
+        Path file = configReader.path("raft.http.token-file", tokens, "must be the path of a file");
         return new HttpSettings.Access(
                 configReader.read("raft.http.tls", ValueType.SWITCH),
                 tokens.isEmpty() ? Optional.empty() : Optional.of(file),
@@ -117,7 +112,7 @@ final class SettingsReader {
     void checkTls() {
         configReader.read("raft.tls.enabled", ValueType.SWITCH);
         for (String key : List.of("raft.tls.key-store", "raft.tls.trust-store", "raft.tls.password-file")) {
-            path(key, configReader.read(key, ValueType.TEXT), "must be the path of a file");
+            configReader.path(key, configReader.read(key, ValueType.TEXT), "must be the path of a file");
         }
         millis("raft.tls.reload-interval", 100);
         millis("raft.tls.handshake-timeout", 100);
@@ -184,15 +179,7 @@ final class SettingsReader {
      * message.
      */
     private void serializer() {
-        oneOf("raft.serializer", "jackson-cbor", "jackson-json");
-    }
-
-    private String oneOf(String key, String one, String other) {
-        String word = configReader.read(key, ValueType.TEXT);
-        if (configReader.usable(key) && !word.equals(one) && !word.equals(other)) {
-            configReader.reject(key, "must be " + one + " or " + other);
-        }
-        return word;
+        configReader.oneOf("raft.serializer", "jackson-cbor", "jackson-json");
     }
 
     /** Returns the addresses of the members by name. */
@@ -219,7 +206,8 @@ final class SettingsReader {
     private Path dataDir(Path own) {
         String key = "raft.data-dir";
         String text = configReader.read(key, ValueType.TEXT);
-        Path folder = path(key, text, "must be the path of a folder").resolve(own);
+        Path folder =
+                configReader.path(key, text, "must be the path of a folder").resolve(own);
         Optional<String> mistake =
                 text.isBlank() ? Optional.of(NO_FOLDER) : UnexpandedPath.hint(key, text, configReader.origin(key));
         mistake.ifPresent(why -> {
@@ -230,15 +218,6 @@ final class SettingsReader {
             }
         });
         return folder;
-    }
-
-    private Path path(String key, String text, String rule) {
-        try {
-            return Path.of(text);
-        } catch (InvalidPathException notAPath) {
-            configReader.reject(key, rule);
-            return Path.of("");
-        }
     }
 
     private Settings.Timing timing() {
@@ -261,8 +240,8 @@ final class SettingsReader {
                 configReader.read("raft.storage.sync", ValueType.SWITCH),
                 (int) configReader.size("raft.storage.segment-size", 64 * KIB, 1024 * MIB),
                 configReader.size("raft.storage.reuse-size", 0, 1024 * 1024 * MIB),
-                buffer("raft.storage.tail-size", MIB),
-                buffer("raft.storage.max-unsynced", 64 * KIB),
+                client.buffer("raft.storage.tail-size", MIB),
+                client.buffer("raft.storage.max-unsynced", 64 * KIB),
                 millis("raft.storage.full-retry-interval", 10));
     }
 
@@ -279,15 +258,15 @@ final class SettingsReader {
         String key = "raft.max-pending-reads";
         int reads = configReader.count(key, 10_000_000);
         return new Settings.Limits(
-                maxCommandBytes(),
-                buffer("raft.max-pending", 64 * KIB),
+                client.maxCommandBytes(),
+                client.buffer("raft.max-pending", 64 * KIB),
                 configReader.origin(key).isPresent() ? reads : heap.pendingReads());
     }
 
     private Settings.Sessions sessions() {
         return new Settings.Sessions(
                 configReader.count("raft.session.max", 10_000_000),
-                window(),
+                client.window(),
                 configReader.read(
                         "raft.session.expire-after", ValueType.DURATION, Duration.ofSeconds(1), Duration.ofDays(3650)),
                 configReader.size("raft.session.max-replies", 64 * KIB, MIB * MIB));
@@ -306,14 +285,6 @@ final class SettingsReader {
                 configReader.count("raft.snapshot.max-in-flight", 1000),
                 millis("raft.snapshot.retry-interval", 10),
                 configReader.size("raft.snapshot.write-rate", 64 * KIB, MIB * MIB));
-    }
-
-    private int maxCommandBytes() {
-        return (int) configReader.size("raft.max-command-size", KIB, 1024 * MIB);
-    }
-
-    private int window() {
-        return configReader.count("raft.session.window", 1_000_000);
     }
 
     private Settings.Subscriptions subscriptions() {
@@ -362,19 +333,12 @@ final class SettingsReader {
         return bytes == Long.MAX_VALUE ? 0 : bytes;
     }
 
-    /** Reads the size of a buffer. Its default shrinks with a small heap, but has room for the largest command. */
-    private long buffer(String key, long least) {
-        long bytes = configReader.size(key, least, MIB * MIB);
-        long fitting = Math.max(heap.buffer(bytes), Math.max(least, maxCommandBytes()));
-        return configReader.origin(key).isPresent() ? bytes : Math.min(bytes, fitting);
-    }
-
     private Settings.Tracing tracing(NodeId nodeId) {
         String key = "raft.trace.file";
         String text = configReader.read(key, ValueType.TEXT);
         UnexpandedPath.hint(key, text, configReader.origin(key)).ifPresent(why -> configReader.reject(key, why));
         String file = text.replace("%n", nodeId.name());
-        Path path = path(key, file, "must be the path of a file");
+        Path path = configReader.path(key, file, "must be the path of a file");
         return new Settings.Tracing(
                 file.isEmpty() ? Optional.empty() : Optional.of(path),
                 configReader.size("raft.trace.max-size", MIB, MIB * MIB),

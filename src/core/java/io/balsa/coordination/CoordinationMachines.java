@@ -10,10 +10,10 @@ import io.balsa.machine.StateMachine;
 @LowLevel
 public final class CoordinationMachines {
     /** The name of the machine for locks, semaphores and elections. */
-    public static final String LOCKS = "balsa.locks";
+    public static final String LOCKS = Context.LOCKS;
 
     /** The name of the machine for counters and maps. */
-    public static final String KEYS = "balsa.keys";
+    public static final String KEYS = Context.KEYS;
 
     private CoordinationMachines() {}
 

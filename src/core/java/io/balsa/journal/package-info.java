@@ -20,4 +20,4 @@
 @InternalApi
 package io.balsa.journal;
 
-import org.apache.pekko.annotation.InternalApi;
+import io.balsa.InternalApi;

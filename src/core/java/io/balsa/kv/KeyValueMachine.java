@@ -1,5 +1,6 @@
 package io.balsa.kv;
 
+import io.balsa.InternalApi;
 import io.balsa.kv.KvReply.Status;
 import io.balsa.machine.CanonicalSnapshot;
 import io.balsa.machine.FormatLevelAware;
@@ -23,7 +24,6 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.apache.pekko.annotation.InternalApi;
 
 /**
  * The state machine of a node that is given no other: a key-value store. Keys and values are byte arrays, and keys are

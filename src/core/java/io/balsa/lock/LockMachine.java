@@ -1,5 +1,6 @@
 package io.balsa.lock;
 
+import io.balsa.InternalApi;
 import io.balsa.LowLevel;
 import io.balsa.lock.LockCommand.Acquire;
 import io.balsa.lock.LockCommand.Announce;
@@ -27,7 +28,6 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.apache.pekko.annotation.InternalApi;
 
 /**
  * The state machine for locks, semaphores and elections.

@@ -1,6 +1,6 @@
 package io.balsa.machine;
 
-import org.apache.pekko.annotation.InternalApi;
+import io.balsa.InternalApi;
 
 /**
  * How far a server has applied its log, and when something will expire. The {@link Applier} updates it once per batch;

@@ -1,5 +1,6 @@
 package io.balsa.machine;
 
+import io.balsa.InternalApi;
 import io.balsa.config.Settings;
 import io.balsa.machine.snapshot.SnapshotWriter;
 import io.balsa.model.Entries;
@@ -31,7 +32,6 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
-import org.apache.pekko.annotation.InternalApi;
 import org.slf4j.Logger;
 
 /**

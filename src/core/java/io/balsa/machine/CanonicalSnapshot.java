@@ -1,6 +1,6 @@
 package io.balsa.machine;
 
-import org.apache.pekko.annotation.InternalApi;
+import io.balsa.InternalApi;
 
 /**
  * Marks a machine that is known to write the same snapshot for the same state, so that a hash of its snapshot counts

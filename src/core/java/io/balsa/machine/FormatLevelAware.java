@@ -1,6 +1,6 @@
 package io.balsa.machine;
 
-import org.apache.pekko.annotation.InternalApi;
+import io.balsa.InternalApi;
 
 /**
  * A state machine whose replies or snapshots depend on the format level. Sessions keep replies as part of the

@@ -1,6 +1,6 @@
 package io.balsa.machine;
 
-import org.apache.pekko.annotation.InternalApi;
+import io.balsa.InternalApi;
 
 /** A state machine that hands out numbers which a restore or a forced recovery must not make ambiguous. */
 @InternalApi

@@ -1,9 +1,9 @@
 package io.balsa.machine;
 
+import io.balsa.InternalApi;
 import io.balsa.model.Holding;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.apache.pekko.annotation.InternalApi;
 
 /**
  * A {@link SessionMachine} that says what sessions hold in it. The host limits the number of holders with this, and

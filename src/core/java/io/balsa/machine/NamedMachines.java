@@ -1,5 +1,6 @@
 package io.balsa.machine;
 
+import io.balsa.InternalApi;
 import io.balsa.model.FormatLevel;
 import io.balsa.model.MachineAddress;
 import io.balsa.protocol.reply.Digests;
@@ -18,7 +19,6 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import org.apache.pekko.annotation.InternalApi;
 
 /**
  * Several state machines that share one group, with its log and its snapshots:

@@ -1,6 +1,6 @@
 package io.balsa.machine;
 
-import org.apache.pekko.annotation.InternalApi;
+import io.balsa.InternalApi;
 
 /**
  * A state machine whose queries name an index of the log. A client can have an index that the cluster has not reached:

@@ -1,12 +1,12 @@
 package io.balsa.machine;
 
+import io.balsa.InternalApi;
 import io.balsa.model.Decisions;
 import io.balsa.protocol.reply.MachineVersion;
 import io.balsa.storage.FolderRefusedException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import org.apache.pekko.annotation.InternalApi;
 
 /**
  * The versions that the state machines of one server can play.

@@ -1,5 +1,6 @@
 package io.balsa.machine;
 
+import io.balsa.InternalApi;
 import io.balsa.model.Decisions;
 import io.balsa.storage.FolderRefusedException;
 import io.balsa.storage.ReplicaFiles;
@@ -9,7 +10,6 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import org.apache.pekko.annotation.InternalApi;
 
 /**
  * Remembers the shapes of each version that a data folder has played, and refuses code that has other ones. Such code

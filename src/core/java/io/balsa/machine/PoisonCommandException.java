@@ -1,6 +1,6 @@
 package io.balsa.machine;
 
-import org.apache.pekko.annotation.InternalApi;
+import io.balsa.InternalApi;
 
 /** A state machine has thrown an exception or an error while it applied a committed command. */
 @InternalApi

@@ -7,6 +7,7 @@ import io.balsa.protocol.FrameLimit;
 import io.balsa.protocol.WaitingList;
 import io.balsa.protocol.reply.ClientReply;
 import io.balsa.protocol.reply.ClientReply.Reason;
+import io.balsa.protocol.reply.WaitingListReply;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.PriorityQueue;
@@ -87,7 +88,7 @@ final class QueriesAwaitingApply {
             open.answered(query); // it is counted as waiting from now on
             serveWhenReady(query, watchable);
         } else if (WaitingList.isQuestion(query)) {
-            byte[] list = WaitingList.encode(waitingForChange.requestsOf(query.client()));
+            byte[] list = WaitingListReply.encode(waitingForChange.requestsOf(query.client()));
             reply(query, new byte[][] {list}, list.length);
             open.answered(query);
         } else {

@@ -1,6 +1,6 @@
 package io.balsa.machine;
 
-import org.apache.pekko.annotation.InternalApi;
+import io.balsa.InternalApi;
 
 /** A state machine that keeps something besides its replicated state, and keeps less of it under a small quota. */
 @InternalApi

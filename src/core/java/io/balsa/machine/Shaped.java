@@ -1,7 +1,7 @@
 package io.balsa.machine;
 
+import io.balsa.InternalApi;
 import java.util.SortedSet;
-import org.apache.pekko.annotation.InternalApi;
 
 /** A state machine that can describe its commands, queries and state, so that a change without a version shows. */
 @InternalApi

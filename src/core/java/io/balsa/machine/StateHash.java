@@ -1,9 +1,9 @@
 package io.balsa.machine;
 
+import io.balsa.InternalApi;
 import java.io.OutputStream;
 import java.util.zip.CRC32;
 import java.util.zip.CRC32C;
-import org.apache.pekko.annotation.InternalApi;
 
 /**
  * A stream that computes a 64-bit hash of what is written, to compare the states of replicas: the CRC32C and the CRC32

@@ -1,10 +1,10 @@
 package io.balsa.machine;
 
+import io.balsa.InternalApi;
 import io.balsa.config.HeapDefaults;
 import io.balsa.protocol.ClientRequest;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import org.apache.pekko.annotation.InternalApi;
 
 /**
  * Counts the queries that a server has accepted and not yet answered, and their bytes. They wait until leadership is

@@ -1,8 +1,8 @@
 package io.balsa.machine;
 
+import io.balsa.InternalApi;
 import io.balsa.protocol.reply.Alarm;
 import java.util.List;
-import org.apache.pekko.annotation.InternalApi;
 
 /**
  * How much of its limits the replicated state uses.

@@ -6,4 +6,4 @@
 @InternalApi
 package io.balsa.measure;
 
-import org.apache.pekko.annotation.InternalApi;
+import io.balsa.InternalApi;

@@ -1,6 +1,6 @@
 package io.balsa.model;
 
-import org.apache.pekko.annotation.InternalApi;
+import io.balsa.InternalApi;
 
 /**
  * Something that ends with the session that holds it.

@@ -1,9 +1,9 @@
 package io.balsa.model;
 
+import io.balsa.InternalApi;
 import java.nio.file.FileSystems;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
-import org.apache.pekko.annotation.InternalApi;
 
 /**
  * The permissions of new files and folders that contain keys and values: only their owner may read them. On file

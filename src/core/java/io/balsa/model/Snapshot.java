@@ -1,6 +1,6 @@
 package io.balsa.model;
 
-import org.apache.pekko.annotation.InternalApi;
+import io.balsa.InternalApi;
 
 /**
  * The metadata of a snapshot, which replaces all entries up to {@code last} (§7, Figure 12).

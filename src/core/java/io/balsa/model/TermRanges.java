@@ -1,9 +1,9 @@
 package io.balsa.model;
 
+import io.balsa.InternalApi;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
-import org.apache.pekko.annotation.InternalApi;
 
 /**
  * The term of every entry of a log, stored as the first index of each term, so that looking up a term never reads the

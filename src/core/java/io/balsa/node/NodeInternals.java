@@ -1,8 +1,8 @@
 package io.balsa.node;
 
+import io.balsa.InternalApi;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.annotation.InternalApi;
 
 /**
  * The parts of a node in a program that the test kit uses.

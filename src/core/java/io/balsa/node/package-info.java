@@ -5,4 +5,4 @@
 @InternalApi
 package io.balsa.node;
 
-import org.apache.pekko.annotation.InternalApi;
+import io.balsa.InternalApi;

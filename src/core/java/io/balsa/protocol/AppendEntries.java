@@ -1,10 +1,10 @@
 package io.balsa.protocol;
 
+import io.balsa.InternalApi;
 import io.balsa.model.CorruptEntryException;
 import io.balsa.model.Entries;
 import io.balsa.model.EntryId;
 import io.balsa.model.Sender;
-import org.apache.pekko.annotation.InternalApi;
 
 /** Invoked by the leader to replicate log entries (§5.3); also used as heartbeat (§5.2). */
 @InternalApi

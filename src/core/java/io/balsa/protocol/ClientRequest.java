@@ -1,13 +1,13 @@
 package io.balsa.protocol;
 
 import io.balsa.Consistency;
+import io.balsa.InternalApi;
 import io.balsa.LowLevel;
 import io.balsa.protocol.reply.ClientReply;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
-import org.apache.pekko.annotation.InternalApi;
 
 /**
  * The requests of clients to a server. Every request carries a number that its answer repeats.
@@ -20,7 +20,7 @@ public sealed interface ClientRequest extends RaftMessage {
      * The bytes by which a command may exceed {@code raft.max-command-size}. That setting limits the value that users
      * store; the command also holds the value's key and what the state machine adds.
      */
-    int ROOM = 8 * 1024;
+    int ROOM = Request.ROOM;
 
     Target target();
 
@@ -110,10 +110,10 @@ public sealed interface ClientRequest extends RaftMessage {
             Optional<Long> waitMillis)
             implements ClientRequest {
         /** No limit on the age. */
-        public static final long ANY_AGE = Long.MAX_VALUE;
+        public static final long ANY_AGE = Request.Query.ANY_AGE;
 
         /** The longest time that a server waits before it answers. */
-        public static final Duration LONGEST_WAIT = Duration.ofMinutes(5);
+        public static final Duration LONGEST_WAIT = Request.Query.LONGEST_WAIT;
 
         public Query(
                 Target target,

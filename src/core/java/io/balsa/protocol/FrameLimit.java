@@ -1,8 +1,8 @@
 package io.balsa.protocol;
 
+import io.balsa.InternalApi;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.annotation.InternalApi;
 
 /**
  * The largest message that may be sent to another process. Artery drops a larger one without telling either side, so

@@ -1,12 +1,12 @@
 package io.balsa.protocol;
 
+import io.balsa.InternalApi;
 import io.balsa.model.FormatLevel;
 import io.balsa.model.Sender;
 import io.balsa.protocol.reply.Digests;
 import io.balsa.protocol.reply.MachineVersion;
 import java.util.List;
 import java.util.Optional;
-import org.apache.pekko.annotation.InternalApi;
 
 /**
  * Sent to all peers at intervals. It keeps the connection open, tells the peer how the sender is reached, and reveals

@@ -1,9 +1,9 @@
 package io.balsa.protocol;
 
+import io.balsa.InternalApi;
 import io.balsa.model.EntryId;
 import io.balsa.model.Sender;
 import java.util.zip.CRC32C;
-import org.apache.pekko.annotation.InternalApi;
 
 /**
  * Invoked by the leader to send chunks of a snapshot to a follower that needs entries which the leader's log no longer

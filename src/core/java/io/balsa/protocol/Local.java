@@ -1,5 +1,6 @@
 package io.balsa.protocol;
 
+import io.balsa.InternalApi;
 import io.balsa.model.Entries;
 import io.balsa.model.EntryId;
 import io.balsa.model.NodeId;
@@ -7,7 +8,6 @@ import io.balsa.model.Snapshot;
 import io.balsa.protocol.reply.Digests;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
-import org.apache.pekko.annotation.InternalApi;
 
 /**
  * The messages that a server's own actors and timers send to its raft actor. They are never sent to another process.

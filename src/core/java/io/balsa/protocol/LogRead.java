@@ -1,10 +1,10 @@
 package io.balsa.protocol;
 
+import io.balsa.InternalApi;
 import io.balsa.model.Entries;
 import io.balsa.model.EntryId;
 import io.balsa.model.NodeId;
 import org.apache.pekko.actor.typed.ActorRef;
-import org.apache.pekko.annotation.InternalApi;
 
 /**
  * Requests to the actor that reads log files and snapshots. They are never sent to another process.

@@ -1,8 +1,8 @@
 package io.balsa.protocol;
 
+import io.balsa.InternalApi;
 import io.balsa.model.EntryId;
 import io.balsa.model.Sender;
-import org.apache.pekko.annotation.InternalApi;
 
 /** Asks whether the sender could win an election, before it raises its term (thesis §9.6). */
 @InternalApi

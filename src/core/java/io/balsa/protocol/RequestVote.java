@@ -1,8 +1,8 @@
 package io.balsa.protocol;
 
+import io.balsa.InternalApi;
 import io.balsa.model.EntryId;
 import io.balsa.model.Sender;
-import org.apache.pekko.annotation.InternalApi;
 
 /** Invoked by candidates to gather votes (§5.2). */
 @InternalApi

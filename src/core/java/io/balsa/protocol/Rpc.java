@@ -1,8 +1,8 @@
 package io.balsa.protocol;
 
+import io.balsa.InternalApi;
 import io.balsa.model.NodeId;
 import io.balsa.model.Sender;
-import org.apache.pekko.annotation.InternalApi;
 
 /** A request or response of Raft (Figure 2). */
 @InternalApi

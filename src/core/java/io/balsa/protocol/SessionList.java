@@ -1,5 +1,6 @@
 package io.balsa.protocol;
 
+import io.balsa.InternalApi;
 import io.balsa.model.Holding;
 import io.balsa.model.MachineAddress;
 import java.io.ByteArrayOutputStream;
@@ -12,7 +13,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import org.apache.pekko.annotation.InternalApi;
 
 /**
  * A page of the open sessions with what they hold, sorted by id. It is the answer to a query that the host of the state

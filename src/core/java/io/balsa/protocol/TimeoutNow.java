@@ -1,7 +1,7 @@
 package io.balsa.protocol;
 
+import io.balsa.InternalApi;
 import io.balsa.model.Sender;
-import org.apache.pekko.annotation.InternalApi;
 
 /** The leader asks the receiver to campaign at once, as if its election timer had fired (thesis §3.10). */
 @InternalApi

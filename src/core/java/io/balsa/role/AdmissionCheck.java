@@ -1,5 +1,6 @@
 package io.balsa.role;
 
+import io.balsa.InternalApi;
 import io.balsa.config.Settings;
 import io.balsa.model.NodeId;
 import io.balsa.protocol.AdminRequest;
@@ -18,7 +19,6 @@ import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
-import org.apache.pekko.annotation.InternalApi;
 
 /**
  * Finds out whether a server has no leader because the other members refuse its messages. Refused messages are not

@@ -1,12 +1,12 @@
 package io.balsa.role;
 
+import io.balsa.InternalApi;
 import io.balsa.config.Settings;
 import io.balsa.model.NodeId;
 import io.balsa.protocol.RaftMessage;
 import io.balsa.protocol.link.Link;
 import java.util.SortedMap;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
-import org.apache.pekko.annotation.InternalApi;
 
 /** Opens the links to peers. The simulator has its own implementation. */
 @InternalApi

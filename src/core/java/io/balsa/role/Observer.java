@@ -1,12 +1,12 @@
 package io.balsa.role;
 
+import io.balsa.InternalApi;
 import io.balsa.model.Configuration;
 import io.balsa.model.EntryId;
 import io.balsa.model.NodeId;
 import io.balsa.protocol.reply.AdminReply;
 import java.util.Optional;
 import java.util.OptionalLong;
-import org.apache.pekko.annotation.InternalApi;
 
 /** Gives tests access to a server's state, so that they can check invariants. */
 @InternalApi

@@ -57,4 +57,4 @@
 @InternalApi
 package io.balsa.storage;
 
-import org.apache.pekko.annotation.InternalApi;
+import io.balsa.InternalApi;

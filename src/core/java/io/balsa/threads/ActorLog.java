@@ -1,7 +1,7 @@
 package io.balsa.threads;
 
+import io.balsa.InternalApi;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
-import org.apache.pekko.annotation.InternalApi;
 import org.slf4j.Logger;
 import org.slf4j.helpers.NOPLogger;
 

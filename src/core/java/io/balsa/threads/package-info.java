@@ -19,4 +19,4 @@
 @InternalApi
 package io.balsa.threads;
 
-import org.apache.pekko.annotation.InternalApi;
+import io.balsa.InternalApi;

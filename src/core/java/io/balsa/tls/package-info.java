@@ -19,4 +19,4 @@
 @InternalApi
 package io.balsa.tls;
 
-import org.apache.pekko.annotation.InternalApi;
+import io.balsa.InternalApi;

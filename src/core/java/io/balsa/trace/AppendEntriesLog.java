@@ -1,5 +1,6 @@
 package io.balsa.trace;
 
+import io.balsa.InternalApi;
 import io.balsa.model.CorruptEntryException;
 import io.balsa.model.LogEntry;
 import io.balsa.model.Payload;
@@ -8,7 +9,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.StreamSupport;
-import org.apache.pekko.annotation.InternalApi;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

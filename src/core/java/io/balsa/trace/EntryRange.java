@@ -1,9 +1,9 @@
 package io.balsa.trace;
 
+import io.balsa.InternalApi;
 import io.balsa.model.Entries;
 import java.util.ArrayList;
 import java.util.List;
-import org.apache.pekko.annotation.InternalApi;
 
 /** Consecutive entries of one term, both ends included. */
 @InternalApi

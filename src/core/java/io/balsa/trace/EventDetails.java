@@ -1,13 +1,13 @@
 package io.balsa.trace;
 
 import com.fasterxml.jackson.annotation.JsonTypeName;
+import io.balsa.InternalApi;
 import io.balsa.model.Entries;
 import io.balsa.model.EntryId;
 import io.balsa.model.NodeId;
 import io.balsa.protocol.RaftMessage;
 import io.balsa.protocol.Rpc;
 import java.util.Optional;
-import org.apache.pekko.annotation.InternalApi;
 
 /**
  * What happened in one event of a trace. The records below are the events of servers; the simulator adds faults and

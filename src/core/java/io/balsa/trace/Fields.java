@@ -1,12 +1,12 @@
 package io.balsa.trace;
 
 import com.fasterxml.jackson.annotation.JsonValue;
+import io.balsa.InternalApi;
 import java.lang.reflect.RecordComponent;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import org.apache.pekko.annotation.InternalApi;
 
 /** The fields of an event or message: names and values in order. Jackson writes them as a JSON object. */
 @InternalApi

@@ -3,6 +3,7 @@ package io.balsa.trace;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
+import io.balsa.InternalApi;
 import io.balsa.model.EntryId;
 import io.balsa.model.NodeId;
 import io.balsa.model.OwnerOnly;
@@ -17,7 +18,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Set;
-import org.apache.pekko.annotation.InternalApi;
 
 /**
  * A file of events, with one JSON object on each line. A header line says which server they belong to. New events are

@@ -1,5 +1,6 @@
 package io.balsa.trace;
 
+import io.balsa.InternalApi;
 import io.balsa.model.CorruptEntryException;
 import io.balsa.protocol.AppendEntries;
 import io.balsa.protocol.ClientRequest;
@@ -12,7 +13,6 @@ import io.balsa.protocol.reply.ClientReply;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.LongStream;
-import org.apache.pekko.annotation.InternalApi;
 
 /** Describes a message for readers who know Raft: its kind, and the fields of Figure 2. */
 @InternalApi

@@ -1,5 +1,6 @@
 package io.balsa.trace;
 
+import io.balsa.InternalApi;
 import io.balsa.model.Configuration;
 import io.balsa.model.NodeId;
 import io.balsa.trace.RaftEvent.ElectionLost;
@@ -13,7 +14,6 @@ import io.balsa.trace.RaftEvent.PeerHeard;
 import io.balsa.trace.RaftEvent.PeerSilent;
 import io.balsa.trace.RaftEvent.SnapshotInstalled;
 import io.balsa.trace.RaftEvent.SnapshotTaken;
-import org.apache.pekko.annotation.InternalApi;
 
 /**
  * Writes a {@link RaftEvent} to the trace. It is separate from {@link RaftEvent} so that the public events need no

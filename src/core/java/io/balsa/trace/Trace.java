@@ -1,6 +1,6 @@
 package io.balsa.trace;
 
-import org.apache.pekko.annotation.InternalApi;
+import io.balsa.InternalApi;
 
 /**
  * Records the events of a server. It is called on the server's thread and must not block it. The time of an event is

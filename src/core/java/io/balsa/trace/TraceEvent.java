@@ -1,6 +1,6 @@
 package io.balsa.trace;
 
-import org.apache.pekko.annotation.InternalApi;
+import io.balsa.InternalApi;
 
 /**
  * One event of a server.

@@ -1,6 +1,7 @@
 package io.balsa.transport;
 
 import com.typesafe.config.Config;
+import io.balsa.InternalApi;
 import io.balsa.config.system.PekkoVersions;
 import io.balsa.config.system.SelfTest;
 import io.balsa.threads.Waits;
@@ -14,7 +15,6 @@ import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Extension;
 import org.apache.pekko.actor.ExtensionId;
 import org.apache.pekko.actor.ExtensionIdProvider;
-import org.apache.pekko.annotation.InternalApi;
 import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.TLSProtocol.SessionBytes;
 import org.apache.pekko.stream.javadsl.Sink;

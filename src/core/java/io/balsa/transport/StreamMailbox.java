@@ -1,9 +1,9 @@
 package io.balsa.transport;
 
 import com.typesafe.config.Config;
+import io.balsa.InternalApi;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSystem;
-import org.apache.pekko.annotation.InternalApi;
 import org.apache.pekko.dispatch.MailboxType;
 import org.apache.pekko.dispatch.MessageQueue;
 import org.apache.pekko.dispatch.NodeMessageQueue;

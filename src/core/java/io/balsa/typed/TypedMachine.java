@@ -1,5 +1,6 @@
 package io.balsa.typed;
 
+import io.balsa.InternalApi;
 import io.balsa.LowLevel;
 import io.balsa.machine.CanonicalSnapshot;
 import io.balsa.machine.Freezable;
@@ -21,7 +22,6 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.apache.pekko.annotation.InternalApi;
 
 /**
  * A state machine of records. Extend it, give an {@link #emptyState} and the {@link #handlers}, and start a node with

@@ -5,7 +5,6 @@ import io.balsa.show.ClusterView;
 import io.balsa.show.EntryLine;
 import io.balsa.show.LogListing;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -83,8 +82,12 @@ final class AliasVerbs {
         }
 
         private static String first(ClientMain client) {
-            Collection<String> addresses = client.addresses().addresses().values();
-            String address = addresses.iterator().next();
+            if (client.addresses().areHttp() && client.addresses().addresses().size() > 1) {
+                throw Failure.usage("HTTP addresses do not say which member is the first", "name it: goLeader ID");
+            }
+            String address = client.addresses().areHttp()
+                    ? client.cluster().firstMembers().values().iterator().next()
+                    : client.addresses().addresses().values().iterator().next();
             return client.cluster().view().nodes().values().stream()
                     .filter(node -> address.equals(node.address()))
                     .map(ClusterView.Node::id)

@@ -51,7 +51,8 @@ public final class ClientMain implements Callable<Integer>, Console, BackupSourc
             names = "--endpoints",
             scope = ScopeType.INHERIT,
             paramLabel = "HOST:PORT,…",
-            description = "Nodes to ask; default: RAFT_ENDPOINTS, else conf/cluster.conf.")
+            description =
+                    "Nodes to ask, or http://HOST:PORT,… for their HTTP port or a load balancer; default: RAFT_ENDPOINTS, else conf/cluster.conf.")
     private String endpoints;
 
     @Option(
@@ -235,7 +236,7 @@ public final class ClientMain implements Callable<Integer>, Console, BackupSourc
 
     private ClusterAddresses fromOptions() {
         Map<String, String> environment = terminalContext.environment();
-        String endpointList = endpoints != null || config != null ? endpoints : environment.get("RAFT_ENDPOINTS");
+        String endpointList = endpoints != null || config != null ? endpoints : endpointsIn(environment);
         if (endpointList != null && !endpointList.isBlank()) {
             return ClusterAddresses.parse(
                     endpointList,
@@ -245,6 +246,10 @@ public final class ClientMain implements Callable<Integer>, Console, BackupSourc
                 ? ExampleCluster.orDevelopmentNode(
                         ClusterAddresses.of(ClientConfig.load(installedConfig(), environment)))
                 : ClusterAddresses.of(ClientConfig.load(resolve(config), environment));
+    }
+
+    private static String endpointsIn(Map<String, String> environment) {
+        return environment.getOrDefault("RAFT_ENDPOINTS", environment.get("RAFT_CLIENT_ENDPOINTS"));
     }
 
     /**

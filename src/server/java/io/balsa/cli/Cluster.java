@@ -8,6 +8,7 @@ import io.balsa.client.delivery.Freshness;
 import io.balsa.coordination.Coordination;
 import io.balsa.show.ClusterView;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -49,6 +50,14 @@ interface Cluster extends AutoCloseable {
      * @throws Failure when no member answers
      */
     ClusterView view();
+
+    /**
+     * Returns the members that the client asks first: their addresses by their ids, or by the address itself. Over HTTP
+     * that is the node to which it is connected.
+     *
+     * @throws Failure when no node answers over HTTP
+     */
+    Map<String, String> firstMembers();
 
     /** Returns the requests to single members. */
     NodeAdmin nodes();

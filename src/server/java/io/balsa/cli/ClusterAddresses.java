@@ -1,10 +1,13 @@
 package io.balsa.cli;
 
 import io.balsa.config.ClientConfig;
+import io.balsa.config.HttpClientSettings;
+import io.balsa.config.HttpEndpoint;
 import io.balsa.model.PeerAddress;
 import io.balsa.protocol.Target;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -25,21 +28,29 @@ record ClusterAddresses(SortedMap<String, String> addresses, Target target, Clie
     /**
      * Parses a list of endpoints.
      *
-     * @param list {@code host:port} or whole addresses, separated by commas
+     * @param list {@code host:port}, whole addresses or HTTP addresses, separated by commas
      * @param config names the cluster, if it is known
      * @throws Failure when an endpoint is neither of both
      */
     static ClusterAddresses parse(String list, ClientConfig config) {
         SortedMap<String, String> addresses = new TreeMap<>();
         for (String endpoint : list.split(",", -1)) {
-            String address = address(endpoint.strip());
+            String address = HttpEndpoint.isMeant(endpoint) ? httpAddress(endpoint) : address(endpoint.strip());
             addresses.put(address, address);
+        }
+        if (addresses.values().stream().map(HttpEndpoint::isMeant).distinct().count() > 1) {
+            throw Failure.usage(
+                    "'" + list + "' has addresses of two kinds", "begin all with http:// or https://, or none");
         }
         return new ClusterAddresses(addresses, target(config), config);
     }
 
-    /** Returns all members that the configuration names. */
+    /** Returns the HTTP endpoints that the configuration names, or else all its members. */
     static ClusterAddresses of(ClientConfig config) {
+        List<String> http = HttpClientSettings.addresses(config.config());
+        if (!http.isEmpty()) {
+            return parse(String.join(",", http), config);
+        }
         SortedMap<String, String> addresses = new TreeMap<>();
         config.members().forEach((id, address) -> addresses.put(id.name(), address));
         return new ClusterAddresses(addresses, target(config), config);
@@ -51,6 +62,20 @@ record ClusterAddresses(SortedMap<String, String> addresses, Target target, Clie
      */
     boolean areEndpoints() {
         return addresses.values().containsAll(addresses.keySet());
+    }
+
+    /** Returns true if the client uses the HTTP port. The addresses are then not those of members. */
+    boolean areHttp() {
+        return addresses.values().stream().anyMatch(HttpEndpoint::isMeant);
+    }
+
+    /** Returns the hosts and ports to which the client connects, in the form of members' addresses. */
+    List<String> routes() {
+        return addresses.values().stream()
+                .map(address -> areHttp()
+                        ? PeerAddress.expand(HttpEndpoint.parse(address).authority())
+                        : address)
+                .toList();
     }
 
     /** Returns the same addresses with this cluster id and group, as far as they are given. */
@@ -72,6 +97,15 @@ record ClusterAddresses(SortedMap<String, String> addresses, Target target, Clie
 
     private static Target target(ClientConfig config) {
         return new Target(config.clusterId(), config.group());
+    }
+
+    private static String httpAddress(String endpoint) {
+        try {
+            return HttpEndpoint.parse(endpoint).toString();
+        } catch (IllegalArgumentException malformed) {
+            throw Failure.usage(
+                    malformed.getMessage(), "write --endpoints http://127.0.0.1:8051,http://127.0.0.1:8052");
+        }
     }
 
     private static String address(String endpoint) {

@@ -1,6 +1,7 @@
 package io.balsa.cli;
 
 import io.balsa.client.NodeAdmin;
+import io.balsa.client.UnavailableException;
 import io.balsa.measure.ProgramInfo;
 import io.balsa.protocol.reply.AdminReply.Status;
 import io.balsa.protocol.reply.AdminReply.Transferred;
@@ -15,7 +16,10 @@ import io.balsa.show.diagnosis.Thresholds;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -112,16 +116,29 @@ final class ClusterVerbs {
                 description = "Leaves these findings out: ${COMPLETION-CANDIDATES}.")
         private List<Finding.Kind> except = List.of();
 
+        /** When no HTTP address answers, each of them counts as a member that does not. */
+        private Diagnosis examine(ClientMain client) {
+            NodeAdmin nodes = client.cluster().nodes();
+            DiagnosisCollector.Questions questions = new DiagnosisCollector.Questions(nodes::status, nodes::condition);
+            Map<String, String> members = client.addresses().addresses();
+            try {
+                members = client.addresses().areHttp() ? client.cluster().firstMembers() : members;
+            } catch (Failure failure) {
+                if (failure.exitCode() != ClientExitCode.UNAVAILABLE) {
+                    throw failure;
+                }
+                UnavailableException silence = new UnavailableException(failure.getMessage());
+                questions = new DiagnosisCollector.Questions(
+                        address -> CompletableFuture.failedFuture(silence),
+                        address -> CompletableFuture.failedFuture(silence));
+            }
+            DiagnosisCollector collector = new DiagnosisCollector(questions, TIMEOUT, ProgramInfo::wallClockMillis);
+            return await(collector.examine(new TreeMap<>(members), new Thresholds(lag, sync, drift)));
+        }
+
         @Override
         void run(ClientMain client) {
-            NodeAdmin nodes = client.cluster().nodes();
-            DiagnosisCollector diagnosisCollector = new DiagnosisCollector(
-                    new DiagnosisCollector.Questions(nodes::status, nodes::condition),
-                    TIMEOUT,
-                    ProgramInfo::wallClockMillis);
-            Diagnosis diagnosis = await(diagnosisCollector.examine(
-                            client.addresses().addresses(), new Thresholds(lag, sync, drift)))
-                    .without(except);
+            Diagnosis diagnosis = examine(client).without(except);
             client.output().print(diagnosis.toAnswer(), json ? Answer.Format.JSON : client.format());
             List<Finding> findings = diagnosis.findings();
             if (!findings.isEmpty()) {

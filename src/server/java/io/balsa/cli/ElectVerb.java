@@ -99,8 +99,7 @@ final class ElectVerb extends Verb {
 
     private static String address(ClientMain client) {
         ClusterAddresses known = client.addresses();
-        return NetworkSettings.returnAddress(
-                        known.config().config(), known.addresses().values())
+        return NetworkSettings.returnAddress(known.config().config(), known.routes())
                 .host();
     }
 

@@ -61,7 +61,9 @@ public final class ExampleCluster {
      * cluster. Continues when no node answers in time, because the next request says why.
      */
     static void requireExample(Connection connection, ClusterAddresses found) {
-        if (!found.target().cluster().isEmpty() || !ID.equals(found.config().clusterId())) {
+        if (found.areHttp()
+                || !found.target().cluster().isEmpty()
+                || !ID.equals(found.config().clusterId())) {
             return;
         }
         for (String address : found.addresses().values()) {
@@ -108,6 +110,9 @@ public final class ExampleCluster {
     }
 
     private static boolean hasOneOpenAddress(ClusterAddresses configured) {
+        if (configured.areHttp()) {
+            return false;
+        }
         List<PeerAddress> nodes =
                 configured.addresses().values().stream().map(PeerAddress::parse).toList();
         return configured.target().cluster().equals(ID)

@@ -121,6 +121,8 @@ final class Failure extends RuntimeException {
                         "name the right cluster with --cluster and --group, or other --endpoints");
             case QUOTA, SESSIONS_FULL ->
                 new Failure(ClientExitCode.FULL, message, "send it again afterwards; with --session, use a new --seq");
+            case DENIED ->
+                new Failure(ClientExitCode.CONFIGURATION, message, "security.md says which role a request needs");
             case SKIPPED -> new Failure(ClientExitCode.REFUSED, message, "the log of each node has the exception");
         };
     }

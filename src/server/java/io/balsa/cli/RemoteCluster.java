@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /** A cluster that is reached over the network. Opens one connection, when the first request needs it. */
 final class RemoteCluster implements Cluster {
@@ -37,6 +38,7 @@ final class RemoteCluster implements Cluster {
 
     private final ClusterAddresses clusterAddresses;
     private CompletableFuture<Connection> opening;
+    private volatile Optional<String> httpSilence = Optional.empty();
 
     RemoteCluster(ClusterAddresses clusterAddresses) {
         this.clusterAddresses = clusterAddresses;
@@ -79,8 +81,21 @@ final class RemoteCluster implements Cluster {
 
     @Override
     public ClusterView view() {
-        Map<String, String> members = clusterAddresses.addresses();
+        Map<String, String> members = firstMembers();
         return ClusterView.of(members, Verb.await(Survey.take(nodes()::status, members.values(), TIMEOUTS)));
+    }
+
+    @Override
+    public Map<String, String> firstMembers() {
+        if (!clusterAddresses.areHttp()) {
+            return clusterAddresses.addresses();
+        }
+        CompletionStage<List<String>> servers = connection()
+                .servers()
+                .whenComplete((found, failure) -> httpSilence = Optional.ofNullable(failure)
+                        .map(why ->
+                                Optional.ofNullable(why.getCause()).orElse(why).getMessage()));
+        return Verb.await(servers).stream().collect(Collectors.toMap(node -> node, node -> node));
     }
 
     @Override
@@ -100,7 +115,9 @@ final class RemoteCluster implements Cluster {
 
     @Override
     public Optional<String> unreachableReason() {
-        if (anyMemberAnswers()) {
+        if (clusterAddresses.areHttp()) {
+            return httpSilence;
+        } else if (anyMemberAnswers()) {
             return Optional.empty();
         }
         TlsProbe probe = new TlsProbe(STEP_TIMEOUT);
@@ -129,7 +146,8 @@ final class RemoteCluster implements Cluster {
         return switch (verdict) {
             case HTTP ->
                 Optional.of(server.hostAndPort()
-                        + " serves HTTP; a client asks at the port that raft.peers names, by default " + server.host()
+                        + " serves HTTP: write --endpoints http://" + server.hostAndPort()
+                        + ", or use the port that raft.peers names, by default " + server.host()
                         + ":" + HttpSettings.nodePort(server.port()));
             case TLS ->
                 tls
@@ -160,7 +178,8 @@ final class RemoteCluster implements Cluster {
                         clusterAddresses.addresses().values())
                 .host();
         String reason = server.hostAndPort() + " is there, but its answers do not reach this client at " + host
-                + ": behind NAT or in a container use HTTP, or set pekko.remote.artery.canonical.hostname to where"
+                + ": behind NAT or in a container use --endpoints http://" + server.host() + ":"
+                + HttpSettings.beside(server.port()) + ", or set pekko.remote.artery.canonical.hostname to where"
                 + " nodes can dial this client; and name the node as raft.peers does";
         return HostName.isLoopback(host) ? Optional.empty() : Optional.of(reason);
     }

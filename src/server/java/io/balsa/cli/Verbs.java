@@ -222,6 +222,9 @@ final class Verbs {
     }
 
     private static Failure withUnreachableReason(ClientMain client, Failure failure) {
+        if (client.addresses().areHttp()) {
+            return failure; // its message has the reason for each address
+        }
         return client.cluster()
                 .unreachableReason()
                 .map(failure::withHint)

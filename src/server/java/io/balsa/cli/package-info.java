@@ -24,4 +24,4 @@
 @InternalApi
 package io.balsa.cli;
 
-import org.apache.pekko.annotation.InternalApi;
+import io.balsa.InternalApi;

@@ -79,6 +79,11 @@ final class ConnectionStage extends GraphStage<FlowShape<HttpRequest, HttpRespon
         return request.getAttribute(READER).orElseThrow().connection().startWaiting();
     }
 
+    /** Hands the connection to a tunnel after the answer to this request. The stage completes when it is closed. */
+    static CompletionStage<?> upgrade(HttpRequest request, Tunnel tunnel) {
+        return request.getAttribute(READER).orElseThrow().connection().upgrade(tunnel);
+    }
+
     @Override
     public FlowShape<HttpRequest, HttpResponse> shape() {
         return shape;

@@ -2,6 +2,7 @@ package io.balsa.http;
 
 import io.balsa.Applied;
 import io.balsa.Consistency;
+import io.balsa.client.ActorTransport;
 import io.balsa.client.Connection;
 import io.balsa.client.MachineClient;
 import io.balsa.client.NodeAdmin;
@@ -156,6 +157,16 @@ final class Gateway {
         return TimerThread.completeAfter(known, members, TIMEOUTS.all())
                 .thenCompose(now -> ask(nodes -> Survey.take(nodes::status, new TreeMap<>(now).values(), TIMEOUTS))
                         .thenApply(answers -> ClusterView.of(new TreeMap<>(now), answers)));
+    }
+
+    /** Returns the node's client for the requests of tunnels. Its answers come on its own thread. */
+    ActorTransport transport() {
+        return ActorTransport.of(connection);
+    }
+
+    /** Returns the same for queries that wait. */
+    ActorTransport waitingTransport() {
+        return ActorTransport.of(waiting);
     }
 
     /** Sends a request to a single node. */

@@ -62,7 +62,10 @@ final class HttpPort {
     /** Listens until the actor system ends. The kernel may queue a connection for each place, as far as it allows. */
     CompletionStage<InetSocketAddress> listen(ServerSettings settings, ConnectionStage requests) {
         Flow<ByteString, ByteString, NotUsed> server = Flow.fromGraph(requests)
-                .join(Http.get(system).serverLayer(settings).atop(encryption()));
+                .join(Http.get(system)
+                        .serverLayer(settings)
+                        .atop(BidiFlow.fromGraph(new TunnelStage()))
+                        .atop(encryption()));
         Acceptor.Binding binding = new Acceptor.Binding(
                 new InetSocketAddress(http.host(), http.port()),
                 Math.max(settings.getBacklog(), table.places()),

@@ -84,6 +84,7 @@ final class HttpProblem extends RuntimeException {
                     case FAILED_QUERY, UNSUPPORTED -> ProblemType.OTHER_MACHINE;
                     case OUT_OF_RANGE -> ProblemType.OUT_OF_RANGE;
                     case FOREIGN -> ProblemType.CONFLICT;
+                    case DENIED -> ProblemType.FORBIDDEN;
                     case QUOTA -> ProblemType.QUOTA_EXCEEDED;
                     case SKIPPED -> ProblemType.SKIPPED;
                     case SESSIONS_FULL -> ProblemType.SESSIONS_FULL;

@@ -2,6 +2,7 @@ package io.balsa.http;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.balsa.client.ActorTransport;
 import io.balsa.client.Connection;
 import io.balsa.client.RaftClient;
 import io.balsa.client.RequestQueue;
@@ -173,7 +174,7 @@ public final class HttpServer {
                 name,
                 DispatcherSelector.fromConfig(name.equals(WAITING_CLIENT) ? WAITING_DISPATCHER : DISPATCHER));
         context.watch(client);
-        return requestQueue.connection(client);
+        return ActorTransport.connection(client, requestQueue);
     }
 
     private static Gateway gateway(
@@ -205,6 +206,8 @@ public final class HttpServer {
         WaitingRequests waiting =
                 new WaitingRequests(limits.waiting(), config.client().maxPendingBytes(), connections::hasBacklog);
         meters.waiting(waiting::count);
+        TunnelRoutes tunnels = new TunnelRoutes(gateway, config, setup.view(), waiting);
+        meters.tunnels(tunnels::count);
         meters.measures(setup.view().measures());
         Stream<Route> ordinary = Stream.of(
                         keyValues(setup, gateway, waiting),
@@ -217,6 +220,7 @@ public final class HttpServer {
                         page(config.settings(), httpAddresses),
                         new AdminRoutes(gateway, config.client().timeout()).routes(),
                         new BackupRoutes(gateway).routes(),
+                        tunnels.routes(),
                         events.routes())
                 .flatMap(List::stream)
                 .map(new BodyLimit(2 * config.client().maxPendingBytes())::around)

@@ -237,6 +237,11 @@ final class NodeMeters {
         gauge("raft.http.waiting.requests", "HTTP requests that wait for a lock or a change", requests);
     }
 
+    /** Registers the number of tunnels. */
+    void tunnels(Supplier<Number> tunnels) {
+        gauge("raft.http.tunnels", "Java clients that are connected to the HTTP port", tunnels);
+    }
+
     private void gauge(String name, String what, Supplier<Number> value) {
         Gauge.builder(name, value).description(what).register(registry);
     }

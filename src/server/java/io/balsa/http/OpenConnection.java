@@ -1,8 +1,10 @@
 package io.balsa.http;
 
 import java.util.HashSet;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.Done;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
@@ -39,6 +41,9 @@ final class OpenConnection implements ConnectionTable.Connection, Attributes.Att
     private volatile boolean underWay;
     private volatile long answerBytes;
 
+    /** With a tunnel, the connection stays a waiting one, and the tunnel limits its memory. */
+    private volatile Optional<Tunnel> tunnel = Optional.empty();
+
     /**
      * @param handshakeBytes what the connection may receive before its first request
      */
@@ -52,7 +57,7 @@ final class OpenConnection implements ConnectionTable.Connection, Attributes.Att
     }
 
     void received(int bytes) {
-        if (received.addAndGet(bytes) > SMALL_BYTES) {
+        if (tunnel.isEmpty() && received.addAndGet(bytes) > SMALL_BYTES) {
             table.markLarge(this);
         }
     }
@@ -92,13 +97,33 @@ final class OpenConnection implements ConnectionTable.Connection, Attributes.Att
 
     /** Notes that no request is under way any more. */
     void idle() {
-        underWay = false;
-        received.set(0);
-        table.markIdle(this);
+        if (tunnel.isEmpty()) {
+            underWay = false;
+            received.set(0);
+            table.markIdle(this);
+        }
     }
 
     /** Notes that there will be no more requests. The last answer may still be on its way. */
     void finish() {
+        if (tunnel.isEmpty()) {
+            underWay = false;
+            close();
+        }
+    }
+
+    /** Notes that the next answer is the last one in HTTP. Returns a stage that completes when the socket is closed. */
+    CompletionStage<?> upgrade(Tunnel opened) {
+        tunnel = Optional.of(opened);
+        return ended;
+    }
+
+    Optional<Tunnel> tunnel() {
+        return tunnel;
+    }
+
+    void endTunnel() {
+        tunnel.ifPresent(Tunnel::close);
         underWay = false;
         close();
     }

@@ -94,15 +94,29 @@ final class WaitingRequests {
         if (wait.isZero()) {
             return handler.apply(new WaitLimit(wait, new CompletableFuture<>(), WaitLimit.Load.none()));
         }
-        Optional<String> refusal = refusal(count.incrementAndGet(), routed.request());
-        if (refusal.isPresent()) {
-            count.decrementAndGet();
-            throw HttpProblem.of(ProblemType.UNAVAILABLE, refusal.get());
-        }
+        takePlace(routed.request());
         WaitLimit limit = new WaitLimit(wait, ConnectionStage.readerGone(routed.request()), load);
         return CompletableFuture.completedFuture(limit)
                 .thenCompose(handler)
                 .whenComplete((answer, failure) -> count.decrementAndGet());
+    }
+
+    /**
+     * Gives a connection the place of a waiting request, until the stage that {@code begin} returns completes.
+     *
+     * @throws HttpProblem when too many requests wait already; {@code begin} is not called then
+     */
+    CompletionStage<?> keep(HttpRequest request, Supplier<CompletionStage<?>> begin) {
+        takePlace(request);
+        return begin.get().whenComplete((ended, failure) -> count.decrementAndGet());
+    }
+
+    private void takePlace(HttpRequest request) {
+        Optional<String> refusal = refusal(count.incrementAndGet(), request);
+        if (refusal.isPresent()) {
+            count.decrementAndGet();
+            throw HttpProblem.of(ProblemType.UNAVAILABLE, refusal.get());
+        }
     }
 
     /** Runs the read with which a request ends. If the request could wait, thousands may end together. */

@@ -21,4 +21,4 @@
 @InternalApi
 package io.balsa.launcher;
 
-import org.apache.pekko.annotation.InternalApi;
+import io.balsa.InternalApi;

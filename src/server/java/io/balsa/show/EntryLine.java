@@ -143,6 +143,11 @@ public record EntryLine(
         return String.format(Locale.ROOT, "%04x", Long.hashCode(session) & 0xffff);
     }
 
+    /** Returns a negative number that has the same short name as a session, and says no more about its id. */
+    public static long maskedSession(long session) {
+        return Long.MIN_VALUE | (Long.hashCode(session) & 0xffff);
+    }
+
     private static EntryLine command(LogEntry entry, byte[] bytes, boolean committed) {
         CommandText text = CommandText.of(bytes);
         return new EntryLine(entry, "command", text.operation(), text.text(), text.binary(), committed);

@@ -17,4 +17,4 @@
 @InternalApi
 package io.balsa.show;
 
-import org.apache.pekko.annotation.InternalApi;
+import io.balsa.InternalApi;

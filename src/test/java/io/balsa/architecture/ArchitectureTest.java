@@ -26,6 +26,7 @@ import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
+import io.balsa.InternalApi;
 import io.balsa.LowLevel;
 import io.balsa.Raft;
 import io.balsa.testkit.TestClusterExtension;
@@ -37,7 +38,6 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.stream.Stream;
-import org.apache.pekko.annotation.InternalApi;
 
 /** The allowed dependencies between packages. Imports go only one way (decision 30). */
 @AnalyzeClasses(packages = "io.balsa", importOptions = Production.class)
@@ -74,7 +74,7 @@ final class ArchitectureTest {
                             "tls",
                             "transport",
                             "measure")),
-            Map.entry("client", List.of("protocol", "config", "transport")),
+            Map.entry("client", List.of("protocol", "config", "tls", "transport")),
             Map.entry("kv", List.of("machine")),
             Map.entry("lock", List.of("machine")),
             Map.entry("warmup", List.of("client", "config", "kv", "protocol", "role", "storage", "trace")),
@@ -184,7 +184,7 @@ final class ArchitectureTest {
             .that()
             .resideInAnyPackage("io.balsa.model..", "io.balsa.storage..")
             .should()
-            .dependOnClassesThat(resideInAPackage("org.apache.pekko..").and(not(equivalentTo(InternalApi.class))));
+            .dependOnClassesThat(resideInAPackage("org.apache.pekko.."));
 
     @ArchTest
     static final ArchRule clientNeverSeesRole = noClasses()

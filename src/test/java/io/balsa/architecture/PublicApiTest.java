@@ -8,6 +8,7 @@ import com.tngtech.archunit.core.domain.JavaMember;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
+import io.balsa.InternalApi;
 import io.balsa.site.ApiList;
 import java.io.IOException;
 import java.lang.reflect.Executable;
@@ -19,7 +20,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.apache.pekko.annotation.InternalApi;
 
 /**
  * The public API: the classes that have Javadoc. Members that use an internal class are internal too, and so are the

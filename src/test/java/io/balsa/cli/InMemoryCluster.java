@@ -236,6 +236,11 @@ final class InMemoryCluster implements Cluster, NodeAdmin {
     }
 
     @Override
+    public Map<String, String> firstMembers() {
+        return Map.of("n1", "a1");
+    }
+
+    @Override
     public ReplicaAdmin replicas() {
         return new ReplicaAdmin(scripted, Duration.ZERO);
     }

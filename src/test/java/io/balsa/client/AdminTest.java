@@ -6,6 +6,7 @@ import io.balsa.client.ClusterStatus.Member;
 import io.balsa.client.delivery.Outcome;
 import io.balsa.config.ClientSettings;
 import io.balsa.model.EntryId;
+import io.balsa.protocol.AdminQuestion;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.protocol.reply.AdminReply.MembersChanged;
 import io.balsa.protocol.reply.AdminReply.Peer;
@@ -19,6 +20,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
@@ -167,11 +169,11 @@ final class AdminTest {
 
     private Admin admin(Duration timeout) {
         ClientSettings settings = new ClientSettings(timeout, 8, 1 << 20, 1 << 20, 100, false);
-        return new RequestQueue(settings, System::nanoTime)
-                .connection(KIT.spawn(Behaviors.receiveMessage(message -> {
-                    receive(message);
-                    return Behaviors.same();
-                })))
+        ActorRef<RaftClient.Command> client = KIT.spawn(Behaviors.receiveMessage(message -> {
+            receive(message);
+            return Behaviors.same();
+        }));
+        return ActorTransport.connection(client, new RequestQueue(settings, System::nanoTime))
                 .forProgram()
                 .admin();
     }
@@ -179,27 +181,32 @@ final class AdminTest {
     private void receive(RaftClient.Command message) {
         if (message instanceof RaftClient.ListServers request) {
             request.answer().accept(new Outcome.Done<>(List.of(address("n1"))));
-        } else if (message instanceof RaftClient.AskStatus request) {
-            request.answer().accept(status(request.endpoint()));
         } else if (message instanceof RaftClient.AskServer request) {
-            asked.add(request.endpoint());
-            request.answer().accept(answers.remove());
-        } else if (message instanceof RaftClient.AskTransfer request) {
-            asked.add(request.endpoint());
-            leader = nextLeader;
-            term = 5;
-            request.answer().accept(new Outcome.Done<>(new Transferred(1, 4, transferRefusal)));
+            request.answer().accept(answer(request.endpoint(), ((AdminMessage) request.question()).question()));
         }
     }
 
-    private Outcome<AdminReply.Status> status(String address) {
+    private Outcome<AdminReply> answer(String address, AdminQuestion question) {
+        if (question == AdminQuestion.Plain.STATUS) {
+            return status(address);
+        }
+        asked.add(address);
+        if (question instanceof AdminQuestion.Transfer) {
+            leader = nextLeader;
+            term = 5;
+            return new Outcome.Done<>(new Transferred(1, 4, transferRefusal));
+        }
+        return answers.remove();
+    }
+
+    private Outcome<AdminReply> status(String address) {
         if (address.equals(address("n3"))) {
             return new Outcome.Unavailable<>("n3 does not answer");
         }
         return answerOf(address.equals(address("n1")) ? "n1" : "n2");
     }
 
-    private Outcome<AdminReply.Status> answerOf(String node) {
+    private Outcome<AdminReply> answerOf(String node) {
         String role = leader.equals(Optional.of(node)) ? "Leader" : "Follower";
         List<Peer> peers = Stream.of("n3", "n2", "n1")
                 .map(id -> new Peer(id, address(id), !id.equals("n3"), false, 0, 0, 0, 0, "connected"))

@@ -58,7 +58,7 @@ public final class InMemoryMachines {
             receive(message);
             return Behaviors.same();
         }));
-        connection = requestQueue.connection(client);
+        connection = ActorTransport.connection(client, requestQueue);
         requestQueue.setWaker(this::answerQueries);
     }
 

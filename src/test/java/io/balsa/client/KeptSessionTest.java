@@ -38,7 +38,7 @@ final class KeptSessionTest {
 
     private final TestProbe<RaftClient.Command> client = KIT.createTestProbe();
     private final Connection connection = Connection.over(
-            client.getRef(),
+            new ActorTransport(client.getRef()),
             new RequestQueue(
                     new ClientSettings(Duration.ofSeconds(5), 8, 1 << 20, 1 << 20, 100, false), System::nanoTime));
 

@@ -29,7 +29,7 @@ final class MachineClientTest {
     private final TestProbe<RaftClient.Command> client = KIT.createTestProbe();
     private final RequestQueue requestQueue = new RequestQueue(
             new ClientSettings(Duration.ofSeconds(5), 8, 1 << 20, 1 << 20, 100, false), System::nanoTime);
-    private final Connection connection = requestQueue.connection(client.getRef());
+    private final Connection connection = ActorTransport.connection(client.getRef(), requestQueue);
     private final MachineClient stock = connection.machine("stock");
 
     @AfterAll

@@ -1,7 +1,7 @@
 package io.balsa.client;
 
-import io.balsa.client.RaftClient.AskServer.Question;
 import io.balsa.model.EntryId;
+import io.balsa.protocol.AdminQuestion;
 import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.AdminReply.Begun;
@@ -66,8 +66,8 @@ public final class ScriptedMembers implements ReplicaAdmin.Members {
 
     /** A request without a prepared answer is not answered. */
     @Override
-    public CompletionStage<Begun> ask(String address, Question question) {
-        AdminRequest request = question.of(new Target("c", "main"), 1, null);
+    public CompletionStage<Begun> ask(String address, AdminQuestion question) {
+        AdminRequest request = new AdminMessage(question, Optional.empty()).of(new Target("c", "main"), 1, null);
         String index = request instanceof AdminRequest.Skip skip ? " " + skip.index() : "";
         asked.add(address + " " + request.getClass().getSimpleName() + index);
         return answers.isEmpty()

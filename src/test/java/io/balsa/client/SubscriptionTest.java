@@ -50,7 +50,8 @@ final class SubscriptionTest {
     private final TestProbe<Processed> former = KIT.createTestProbe();
     private final RequestQueue queue = new RequestQueue(SETTINGS, () -> 0);
     private final ActorRef<RaftClient.Command> client = KIT.spawn(RaftClient.create(setup(), queue));
-    private final Connection connection = queue.connection(client).forProgram();
+    private final Connection connection =
+            ActorTransport.connection(client, queue).forProgram();
 
     @AfterAll
     static void stop() {

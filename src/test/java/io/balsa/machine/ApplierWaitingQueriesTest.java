@@ -4,9 +4,9 @@ import static io.balsa.machine.ApplierHarness.commands;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.protocol.ClientRequest;
-import io.balsa.protocol.WaitingList;
 import io.balsa.protocol.reply.ClientReply;
 import io.balsa.protocol.reply.ClientReply.Reason;
+import io.balsa.protocol.reply.WaitingListReply;
 import java.time.Duration;
 import java.util.Set;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
@@ -102,14 +102,14 @@ final class ApplierWaitingQueriesTest {
         harness.askAndWait(1, 2, WAIT, "2");
         harness.askForWaitingList(1, 3);
         harness.commit(1, commands(1, 1));
-        assertThat(WaitingList.in(harness.expectReply(ClientReply.Queried.class)))
+        assertThat(WaitingListReply.in(harness.expectReply(ClientReply.Queried.class)))
                 .contains(Set.of(1L, 2L));
 
         harness.commit(2, commands(2, 2));
         harness.client.receiveSeveralMessages(2);
         harness.askForWaitingList(2, 4);
 
-        assertThat(WaitingList.in(harness.expectReply(ClientReply.Queried.class)))
+        assertThat(WaitingListReply.in(harness.expectReply(ClientReply.Queried.class)))
                 .contains(Set.of());
     }
 

@@ -1,5 +1,6 @@
 package io.balsa.sim;
 
+import io.balsa.InternalApi;
 import io.balsa.machine.NamedMachines;
 import io.balsa.machine.PlayedShapes;
 import io.balsa.machine.Shaped;
@@ -25,7 +26,6 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import java.util.random.RandomGenerator;
-import org.apache.pekko.annotation.InternalApi;
 
 /**
  * Plays the seeds of a user's simulation. They run on a thread of their own, which has its own {@link SimRuntime}. So

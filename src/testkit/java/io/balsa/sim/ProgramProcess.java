@@ -1,5 +1,6 @@
 package io.balsa.sim;
 
+import io.balsa.client.ActorTransport;
 import io.balsa.client.Connection;
 import io.balsa.client.KeptSession;
 import io.balsa.client.OutcomeUnknownException;
@@ -42,7 +43,7 @@ final class ProgramProcess implements KeptSession.Timers {
         RaftClient.Setup setup = new RaftClient.Setup(
                 ClientEndpoint.TARGET, addresses, SETTINGS, this::nanos, new SimDialer(id, cluster), 0);
         process = environment.system().boot(id.name(), itself -> RaftClient.create(setup, requestQueue), client -> {
-            connection = requestQueue.connection(client);
+            connection = ActorTransport.connection(client, requestQueue);
             after(0, main);
         });
         process.drift(environment.nextClockRate());

@@ -1,12 +1,12 @@
 package io.balsa.testkit;
 
+import io.balsa.InternalApi;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.util.concurrent.ThreadLocalRandom;
-import org.apache.pekko.annotation.InternalApi;
 
 /**
  * A TCP port of loopback that stays free for one node, also while that node is down.

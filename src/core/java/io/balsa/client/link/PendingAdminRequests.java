@@ -2,7 +2,6 @@ package io.balsa.client.link;
 
 import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.reply.AdminReply;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -17,9 +16,6 @@ import java.util.function.LongFunction;
  * the client repeats a request until it is answered or its time is up.
  */
 public final class PendingAdminRequests {
-    /** A server that has not answered a request for this long counts as silent. */
-    public static final long SILENCE = Duration.ofMillis(500).toNanos();
-
     private final Map<Long, Open> open = new LinkedHashMap<>();
     private long requests;
 
@@ -30,7 +26,7 @@ public final class PendingAdminRequests {
      * @param answer receives the answer, or nothing when there is none until {@code deadline}
      */
     public record Inquiry(
-            Endpoint endpoint,
+            ActorEndpoint endpoint,
             long deadline,
             LongFunction<AdminRequest> question,
             Consumer<Optional<AdminReply>> answer) {}
@@ -55,7 +51,7 @@ public final class PendingAdminRequests {
 
     /** Sends a request at once if the server answers or may be probed; otherwise {@link #tick} sends it later. */
     public void ask(Inquiry inquiry, long now) {
-        Endpoint endpoint = inquiry.endpoint();
+        ActorEndpoint endpoint = inquiry.endpoint();
         long request = ++requests;
         boolean atOnce = endpoint.answers(now) || endpoint.mayBeProbed(now);
         if (atOnce) {
@@ -89,8 +85,8 @@ public final class PendingAdminRequests {
     }
 
     private static Open askAgain(long request, Open asked, long now) {
-        Endpoint endpoint = asked.inquiry().endpoint();
-        boolean overdue = now - asked.askedAt() >= SILENCE + endpoint.allowance();
+        ActorEndpoint endpoint = asked.inquiry().endpoint();
+        boolean overdue = now - asked.askedAt() >= Endpoint.SILENCE + endpoint.allowance();
         if (overdue && endpoint.heardAt() < asked.askedAt()) {
             endpoint.fellSilent();
         }

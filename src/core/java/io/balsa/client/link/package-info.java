@@ -5,4 +5,4 @@
 @InternalApi
 package io.balsa.client.link;
 
-import org.apache.pekko.annotation.InternalApi;
+import io.balsa.InternalApi;

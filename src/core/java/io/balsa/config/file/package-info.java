@@ -6,4 +6,4 @@
 @InternalApi
 package io.balsa.config.file;
 
-import org.apache.pekko.annotation.InternalApi;
+import io.balsa.InternalApi;

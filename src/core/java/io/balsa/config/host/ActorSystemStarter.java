@@ -2,6 +2,7 @@ package io.balsa.config.host;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.balsa.InternalApi;
 import io.balsa.config.ClassPath;
 import io.balsa.config.PekkoSettings;
 import io.balsa.config.system.IncompatibleLibrariesException;
@@ -21,7 +22,6 @@ import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.setup.ActorSystemSetup;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.annotation.InternalApi;
 import org.apache.pekko.serialization.SerializationSetup;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

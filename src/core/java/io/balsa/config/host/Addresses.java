@@ -1,5 +1,6 @@
 package io.balsa.config.host;
 
+import io.balsa.InternalApi;
 import io.balsa.threads.OwnThreads;
 import io.balsa.threads.TimerThread;
 import java.io.IOException;
@@ -20,7 +21,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import org.apache.pekko.annotation.InternalApi;
 
 /** Resolves host names, and finds the addresses of this machine. */
 @InternalApi

@@ -1,5 +1,6 @@
 package io.balsa.config.host;
 
+import io.balsa.InternalApi;
 import io.balsa.model.HostName;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -7,7 +8,6 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import org.apache.pekko.annotation.InternalApi;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -1,7 +1,7 @@
 package io.balsa.config.host;
 
+import io.balsa.InternalApi;
 import java.security.Security;
-import org.apache.pekko.annotation.InternalApi;
 
 /**
  * Sets how long the JVM caches resolved names, and names that it could not resolve. A server that restarts with another

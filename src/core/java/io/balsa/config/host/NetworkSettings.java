@@ -2,6 +2,7 @@ package io.balsa.config.host;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigValueFactory;
+import io.balsa.InternalApi;
 import io.balsa.config.NodeConfig;
 import io.balsa.config.PekkoSettings;
 import io.balsa.model.PeerAddress;
@@ -9,7 +10,6 @@ import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.TreeSet;
-import org.apache.pekko.annotation.InternalApi;
 
 /** Completes the configuration of an actor system by its listening address, which depends on the machine. */
 @InternalApi

@@ -3,9 +3,9 @@ package io.balsa.config.host;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
 import com.typesafe.config.ConfigFactory;
+import io.balsa.InternalApi;
 import io.balsa.model.EntryId;
 import java.io.IOException;
-import org.apache.pekko.annotation.InternalApi;
 
 /**
  * Prepares libraries on a second core while a program starts. The start of an actor system is one long chain of steps,

@@ -1,5 +1,6 @@
 package io.balsa.config.host;
 
+import io.balsa.InternalApi;
 import io.balsa.model.HostName;
 import java.net.Inet6Address;
 import java.net.InetAddress;
@@ -7,7 +8,6 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import org.apache.pekko.annotation.InternalApi;
 
 /**
  * The address at which servers connect to a client to send answers.

@@ -1,10 +1,10 @@
 package io.balsa.config.system;
 
 import com.fasterxml.jackson.databind.cfg.PackageVersion;
+import io.balsa.InternalApi;
 import io.balsa.LowLevel;
 import java.util.function.Supplier;
 import org.apache.pekko.Version;
-import org.apache.pekko.annotation.InternalApi;
 import scala.util.Properties;
 
 /**

@@ -1,8 +1,8 @@
 package io.balsa.config.system;
 
+import io.balsa.InternalApi;
 import java.util.regex.Pattern;
 import org.apache.pekko.Version;
-import org.apache.pekko.annotation.InternalApi;
 
 /**
  * The versions of Pekko that Balsa runs with. The checks of {@code io.balsa.transport} depend on internals of Pekko's

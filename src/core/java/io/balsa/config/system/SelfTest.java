@@ -1,8 +1,8 @@
 package io.balsa.config.system;
 
+import io.balsa.InternalApi;
 import java.util.function.BooleanSupplier;
 import org.apache.pekko.Version;
-import org.apache.pekko.annotation.InternalApi;
 
 /** Runs the test of a protection that depends on internals of Pekko, so that it is never lost in silence. */
 @InternalApi

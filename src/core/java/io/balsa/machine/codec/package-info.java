@@ -11,4 +11,4 @@
 @InternalApi
 package io.balsa.machine.codec;
 
-import org.apache.pekko.annotation.InternalApi;
+import io.balsa.InternalApi;

@@ -2,4 +2,4 @@
 @InternalApi
 package io.balsa.machine.snapshot;
 
-import org.apache.pekko.annotation.InternalApi;
+import io.balsa.InternalApi;

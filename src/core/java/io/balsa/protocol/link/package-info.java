@@ -2,4 +2,4 @@
 @InternalApi
 package io.balsa.protocol.link;
 
-import org.apache.pekko.annotation.InternalApi;
+import io.balsa.InternalApi;

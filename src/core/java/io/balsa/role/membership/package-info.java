@@ -5,4 +5,4 @@
 @InternalApi
 package io.balsa.role.membership;
 
-import org.apache.pekko.annotation.InternalApi;
+import io.balsa.InternalApi;

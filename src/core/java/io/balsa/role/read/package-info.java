@@ -6,4 +6,4 @@
 @InternalApi
 package io.balsa.role.read;
 
-import org.apache.pekko.annotation.InternalApi;
+import io.balsa.InternalApi;

@@ -10,4 +10,4 @@
 @InternalApi
 package io.balsa.storage.offline;
 
-import org.apache.pekko.annotation.InternalApi;
+import io.balsa.InternalApi;

@@ -2,4 +2,4 @@
 @InternalApi
 package io.balsa.pekko.example;
 
-import org.apache.pekko.annotation.InternalApi;
+import io.balsa.InternalApi;

@@ -7,4 +7,4 @@
 @InternalApi
 package io.balsa.cli.offline;
 
-import org.apache.pekko.annotation.InternalApi;
+import io.balsa.InternalApi;

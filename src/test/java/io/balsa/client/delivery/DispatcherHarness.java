@@ -2,6 +2,7 @@ package io.balsa.client.delivery;
 
 import io.balsa.Applied;
 import io.balsa.Consistency;
+import io.balsa.client.link.ActorEndpoint;
 import io.balsa.client.link.Endpoint;
 import io.balsa.client.link.Endpoints;
 import io.balsa.config.ClientSettings;
@@ -14,6 +15,7 @@ import io.balsa.protocol.link.Link;
 import io.balsa.protocol.reply.ClientReply;
 import io.balsa.protocol.reply.ClientReply.Reason;
 import io.balsa.protocol.reply.ClientReply.Status;
+import io.balsa.protocol.reply.WaitingListReply;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -33,7 +35,8 @@ final class DispatcherHarness implements RequestDispatcher.Context {
     private final Map<String, Deque<Sent>> sent = new LinkedHashMap<>();
     private final List<Endpoint> asked = new ArrayList<>();
     private final List<Long> checks = new ArrayList<>();
-    private final Endpoints endpoints = new Endpoints(this::dial);
+    private final Endpoints<ActorEndpoint> endpoints =
+            new Endpoints<>(address -> new ActorEndpoint(address, dial(address), new Client(null, null)));
     private final RequestDispatcher dispatcher;
     private long nanos = Duration.ofDays(1).toNanos();
     private long released;
@@ -44,9 +47,7 @@ final class DispatcherHarness implements RequestDispatcher.Context {
     DispatcherHarness(ClientSettings settings) {
         endpoints.at(S1);
         endpoints.at(S2);
-        Client nobody = new Client(null, null);
-        dispatcher =
-                new RequestDispatcher(endpoints, new InFlightRequests(nobody, 0), settings, bytes -> released += bytes);
+        dispatcher = new RequestDispatcher(endpoints, new InFlightRequests(0), settings, bytes -> released += bytes);
     }
 
     static DispatcherHarness withRoom() {
@@ -107,7 +108,7 @@ final class DispatcherHarness implements RequestDispatcher.Context {
 
     /** Answers such a question. */
     DispatcherHarness lists(long check, List<Long> waiting) {
-        byte[][] list = {WaitingList.encode(waiting)};
+        byte[][] list = {WaitingListReply.encode(waiting)};
         return replies(new ClientReply.Queried(check, Consistency.LINEARIZABLE, 1, list));
     }
 

@@ -3,6 +3,7 @@ package io.balsa.client.link;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.protocol.AdminRequest;
+import io.balsa.protocol.Client;
 import io.balsa.protocol.Target;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -11,7 +12,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class EndpointTest {
-    private final Endpoint endpoint = new Endpoint("pekko://raft@127.0.0.1:7051/user/raft", message -> {});
+    private final ActorEndpoint endpoint =
+            new ActorEndpoint("pekko://raft@127.0.0.1:7051/user/raft", message -> {}, new Client(null, null));
     private long now = Duration.ofDays(1).toNanos();
 
     /** A thousand clients without a leader must not slow down the servers that elect one. */

@@ -1,8 +1,8 @@
 package io.balsa.sim.replay;
 
+import io.balsa.InternalApi;
 import java.util.Arrays;
 import java.util.HexFormat;
-import org.apache.pekko.annotation.InternalApi;
 
 /** Writes bytes for people: printable ASCII as it is, and any other byte as {@code \x} and two digits. */
 @InternalApi

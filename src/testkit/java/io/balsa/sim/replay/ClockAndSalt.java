@@ -1,7 +1,7 @@
 package io.balsa.sim.replay;
 
+import io.balsa.InternalApi;
 import java.util.concurrent.atomic.AtomicLong;
-import org.apache.pekko.annotation.InternalApi;
 
 /**
  * The clock and the salt of the second JVM. The members have the names of those in the JDK that they replace. The JDK

@@ -1,11 +1,11 @@
 package io.balsa.sim.replay;
 
+import io.balsa.InternalApi;
 import io.balsa.machine.StateMachine;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import org.apache.pekko.annotation.InternalApi;
 
 /** One release of the user's program: what makes its machine, and what must hold in that machine. */
 @InternalApi

@@ -2,6 +2,7 @@ package io.balsa.sim.replay;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.balsa.InternalApi;
 import io.balsa.machine.Digestible;
 import io.balsa.machine.FormatLevelAware;
 import io.balsa.machine.Freezable;
@@ -25,7 +26,6 @@ import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.apache.pekko.annotation.InternalApi;
 
 /** One copy of the user's machines outside a cluster. It calls them as their host does. */
 @InternalApi

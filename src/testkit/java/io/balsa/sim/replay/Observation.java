@@ -2,11 +2,11 @@ package io.balsa.sim.replay;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.balsa.InternalApi;
 import io.balsa.machine.StateHash;
 import java.io.Serializable;
 import java.util.Arrays;
 import java.util.Map;
-import org.apache.pekko.annotation.InternalApi;
 
 /**
  * What a replica shows after one step.

@@ -1,12 +1,12 @@
 package io.balsa.sim.replay;
 
+import io.balsa.InternalApi;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
-import org.apache.pekko.annotation.InternalApi;
 
 /** Runs all replays of a seed. When one fails, it makes sure of the cause, shrinks the steps, and reports them. */
 @InternalApi

@@ -2,6 +2,7 @@ package io.balsa.sim.replay;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.balsa.InternalApi;
 import io.balsa.machine.NamedMachines;
 import io.balsa.machine.SessionMachine;
 import io.balsa.machine.StateMachine;
@@ -12,7 +13,6 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.apache.pekko.annotation.InternalApi;
 
 /** Turns what the user's generators return into bytes, and steps into text. */
 @InternalApi

@@ -1,10 +1,10 @@
 package io.balsa.sim.replay;
 
+import io.balsa.InternalApi;
 import java.lang.instrument.ClassFileTransformer;
 import java.lang.instrument.Instrumentation;
 import java.lang.instrument.UnmodifiableClassException;
 import java.security.ProtectionDomain;
-import org.apache.pekko.annotation.InternalApi;
 
 /**
  * Lets the classes of the second JVM use {@link ClockAndSalt}. It runs while classes are loaded, so it has no lambdas,

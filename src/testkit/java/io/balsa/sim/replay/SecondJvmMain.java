@@ -2,6 +2,7 @@ package io.balsa.sim.replay;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.balsa.InternalApi;
 import io.balsa.machine.StateMachine;
 import java.io.BufferedReader;
 import java.io.FileDescriptor;
@@ -18,7 +19,6 @@ import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Supplier;
-import org.apache.pekko.annotation.InternalApi;
 
 /**
  * The program of the second JVM. It answers each line of its input with a line, and ends at once when its input ends,

@@ -1,10 +1,10 @@
 package io.balsa.sim.replay;
 
+import io.balsa.InternalApi;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.apache.pekko.annotation.InternalApi;
 
 /** Writes the part of a stack that is above the simulator: the user's code, and what that has called. */
 @InternalApi

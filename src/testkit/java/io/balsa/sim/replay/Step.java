@@ -1,8 +1,8 @@
 package io.balsa.sim.replay;
 
+import io.balsa.InternalApi;
 import io.balsa.machine.SessionMachine.Origin;
 import java.io.Serializable;
-import org.apache.pekko.annotation.InternalApi;
 
 /**
  * One call of a state machine by its host.

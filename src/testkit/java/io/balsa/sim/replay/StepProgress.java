@@ -1,8 +1,8 @@
 package io.balsa.sim.replay;
 
+import io.balsa.InternalApi;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.atomic.AtomicLong;
-import org.apache.pekko.annotation.InternalApi;
 
 /** Lets the thread that waits for a simulation see whether it moves on, and cancel it. */
 @InternalApi

@@ -1,0 +1,285 @@
+package io.balsa.client;
+
+import io.balsa.InternalApi;
+import io.balsa.LowLevel;
+import io.balsa.client.ClusterStatus.Member;
+import io.balsa.client.delivery.Outcome;
+import io.balsa.model.PeerAddress;
+import io.balsa.protocol.AdminQuestion;
+import io.balsa.protocol.AdminRequest.Members;
+import io.balsa.protocol.reply.AdminReply.Begun;
+import io.balsa.protocol.reply.AdminReply.MembersChanged;
+import io.balsa.protocol.reply.AdminReply.Status;
+import io.balsa.protocol.reply.AdminReply.Transferred;
+import io.balsa.threads.TimerThread;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+
+/**
+ * The administration of a cluster, from {@link BalsaClient#admin}. Nodes are named by their ids, and each request finds
+ * the leader by itself.
+ *
+ * <p>Stages fail as those of a {@link BalsaClient} do, and every request is safe to repeat. A request has up to three
+ * steps: finding the leader, asking it, and seeing the result. Each may take {@code raft.client.timeout}.
+ */
+public final class Admin {
+    private static final Survey.Timeouts TIMEOUTS = new Survey.Timeouts(Duration.ofMillis(500), Duration.ofSeconds(3));
+    private static final Duration PAUSE = Duration.ofMillis(100);
+
+    private final Connection connection;
+    private final NodeAdmin direct;
+
+    Admin(Connection connection) {
+        this.connection = connection;
+        this.direct = new ConnectionNodeAdmin(connection.direct());
+    }
+
+    /** Asks all members for their status. Fails only when none of them answers. */
+    public CompletionStage<ClusterStatus> status() {
+        return connection.request(this::survey);
+    }
+
+    /**
+     * Adds a member without a vote (§6). Start its node, and {@link #promote} it.
+     *
+     * @param address {@code host:port}, or the node's full address
+     * @throws IllegalArgumentException when it is not an address
+     */
+    public CompletionStage<Void> add(String id, String address) {
+        return change(Members.adding(Map.of(id, PeerAddress.checked(address))));
+    }
+
+    /** Gives members a vote, as soon as they have nearly the whole log. */
+    public CompletionStage<Void> promote(String... ids) {
+        return change(Members.promoting(ids));
+    }
+
+    /** Takes the vote from members. They stay in the cluster. */
+    public CompletionStage<Void> demote(String... ids) {
+        return change(Members.demoting(ids));
+    }
+
+    /** Removes members. Stop their nodes afterwards. A repetition is refused once they are no longer members. */
+    public CompletionStage<Void> remove(String... ids) {
+        return change(Members.removing(ids));
+    }
+
+    /**
+     * Makes a voter the leader (thesis §3.10). The stage completes when it leads. A node declines until it has run for
+     * {@code raft.election-timeout.min}. A transfer to a suspended member is refused.
+     */
+    public CompletionStage<Void> transferLeadership(String id) {
+        return toLeader(before -> unknownIfUnanswered(direct.transfer(leaderAddress(before), Optional.of(id)))
+                .thenCompose(answer -> {
+                    answer.reason().map(Admin::refused).ifPresent(Admin::raise);
+                    answer.refusal().flatMap(why -> failure(why, id)).ifPresent(Admin::raise);
+                    return before.leader().equals(Optional.of(id))
+                            ? CompletableFuture.completedFuture(before)
+                            : unknownIfUnanswered(awaitLeader(before.term() + 1, deadline()));
+                })
+                .thenAccept(after -> after.leader()
+                        .filter(leader -> !leader.equals(id))
+                        .ifPresent(other -> raise(unknown(other + " leads instead of " + id)))));
+    }
+
+    /**
+     * Makes a member take a snapshot of its own state now (§7).
+     *
+     * @return the index of the last entry in its newest snapshot
+     */
+    public CompletionStage<Long> snapshot(String id) {
+        return connection.request(() -> survey().thenCompose(status -> {
+                    Member member = status.member(id).orElseThrow(() -> refused(id + " is not a member"));
+                    return unknownIfUnanswered(direct.snapshot(member.address()));
+                })
+                .thenApply(taken -> {
+                    taken.refusal().map(UnavailableException::new).ifPresent(Admin::raise);
+                    return taken.last().index();
+                }));
+    }
+
+    /**
+     * Makes all members digest their state at one index, and compares the digests. Members that do not answer are left
+     * out. Fails when fewer than two of several members could be compared.
+     *
+     * @param wait how long the members may take; the result names those that took longer
+     */
+    public CompletionStage<Verification> verify(Duration wait) {
+        return connection.request(() -> replicas().verify(wait));
+    }
+
+    /**
+     * Replaces the state of a follower by the leader's, and ends its suspension. A leader refuses: {@link
+     * #transferLeadership} first.
+     *
+     * @param wait how long to wait for the end. After that the outcome is unknown, and the member goes on
+     * @return the last entry that the member has applied to its new state
+     */
+    public CompletionStage<Long> refill(String id, Duration wait) {
+        return connection.request(() -> replicas().refill(id, wait));
+    }
+
+    /**
+     * Makes all members skip the command that their state machine fails on. This cannot be undone. It is refused unless
+     * a majority of the voters is held at this index and no member has applied it.
+     *
+     * @param wait how long the members may take to get past the command. After that the outcome is unknown
+     * @return the index of the entry that records the decision
+     */
+    public CompletionStage<Long> skip(long index, Duration wait) {
+        return connection.request(() -> replicas().skip(index, wait));
+    }
+
+    /** Returns these three requests for Balsa's own code. Their stages complete on Balsa's threads. */
+    @InternalApi
+    public ReplicaAdmin replicas() {
+        return new ReplicaAdmin(new ReplicaRequests(connection.direct()), connection.timeout());
+    }
+
+    private record ReplicaRequests(Connection connection) implements ReplicaAdmin.Members {
+        @Override
+        public CompletionStage<Collection<Status>> survey() {
+            return connection.survey(TIMEOUTS);
+        }
+
+        @Override
+        public CompletionStage<Begun> ask(String address, AdminQuestion request) {
+            return new ConnectionNodeAdmin(connection).change(address, request, Begun.class);
+        }
+    }
+
+    /** Returns the requests to single nodes, with their whole answers. */
+    @LowLevel
+    public NodeAdmin nodes() {
+        return new ConnectionNodeAdmin(connection);
+    }
+
+    private CompletionStage<Void> change(Members members) {
+        long deadline = deadline();
+        return toLeader(status -> change(status, members, deadline));
+    }
+
+    /** A leader that was just elected is ready as soon as it has committed an entry. */
+    private CompletionStage<Void> change(ClusterStatus before, Members members, long deadline) {
+        boolean isRemoval = !members.remove().isEmpty()
+                && members.remove().stream().allMatch(id -> before.member(id).isPresent());
+        return unknownIfUnanswered(direct.changeMembers(leaderAddress(before), members), silence(members))
+                .thenCompose(answer -> {
+                    if (answer.refusal().equals(Optional.of(MembersChanged.Refusal.NOT_READY)) && isBefore(deadline)) {
+                        return TimerThread.pause(PAUSE).thenCompose(later -> change(before, members, deadline));
+                    }
+                    answer.refusal()
+                            .map(why -> answer.reason().map(Admin::refused).orElseGet(() -> failure(why, isRemoval)))
+                            .ifPresent(Admin::raise);
+                    return CompletableFuture.completedFuture(null);
+                });
+    }
+
+    /** The leader answers a promotion only when the member has caught up. */
+    private static UnaryOperator<String> silence(Members members) {
+        return reason -> members.promote().isEmpty()
+                ? reason
+                : "the leader has not confirmed the promotion within raft.client.timeout. Start "
+                        + String.join(" and ", members.promote())
+                        + " with raft.join = on; the leader keeps trying for raft.membership.catch-up-timeout";
+    }
+
+    /**
+     * @param isRemoval whether the request removes nodes that were members just before. The client may have sent it
+     *     twice, and the first one may be the reason why they are none now
+     */
+    private static RuntimeException failure(MembersChanged.Refusal refusal, boolean isRemoval) {
+        return switch (refusal) {
+            case NOT_LEADER, LEADERSHIP_LOST -> unknown("the leader has stepped down");
+            case NOT_CAUGHT_UP -> unknown("a member to promote does not answer or does not keep up; start its node");
+            case NOT_READY -> new UnavailableException("the leader was just elected and has committed nothing yet");
+            case UNDER_WAY ->
+                new UnavailableException(
+                        "a change of members is under way, perhaps an earlier promotion that waits for its node:"
+                                + " start that node, or wait for up to raft.membership.catch-up-timeout");
+            case NO_ROOM -> new UnavailableException("the leader's disk has no room; free some");
+            case NO_QUORUM -> new UnavailableException("no majority of the new voters answers; start their nodes");
+            case NOT_A_MEMBER ->
+                isRemoval
+                        ? unknown("one of these nodes has just ceased to be a member")
+                        : refused("one of these nodes is not a member; status() lists the members");
+            case TAKEN -> refused("that id or address belongs to another member; status() lists the members");
+            case SENSELESS -> refused("no voter would be left, or an id or an address is invalid");
+        };
+    }
+
+    /** The client may have repeated the request after the leader had stepped down. The next leader shows the result. */
+    private static Optional<RuntimeException> failure(Transferred.Refusal refusal, String id) {
+        return switch (refusal) {
+            case NOT_LEADER -> Optional.empty();
+            case NOT_A_VOTER, NOBODY_ELSE -> Optional.of(refused(id + " is not a voter; status() lists the members"));
+            case UNDER_WAY -> Optional.of(new UnavailableException("another transfer is under way; wait for its end"));
+            case IN_VAIN -> Optional.of(unknown(id + " has not taken over within an election timeout"));
+        };
+    }
+
+    private <T> CompletionStage<T> toLeader(Function<ClusterStatus, CompletionStage<T>> request) {
+        return connection.request(() -> awaitLeader(0, deadline()).thenCompose(request));
+    }
+
+    /** Returns the status as soon as it has a leader in this term or a later one. */
+    private CompletionStage<ClusterStatus> awaitLeader(long term, long deadline) {
+        return survey().thenCompose(status -> {
+            if (status.term() >= term && status.leader().flatMap(status::member).isPresent()) {
+                return CompletableFuture.completedFuture(status);
+            }
+            if (!isBefore(deadline)) {
+                throw new UnavailableException("the cluster has no leader; start a majority of its voters");
+            }
+            return TimerThread.pause(PAUSE).thenCompose(later -> awaitLeader(term, deadline));
+        });
+    }
+
+    private CompletionStage<ClusterStatus> survey() {
+        return connection.survey(TIMEOUTS).thenApply(ClusterStatus::of);
+    }
+
+    private static String leaderAddress(ClusterStatus status) {
+        return status.leader().flatMap(status::member).orElseThrow().address();
+    }
+
+    private long deadline() {
+        return System.nanoTime() + connection.timeout().toNanos();
+    }
+
+    private static boolean isBefore(long deadline) {
+        return System.nanoTime() - deadline < 0;
+    }
+
+    /** A node that does not answer may have received the request. */
+    static <T> CompletionStage<T> unknownIfUnanswered(CompletionStage<T> sent) {
+        return unknownIfUnanswered(sent, UnaryOperator.identity());
+    }
+
+    private static <T> CompletionStage<T> unknownIfUnanswered(CompletionStage<T> sent, UnaryOperator<String> explain) {
+        return sent.exceptionallyCompose(failure -> {
+            Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+            return CompletableFuture.failedFuture(
+                    cause instanceof UnavailableException ? unknown(explain.apply(cause.getMessage())) : cause);
+        });
+    }
+
+    static RuntimeException unknown(String reason) {
+        return new OutcomeUnknownException(reason + ". The request may still take effect; repeating it is safe");
+    }
+
+    static RuntimeException refused(String reason) {
+        return new RefusedException(Outcome.Refusal.UNSUPPORTED, reason);
+    }
+
+    private static void raise(RuntimeException failure) {
+        throw failure;
+    }
+}

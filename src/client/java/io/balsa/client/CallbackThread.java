@@ -1,0 +1,279 @@
+package io.balsa.client;
+
+import io.balsa.Applied;
+import io.balsa.threads.Log;
+import io.balsa.threads.OwnThreads;
+import io.balsa.threads.TimerThread;
+import io.balsa.threads.Waits;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * Completes the stages that a client gives to its program, one after the other, and so runs their callbacks. The
+ * client's own thread renews sessions, and must never wait for them.
+ *
+ * <p>When one callback keeps others waiting for a second, another thread takes over, and the log shows where the first
+ * one stands.
+ */
+final class CallbackThread {
+    private static final Log LOG = new Log(Connection.class);
+    private static final ThreadLocal<CallbackThread> CURRENT = new ThreadLocal<>();
+
+    /** A callback blocks when so many checks in a row find it. A pause of the whole process counts as one check. */
+    private static final int CHECKS = 4;
+
+    private static final Duration CHECK_INTERVAL = Duration.ofMillis(250);
+    private static final int MOST_BLOCKED = 100;
+
+    /** The memory of a waiting answer beside its bytes. */
+    private static final int OVERHEAD = 128;
+
+    private final long maxBytes;
+    private final ClassLoader loader = Thread.currentThread().getContextClassLoader();
+    private final Deque<Answer<?>> waiting = new ArrayDeque<>();
+    private volatile long waitingBytes;
+
+    /** The calls of subscribers that are running, each on its own thread. */
+    private final Map<Thread, CompletableFuture<Void>> calls = new ConcurrentHashMap<>();
+
+    /** The turn that takes the waiting answers; null while there are none. */
+    private Turn turn;
+
+    private Future<?> check = CompletableFuture.completedFuture(null);
+    private boolean checking;
+    private int checksOfThisCallback;
+    private int blocked;
+
+    /** The time of one thread as the callback thread. */
+    private final class Turn implements Runnable {
+        private volatile Thread thread;
+
+        @Override
+        public void run() {
+            thread = Thread.currentThread();
+            CURRENT.set(CallbackThread.this);
+            try {
+                OwnThreads.withLoader(loader, this::completeAll);
+            } finally {
+                CURRENT.remove();
+            }
+        }
+
+        private void completeAll() {
+            for (Answer<?> answer = next(this); answer != null; answer = next(this)) {
+                Thread.interrupted(); // left by the callback before
+                answer.complete();
+            }
+        }
+    }
+
+    /** The future of an answer, or one that depends on it. A callback that waited for it would wait for itself. */
+    private final class Stage<T> extends CompletableFuture<T> {
+        private final CompletableFuture<?> answer;
+
+        Stage() {
+            this.answer = this;
+        }
+
+        private Stage(CompletableFuture<?> answer) {
+            this.answer = answer;
+        }
+
+        @Override
+        public <U> CompletableFuture<U> newIncompleteFuture() {
+            return new Stage<>(answer);
+        }
+
+        @Override
+        public T join() {
+            refuseCallback();
+            return super.join();
+        }
+
+        @Override
+        public T get() throws InterruptedException, ExecutionException {
+            refuseCallback();
+            return super.get();
+        }
+
+        @Override
+        public T get(long timeout, TimeUnit unit) throws InterruptedException, ExecutionException, TimeoutException {
+            refuseCallback();
+            return super.get(timeout, unit);
+        }
+
+        private void refuseCallback() {
+            if (!answer.isDone() && !isDone() && isCurrentThread()) {
+                IllegalStateException mistake = new IllegalStateException("a callback of a stage waits for a later"
+                        + " stage of the same client. That request goes on. Use thenCompose instead of join or get");
+                LOG.error("a wait was refused", mistake);
+                throw mistake;
+            }
+        }
+    }
+
+    /** The result of a request on its way to the future of the program. */
+    private final class Answer<T> implements BiConsumer<T, Throwable> {
+        private final CompletableFuture<T> future = new Stage<>();
+        private T value;
+        private Throwable failure;
+
+        @Override
+        public void accept(T result, Throwable problem) {
+            value = result;
+            failure = problem;
+            add(this);
+        }
+
+        long bytes() {
+            Object content = value instanceof Applied applied ? applied.reply() : value;
+            return OVERHEAD + (content instanceof byte[] bytes ? bytes.length : 0L);
+        }
+
+        void complete() {
+            if (failure == null) {
+                future.complete(value);
+            } else {
+                future.completeExceptionally(failure);
+            }
+        }
+    }
+
+    /**
+     * @param maxBytes {@link #isFull} says when the waiting answers have more
+     */
+    CallbackThread(long maxBytes) {
+        this.maxBytes = maxBytes;
+    }
+
+    /** Returns a stage that this thread completes as {@code stage} has completed. */
+    <T> CompletionStage<T> completing(CompletionStage<T> stage) {
+        Answer<T> answer = new Answer<>();
+        stage.whenComplete(answer);
+        return answer.future;
+    }
+
+    /** Returns a stage that the caller completes on this thread. */
+    <T> CompletableFuture<T> newStage() {
+        return new Stage<>();
+    }
+
+    /** Returns a subscriber, for another thread, whose calls {@link #awaitCallbacks} waits for too. */
+    <T> Consumer<T> awaited(Consumer<T> subscriber) {
+        return value -> {
+            calls.put(Thread.currentThread(), new CompletableFuture<>());
+            try {
+                subscriber.accept(value);
+            } finally {
+                calls.remove(Thread.currentThread()).complete(null);
+            }
+        };
+    }
+
+    /** Returns whether the program submits requests faster than its callbacks take the answers. */
+    boolean isFull() {
+        return waitingBytes > maxBytes;
+    }
+
+    boolean isCurrentThread() {
+        return CURRENT.get() == this;
+    }
+
+    /** Waits until the callbacks of all answers so far, and all subscribers, have returned; but not for the caller. */
+    void awaitCallbacks(Duration limit) {
+        Stream<CompletionStage<?>> answers =
+                isCurrentThread() ? Stream.empty() : Stream.of(completing(CompletableFuture.completedFuture(null)));
+        Stream<CompletableFuture<Void>> subscribers = calls.entrySet().stream()
+                .filter(call -> !call.getKey().equals(Thread.currentThread()))
+                .map(Map.Entry::getValue);
+        Waits.uninterruptibly(
+                CompletableFuture.allOf(Stream.concat(answers, subscribers)
+                        .map(CompletionStage::toCompletableFuture)
+                        .toArray(CompletableFuture<?>[]::new)),
+                limit);
+        synchronized (this) {
+            if (waiting.isEmpty() && check.cancel(false)) {
+                checking = false;
+            }
+        }
+    }
+
+    private void add(Answer<?> answer) {
+        Turn first;
+        synchronized (this) {
+            waiting.add(answer);
+            waitingBytes = waitingBytes + answer.bytes();
+            if (turn != null) {
+                checkLater();
+                return;
+            }
+            first = new Turn();
+            turn = first;
+        }
+        OwnThreads.CALLBACKS.execute(first);
+    }
+
+    /** Returns null when the turn is over: no answer waits, or another thread has taken over. */
+    private synchronized Answer<?> next(Turn asking) {
+        if (asking != turn) {
+            blocked--;
+            return null;
+        }
+        checksOfThisCallback = 0;
+        Answer<?> answer = waiting.poll();
+        if (answer == null) {
+            turn = null;
+        } else {
+            waitingBytes = waitingBytes - answer.bytes();
+        }
+        return answer;
+    }
+
+    private void checkLater() {
+        if (!checking) {
+            checking = true;
+            check = TimerThread.after(CHECK_INTERVAL, this::check);
+        }
+    }
+
+    private synchronized void check() {
+        checking = false;
+        if (waiting.isEmpty()) {
+            return;
+        }
+        checkLater();
+        Thread stuck = turn.thread;
+        if (stuck != null && ++checksOfThisCallback >= CHECKS && blocked < MOST_BLOCKED) {
+            blocked++;
+            StackTraceElement[] stack = stuck.getStackTrace(); // before the next turn lets it go on
+            turn = new Turn();
+            OwnThreads.CALLBACKS.execute(turn);
+            boolean isLast = blocked == MOST_BLOCKED;
+            OwnThreads.CALLBACKS.execute(() -> warn(stack, isLast));
+        }
+    }
+
+    private static void warn(StackTraceElement[] stack, boolean isLast) {
+        Exception where = new Exception("the callback is here");
+        where.setStackTrace(stack);
+        LOG.warn(
+                "a callback has kept the answers of the client waiting for a second, so another thread takes over."
+                        + " Run work that blocks on an executor of your own, for example with thenAcceptAsync",
+                where);
+        if (isLast) {
+            LOG.error("{} callbacks block now. The next one stops all stages until one of them returns", MOST_BLOCKED);
+        }
+    }
+}

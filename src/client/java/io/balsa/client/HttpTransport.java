@@ -1,0 +1,329 @@
+package io.balsa.client;
+
+import io.balsa.Applied;
+import io.balsa.client.delivery.InFlightRequests;
+import io.balsa.client.delivery.Outcome;
+import io.balsa.client.delivery.RequestDispatcher;
+import io.balsa.client.delivery.SingleRequest;
+import io.balsa.client.link.Endpoint;
+import io.balsa.client.link.Endpoints;
+import io.balsa.client.tunnel.Failover;
+import io.balsa.client.tunnel.Frame;
+import io.balsa.client.tunnel.TunnelSocket;
+import io.balsa.config.HttpClientSettings;
+import io.balsa.protocol.AdminQuestion;
+import io.balsa.protocol.Target;
+import io.balsa.protocol.reply.AdminReply;
+import io.balsa.protocol.reply.ClientReply;
+import io.balsa.threads.Log;
+import io.balsa.threads.TimerThread;
+import io.balsa.threads.Waits;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+
+/**
+ * The client without actors. It runs the {@link RequestDispatcher} of the actor client over a tunnel to one node.
+ *
+ * <p>It works like an actor: other threads only queue tasks, and {@link #work} runs them one at a time. That happens on
+ * the threads of the tunnel, or on the timer's, and never waits for the network.
+ */
+final class HttpTransport implements Transport {
+    private static final Log LOG = new Log(Connection.class);
+    private static final Duration SOON = Duration.ofMillis(20);
+    private static final Duration LATER = Duration.ofMillis(500);
+    private static final Duration SESSION_TIMEOUT = Duration.ofMillis(500);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(1);
+
+    private final RequestQueue requestQueue;
+    private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
+    private final AtomicBoolean woken = new AtomicBoolean();
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
+    private final Events events = new Events();
+    private final Failover tunnel;
+    private final Endpoints<Failover> endpoints;
+    private final RequestDispatcher dispatcher;
+    private final HttpAdminRequests adminRequests;
+    private final HttpSubscriptions subscriptions;
+    private Optional<Consumer<? super Outcome<Long>>> pendingClose = Optional.empty();
+    private Future<?> timer = CompletableFuture.completedFuture(null);
+    private Optional<Duration> interval = Optional.empty();
+    private boolean closed;
+
+    /** The last id of an admin request or a subscription. It counts down, and those of the dispatcher count up. */
+    private long ids;
+
+    HttpTransport(HttpClientSettings settings, Target target, RequestQueue requestQueue) {
+        this.requestQueue = requestQueue;
+        this.tunnel = new Failover(settings, target, events, this::onTunnelChanged);
+        this.endpoints = new Endpoints<>(address -> tunnel);
+        endpoints.at(tunnel.address());
+        this.dispatcher =
+                new RequestDispatcher(endpoints, new InFlightRequests(0), settings.client(), requestQueue::release);
+        this.adminRequests = new HttpAdminRequests(tunnel, () -> --ids);
+        this.subscriptions = new HttpSubscriptions(tunnel, () -> --ids, this::run);
+        requestQueue.setWaker(this::wake);
+    }
+
+    @Override
+    public void submit(long session, long sequence, byte[] command, Consumer<? super Outcome<Applied>> answer) {
+        run(() -> send(SingleRequest.submit(session, sequence, command), answer));
+    }
+
+    @Override
+    public void submitKept(
+            long session,
+            long sequence,
+            long firstUnacknowledged,
+            byte[] command,
+            Consumer<? super Outcome<Applied>> answer) {
+        SingleRequest.RequestSpec<Applied> spec = SingleRequest.submit(session, sequence, firstUnacknowledged, command);
+        run(() -> requestQueue.keptRequest(spec, answer).ifPresent(dispatcher::accept));
+    }
+
+    @Override
+    public void await(byte[] query, Duration wait, Consumer<? super Outcome<Applied>> answer) {
+        run(() -> requestQueue.waitingQuery(query, wait, answer).ifPresent(dispatcher::accept));
+    }
+
+    @Override
+    public void openSession(Consumer<? super Outcome<Long>> answer) {
+        run(() -> send(SingleRequest.openSession(), answer));
+    }
+
+    @Override
+    public void openKept(Duration expireAfter, Consumer<? super Outcome<ClientReply.SessionOpened>> answer) {
+        SingleRequest.RequestSpec<ClientReply.SessionOpened> spec =
+                SingleRequest.openSession(Optional.of(expireAfter), opened -> opened);
+        run(() -> send(spec, answer));
+    }
+
+    @Override
+    public void closeSession(long session, Consumer<? super Outcome<Long>> answer) {
+        run(() -> send(SingleRequest.closeSession(session), answer));
+    }
+
+    @Override
+    public void releaseSession(Consumer<? super Outcome<Long>> answer) {
+        run(() -> pendingClose = Optional.of(answer));
+    }
+
+    @Override
+    public void subscribe(Subscriber subscriber) {
+        run(() -> subscriptions.add(subscriber, requestQueue.deadline()));
+    }
+
+    @Override
+    public void listServers(Consumer<? super Outcome<List<String>>> answer) {
+        run(() -> adminRequests.listServers(requestQueue.deadline(), answer));
+    }
+
+    @Override
+    public void ask(String address, AdminQuestion question, Consumer<? super Outcome<AdminReply>> answer) {
+        run(() -> adminRequests.ask(address, question, requestQueue.deadline(), answer));
+    }
+
+    /** Tries to close the client's session first. If that fails, the cluster removes the session later. */
+    @Override
+    public void stop() {
+        OutcomeFuture<Long> left = new OutcomeFuture<>();
+        run(() -> requestQueue.closeInto(dispatcher.sendQueue()));
+        releaseSession(left);
+        Waits.uninterruptibly(left, SESSION_TIMEOUT);
+        abort();
+        Waits.uninterruptibly(ended.thenCompose(done -> closeTunnels()), STOP_TIMEOUT);
+    }
+
+    @Override
+    public void abort() {
+        run(() -> closed = true);
+        wakeTimer(); // the writer may be stuck
+    }
+
+    @Override
+    public CompletionStage<?> ended() {
+        return ended;
+    }
+
+    private <T> void send(SingleRequest.RequestSpec<T> spec, Consumer<? super Outcome<T>> answer) {
+        requestQueue.singleRequest(spec, answer).ifPresent(dispatcher::accept);
+    }
+
+    private void run(Runnable task) {
+        tasks.add(task);
+        wake();
+    }
+
+    private void wake() {
+        if (!tunnel.call()) {
+            wakeTimer();
+        }
+    }
+
+    private void wakeTimer() {
+        if (!woken.getAndSet(true)) {
+            Future<?> unused = TimerThread.after(Duration.ZERO, () -> work(() -> woken.set(false)));
+        }
+    }
+
+    /** Handles an event and all tasks, and sends what can be sent. A failure ends the client, as it does an actor. */
+    private synchronized void work(Runnable event) {
+        try {
+            event.run();
+            for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
+                task.run();
+            }
+            if (!closed) {
+                sendPending(System.nanoTime());
+            }
+        } catch (RuntimeException | Error failure) {
+            closed = true;
+            requestQueue.setClosedReason("the client has failed: " + failure);
+            LOG.error("the client has failed, and ends", failure);
+        }
+        if (closed) {
+            endAll();
+        }
+    }
+
+    private void sendPending(long now) {
+        requestQueue.drainTo(dispatcher.sendQueue());
+        pendingClose.filter(answer -> dispatcher.isIdle()).ifPresent(this::closeOwnSession);
+        tunnel.refusal().ifPresent(this::refuseAll);
+        boolean needed = !dispatcher.isIdle() || !adminRequests.isIdle() || !subscriptions.isIdle();
+        tunnel.check(needed, now);
+        if (tunnel.reachesLeader(now)) {
+            endpoints.leadershipClaimed(tunnel, 0, true);
+        } else {
+            endpoints.forgetLeader(tunnel);
+        }
+        dispatcher.sendPending(events);
+        if (tunnel.answers(now)) {
+            adminRequests.sendPending(now);
+            subscriptions.sendPending(now);
+        }
+        tunnel.flush();
+        if (needed || tunnel.isConnected()) {
+            boolean urgent = tunnel.isUrgent(now) || dispatcher.hasUnsent(events) || !adminRequests.isIdle();
+            tickWithin(needed && urgent ? SOON : LATER);
+        }
+    }
+
+    private void tickWithin(Duration time) {
+        if (interval.isEmpty() || time.compareTo(interval.get()) < 0) {
+            timer.cancel(false);
+            interval = Optional.of(time);
+            timer = TimerThread.after(time, () -> work(this::tick));
+        }
+    }
+
+    private void tick() {
+        timer.cancel(false);
+        interval = Optional.empty();
+        long now = System.nanoTime();
+        requestQueue.drainTo(dispatcher.sendQueue());
+        dispatcher.tick(events);
+        adminRequests.expire(now);
+        subscriptions.expire(now);
+    }
+
+    private void closeOwnSession(Consumer<? super Outcome<Long>> answer) {
+        pendingClose = Optional.empty();
+        OptionalLong session = dispatcher.releaseSession();
+        if (session.isPresent()) {
+            send(SingleRequest.closeSession(session.getAsLong()), answer);
+        } else {
+            answer.accept(new Outcome.Done<>(0L));
+        }
+    }
+
+    private void refuseAll(Outcome.Refusal refusal) {
+        String reason = "no node serves this client: " + tunnel;
+        dispatcher.refuseAll(refusal, reason);
+        adminRequests.refuseAll(refusal, reason);
+        subscriptions.endAll(new Outcome.Refused<>(refusal, reason));
+    }
+
+    private void onTunnelChanged() {
+        dispatcher.connectionLost();
+        adminRequests.connectionLost();
+        subscriptions.connectionLost();
+    }
+
+    private void onAnswer(Frame frame, long now) {
+        if (frame instanceof Frame.Replied replied) {
+            dispatcher.onRelayed(frame.id(), new Outcome.Done<>(replied.reply()), replied.doubt(), now);
+        } else if (frame instanceof Frame.Failed failed && frame.id() > 0) {
+            dispatcher.onRelayed(frame.id(), failed.outcome(), failed.doubt(), now);
+        } else {
+            adminRequests.onFrame(frame);
+            subscriptions.onFrame(frame, now);
+        }
+    }
+
+    /** Also answers the requests that come after the end. */
+    private void endAll() {
+        timer.cancel(false);
+        CompletionStage<Void> unused = tunnel.close();
+        String reason = requestQueue.closedReason();
+        requestQueue.closeInto(dispatcher.sendQueue());
+        dispatcher.close(reason);
+        adminRequests.close(reason);
+        subscriptions.endAll(new Outcome.Done<>(null));
+        pendingClose.ifPresent(answer -> answer.accept(new Outcome.Unavailable<>(reason)));
+        pendingClose = Optional.empty();
+        ended.complete(null);
+    }
+
+    private synchronized CompletionStage<Void> closeTunnels() {
+        return tunnel.close();
+    }
+
+    /** What the sockets report, and what the dispatcher asks. */
+    private final class Events implements TunnelSocket.Listener, RequestDispatcher.Context {
+        @Override
+        public void onFrames(TunnelSocket socket, List<Frame> frames) {
+            work(() -> {
+                long now = nanos();
+                for (Frame frame : frames) {
+                    if (tunnel.onFrame(socket, frame, now)) {
+                        onAnswer(frame, now);
+                    }
+                }
+            });
+        }
+
+        @Override
+        public void onEnd(TunnelSocket socket, Throwable reason) {
+            work(() -> tunnel.onEnd(socket, reason, nanos()));
+        }
+
+        @Override
+        public void onCall() {
+            work(() -> {});
+        }
+
+        @Override
+        public long nanos() {
+            return System.nanoTime();
+        }
+
+        @Override
+        public Target target() {
+            return tunnel.target();
+        }
+
+        @Override
+        public void askWhoLeads(Endpoint endpoint) {
+            // The node says by itself when it knows a leader again.
+        }
+    }
+}

@@ -1,0 +1,63 @@
+package io.balsa.client;
+
+import io.balsa.InternalApi;
+import io.balsa.LowLevel;
+import io.balsa.protocol.AdminRequest.Members;
+import io.balsa.protocol.reply.AdminReply;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * The requests behind {@link Admin}: each goes to the node at one address, and returns that node's whole answer. A
+ * stage fails with an {@link UnavailableException} when the node does not answer within {@code raft.client.timeout},
+ * although it may have received the request. Programs do not implement this interface.
+ */
+@LowLevel
+public interface NodeAdmin {
+    /** Returns the status of the node, and its view of the cluster. */
+    CompletionStage<AdminReply.Status> status(String address);
+
+    /** Returns the state of the machine that the node runs on, and the peers whose messages it rejects. */
+    CompletionStage<AdminReply.Condition> condition(String address);
+
+    /**
+     * Returns a page of the node's log, including entries that are not committed. It may end before {@code to}; request
+     * the next page from the index after its last entry.
+     *
+     * @param from index of the first entry, from 1 on
+     * @param to index of the last entry
+     */
+    CompletionStage<AdminReply.LogPage> log(String address, long from, long to);
+
+    /**
+     * Asks the leader to transfer leadership to another voter (thesis §3.10).
+     *
+     * @param to the next leader; if empty, the leader chooses the best target
+     * @return the node's answer. The {@link #status} of the nodes shows which one leads after that
+     */
+    CompletionStage<AdminReply.Transferred> transfer(String address, Optional<String> to);
+
+    /**
+     * Asks the node to take a snapshot of its own state now (§7).
+     *
+     * @return the last entry in its newest snapshot, or the reason why there is none
+     */
+    CompletionStage<AdminReply.SnapshotTaken> snapshot(String address);
+
+    /** Returns the snapshots of the node. */
+    CompletionStage<AdminReply.Snapshots> snapshots(String address);
+
+    /** Returns a piece of a backup, as {@code AdminRequest.GetBackup} describes. */
+    @InternalApi
+    default CompletionStage<AdminReply.BackupPiece> backup(String address, long backup, long piece) {
+        return CompletableFuture.completedFuture(AdminReply.BackupPiece.refused(0, "this client fetches no backups"));
+    }
+
+    /**
+     * Asks the leader to change the members of the cluster (§6).
+     *
+     * @return the node's answer, when the new configuration is committed or the change is refused
+     */
+    CompletionStage<AdminReply.MembersChanged> changeMembers(String address, Members members);
+}

@@ -1,0 +1,235 @@
+package io.balsa.client;
+
+import io.balsa.InternalApi;
+import io.balsa.protocol.AdminQuestion;
+import io.balsa.protocol.reply.AdminReply.Begun;
+import io.balsa.protocol.reply.AdminReply.Replica;
+import io.balsa.protocol.reply.AdminReply.Status;
+import io.balsa.threads.TimerThread;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/**
+ * Verifies replicas, refills one, and skips a command, for {@link Admin}, the command line and HTTP. A node answers
+ * these requests when the work has begun. The status of the members then shows when it is done.
+ *
+ * <p>No step needs a session or a query, so all of them work while the state machine is held.
+ */
+@InternalApi
+public final class ReplicaAdmin {
+    private static final Duration PAUSE = Duration.ofMillis(100);
+
+    private final Members members;
+    private final Duration timeout;
+
+    /** The way to the members. Its stages fail within a bounded time when there is no answer. */
+    public interface Members {
+        /** Returns the status of each node that answers; at least one. */
+        CompletionStage<Collection<Status>> survey();
+
+        CompletionStage<Begun> ask(String address, AdminQuestion request);
+    }
+
+    /**
+     * @param timeout how long to look for a node that accepts a request
+     */
+    public ReplicaAdmin(Members members, Duration timeout) {
+        this.members = members;
+        this.timeout = timeout;
+    }
+
+    /** A request that a node has accepted in this term, with {@link Begun#index}. */
+    private record Accepted(long term, long index) {}
+
+    /**
+     * @param among finds the node for a request
+     * @param silence what to say when it finds none
+     */
+    private record Receiver(Function<Collection<Status>, Optional<Status>> among, String silence) {}
+
+    private record Deadline(long start, long nanos) {
+        static final Deadline NOW = after(Duration.ZERO);
+
+        static Deadline after(Duration time) {
+            return new Deadline(System.nanoTime(), TimeUnit.NANOSECONDS.convert(time));
+        }
+
+        boolean hasPassed() {
+            return System.nanoTime() - start >= nanos;
+        }
+    }
+
+    /** See {@link Admin#verify}. */
+    public CompletionStage<Verification> verify(Duration wait) {
+        return verify(Deadline.after(wait));
+    }
+
+    /**
+     * A leader is not ready while it digests its state for an earlier comparison. A new leader may have removed the
+     * entry of the old one, so it is asked again.
+     */
+    private CompletionStage<Verification> verify(Deadline end) {
+        return toLeader(AdminQuestion.Plain.VERIFY, end).thenCompose(accepted -> {
+            Predicate<Collection<Status>> complete = answers ->
+                    !Verification.of(answers, accepted.index()).omitted().containsValue(Verification.Omission.LATE);
+            return poll(complete.or(answers -> Survey.newest(answers).term() > accepted.term()), end)
+                    .thenCompose(answers -> complete.test(answers) || end.hasPassed()
+                            ? CompletableFuture.completedFuture(meaningful(Verification.of(answers, accepted.index())))
+                            : verify(end));
+        });
+    }
+
+    /** One replica agrees with itself, which says nothing about a cluster that has more. */
+    private static Verification meaningful(Verification result) {
+        if (result.isSound() && result.digests().size() < 2 && !result.omitted().isEmpty()) {
+            throw new UnavailableException("nothing was compared: "
+                    + String.join(", ", result.omitted().keySet()) + " reported no digests for index " + result.index()
+                    + " in time");
+        }
+        return result;
+    }
+
+    /** See {@link Admin#refill}. */
+    public CompletionStage<Long> refill(String id, Duration wait) {
+        Deadline end = Deadline.after(wait);
+        Receiver member = new Receiver(answers -> member(answers, id), id + " does not answer");
+        return send(member, AdminQuestion.Plain.REFILL, Deadline.after(timeout), Deadline.NOW)
+                .thenCompose(accepted -> awaitRefill(id, accepted.index(), end));
+    }
+
+    /** A member stops refilling when it has the leader's snapshot on disk. Its machine reads it after that. */
+    private CompletionStage<Long> awaitRefill(String id, long before, Deadline end) {
+        Function<Collection<Status>, Optional<Status>> ended = answers -> status(answers, id)
+                .filter(status -> !status.replica().map(Replica::refilling).orElse(true))
+                .filter(status -> status.applied() > before || hasGivenUp(status, before));
+        return poll(answers -> ended.apply(answers).isPresent(), end).thenApply(answers -> {
+            Status status =
+                    ended.apply(answers).orElseThrow(() -> Admin.unknown(id + " has not been refilled in time"));
+            if (hasGivenUp(status, before)) {
+                throw new UnavailableException(
+                        id + " has given up the refill, because it lost its leader or was restarted; repeat it");
+            }
+            return status.applied();
+        });
+    }
+
+    private static boolean hasGivenUp(Status status, long before) {
+        return status.snapshotIndex() <= before
+                || Verification.isSuspended(status.replica().orElseThrow());
+    }
+
+    /** See {@link Admin#skip}. */
+    public CompletionStage<Long> skip(long index, Duration wait) {
+        Deadline end = Deadline.after(wait);
+        return toLeader(new AdminQuestion.Skip(index), Deadline.NOW).thenCompose(accepted -> poll(
+                        answers -> notSkipped(index, answers).isEmpty(), end)
+                .thenApply(answers -> {
+                    notSkipped(index, answers).ifPresent(why -> {
+                        throw Admin.unknown(why);
+                    });
+                    return accepted.index();
+                }));
+    }
+
+    /** Held members may be missing from the answers, so one member must have passed the command. */
+    private static Optional<String> notSkipped(long index, Collection<Status> answers) {
+        List<String> held = heldAt(index, answers);
+        if (!held.isEmpty()) {
+            return Optional.of("command " + index + " still holds " + String.join(", ", held));
+        }
+        return answers.stream().anyMatch(status -> status.applied() >= index)
+                ? Optional.empty()
+                : Optional.of("no member that answers has passed command " + index);
+    }
+
+    private static List<String> heldAt(long index, Collection<Status> answers) {
+        ClusterStatus cluster = ClusterStatus.of(answers);
+        return answers.stream()
+                .filter(status -> status.replica().map(Replica::poisonIndex).equals(Optional.of(index)))
+                .map(Status::node)
+                .filter(id -> cluster.member(id).isPresent())
+                .sorted()
+                .toList();
+    }
+
+    private CompletionStage<Accepted> toLeader(AdminQuestion request, Deadline ready) {
+        Receiver leader = new Receiver(
+                answers -> ClusterStatus.of(answers).leader().flatMap(id -> status(answers, id)),
+                "no leader answers; start a majority of the voters");
+        return send(leader, request, Deadline.after(timeout), ready);
+    }
+
+    /**
+     * Repeats a request until a node accepts it or refuses it for good.
+     *
+     * @param ready until when to go on, even after {@code end}, while the receiver answers
+     */
+    private CompletionStage<Accepted> send(Receiver receiver, AdminQuestion request, Deadline end, Deadline ready) {
+        BiFunction<Boolean, String, CompletionStage<Accepted>> again = (late, reason) -> late
+                ? CompletableFuture.failedFuture(new UnavailableException(reason))
+                : TimerThread.pause(PAUSE).thenCompose(later -> send(receiver, request, end, ready));
+        return members.survey().thenCompose(answers -> {
+            Optional<Status> found = receiver.among().apply(answers);
+            if (found.isEmpty()) {
+                return again.apply(end.hasPassed(), receiver.silence());
+            }
+            Status node = found.get();
+            return ask(node, answers, request).thenCompose(answer -> {
+                if (answer.refusal().isEmpty()) {
+                    return CompletableFuture.completedFuture(new Accepted(node.term(), answer.index()));
+                }
+                CompletionStage<Accepted> next =
+                        again.apply(end.hasPassed() && ready.hasPassed(), passingReason(node, answer));
+                // The client may have sent the request twice, and the node may have accepted it while it led.
+                return answer.refusal().get() == Begun.Refusal.NOT_LEADER ? Admin.unknownIfUnanswered(next) : next;
+            });
+        });
+    }
+
+    private CompletionStage<Begun> ask(Status node, Collection<Status> answers, AdminQuestion request) {
+        if (node.replica().isEmpty()) {
+            throw Admin.refused(node.node() + " runs a version that is too old for this request; upgrade all nodes");
+        }
+        String address = ClusterStatus.of(answers)
+                .member(node.node())
+                .orElseThrow(() -> new UnavailableException(node.node() + " is leaving the cluster"))
+                .address();
+        return Admin.unknownIfUnanswered(members.ask(address, request));
+    }
+
+    /** Returns the reason of a refusal that may pass, and throws any other. */
+    private static String passingReason(Status node, Begun answer) {
+        return switch (answer.refusal().orElseThrow()) {
+            case REFUSED -> throw Admin.refused(answer.reason());
+            case NOT_LEADER -> node.node() + " has just stepped down";
+            case NOT_READY -> answer.reason().isEmpty() ? node.node() + " is not ready for it yet" : answer.reason();
+        };
+    }
+
+    /** Returns the first answers that meet the condition, or the last ones before the deadline. */
+    private CompletionStage<Collection<Status>> poll(Predicate<Collection<Status>> done, Deadline end) {
+        return Admin.unknownIfUnanswered(members.survey())
+                .thenCompose(answers -> done.test(answers) || end.hasPassed()
+                        ? CompletableFuture.completedFuture(answers)
+                        : TimerThread.pause(PAUSE).thenCompose(later -> poll(done, end)));
+    }
+
+    private static Optional<Status> member(Collection<Status> answers, String id) {
+        if (ClusterStatus.of(answers).member(id).isEmpty()) {
+            throw Admin.refused(id + " is not a member");
+        }
+        return status(answers, id);
+    }
+
+    private static Optional<Status> status(Collection<Status> answers, String id) {
+        return answers.stream().filter(status -> status.node().equals(id)).findFirst();
+    }
+}

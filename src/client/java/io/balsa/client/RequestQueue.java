@@ -1,0 +1,278 @@
+package io.balsa.client;
+
+import io.balsa.Applied;
+import io.balsa.Consistency;
+import io.balsa.InternalApi;
+import io.balsa.client.delivery.Call;
+import io.balsa.client.delivery.Freshness;
+import io.balsa.client.delivery.Outcome;
+import io.balsa.client.delivery.QueryAwaitingChange;
+import io.balsa.client.delivery.SendQueue;
+import io.balsa.client.delivery.SingleRequest;
+import io.balsa.config.ClientSettings;
+import io.balsa.protocol.Request;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+/**
+ * A lock-free queue through which any number of threads pass commands and queries to one {@link Transport}.
+ *
+ * <p>The first call in an empty queue wakes the client. Further calls cost one compare-and-set each.
+ * The size of all calls that are accepted and not yet answered is limited.
+ */
+@InternalApi
+public final class RequestQueue {
+    private static final Call CLOSED = new Call(Call.Kind.COMMAND, new byte[0], 0, outcome -> {});
+
+    private final ClientSettings settings;
+    private final LongSupplier nanos;
+    private final long timeout;
+    private final AtomicLong pendingBytes = new AtomicLong();
+    private final AtomicReference<Call> newest = new AtomicReference<>();
+    private volatile Runnable waker = () -> {};
+    private volatile String closedReason = "the client is closed";
+
+    /**
+     * @param nanos the client's clock: monotonic time in nanoseconds
+     */
+    public RequestQueue(ClientSettings settings, LongSupplier nanos) {
+        this.settings = settings;
+        this.nanos = nanos;
+        this.timeout = settings.timeout().toNanos();
+    }
+
+    /** Applies a command exactly once; see {@link Connection#submit(byte[])}. */
+    public CompletionStage<Applied> submit(byte[] command) {
+        OutcomeFuture<Applied> future = new OutcomeFuture<>();
+        submit(command, future);
+        return future;
+    }
+
+    /** Queries the state machine; see {@link Connection#read}. */
+    public CompletionStage<Applied> read(byte[] query, Consistency consistency) {
+        return read(query, freshnessOf(consistency));
+    }
+
+    /** Queries the state machine; see {@link Connection#read}. */
+    public CompletionStage<Applied> read(byte[] query, Freshness freshness) {
+        OutcomeFuture<Applied> future = new OutcomeFuture<>();
+        query(query, freshness, future);
+        return future;
+    }
+
+    void submit(byte[] command, Consumer<? super Outcome<Applied>> answer) {
+        if (command.length > settings.maxCommandBytes() + Request.ROOM) {
+            answer.accept(tooLarge(command.length));
+        } else {
+            enqueue(new Call(Call.Kind.COMMAND, command, deadline(), answer));
+        }
+    }
+
+    void query(byte[] query, Freshness freshness, Consumer<? super Outcome<Applied>> answer) {
+        enqueue(new Call(freshness, query, deadline(), answer));
+    }
+
+    /**
+     * Returns the options for a consistency. {@code raft.client.read-from} says whether any server may answer
+     * linearizable queries.
+     */
+    private Freshness freshnessOf(Consistency consistency) {
+        return consistency == Consistency.LINEARIZABLE && settings.readsFromAny()
+                ? Freshness.linearizableAnywhere()
+                : Freshness.of(consistency);
+    }
+
+    /**
+     * Creates a request that is sent alone. Returns nothing, and reports the refusal, when the queue is full or the
+     * request is too large.
+     */
+    public <T> Optional<SingleRequest<T>> singleRequest(
+            SingleRequest.RequestSpec<T> spec, Consumer<? super Outcome<T>> answer) {
+        return singleRequest(spec, spec.bytes() + Call.OVERHEAD, answer);
+    }
+
+    /**
+     * Does the same for a {@link KeptSession}, which has the command in memory anyway. It is taken also when the queue
+     * is full, so that a flood of other commands costs no lock.
+     */
+    public <T> Optional<SingleRequest<T>> keptRequest(
+            SingleRequest.RequestSpec<T> spec, Consumer<? super Outcome<T>> answer) {
+        return singleRequest(spec, 0, answer);
+    }
+
+    private <T> Optional<SingleRequest<T>> singleRequest(
+            SingleRequest.RequestSpec<T> spec, long cost, Consumer<? super Outcome<T>> answer) {
+        if (spec.bytes() > settings.maxCommandBytes() + Request.ROOM) {
+            answer.accept(tooLarge(spec.bytes()));
+            return Optional.empty();
+        }
+        if (cost > 0 && !reserve(cost)) {
+            answer.accept(busy());
+            return Optional.empty();
+        }
+        return Optional.of(new SingleRequest<>(deadline(), spec, outcome -> {
+            release(cost);
+            answer.accept(outcome);
+        }));
+    }
+
+    /**
+     * Creates a query that waits for a change. Returns nothing, and reports the refusal, when the queue is full.
+     *
+     * @param wait how long the leader may wait before it answers, at most {@link Request.Query#LONGEST_WAIT}
+     */
+    public Optional<QueryAwaitingChange> waitingQuery(
+            byte[] query, Duration wait, Consumer<? super Outcome<Applied>> answer) {
+        long cost = query.length + (long) Call.OVERHEAD;
+        if (!reserve(cost)) {
+            answer.accept(busy());
+            return Optional.empty();
+        }
+        Duration longest = Request.Query.LONGEST_WAIT;
+        Duration limited = wait.compareTo(longest) < 0 ? wait : longest;
+        long waitsUntil = nanos.getAsLong() + (limited.isNegative() ? 0 : limited.toNanos());
+        return Optional.of(new QueryAwaitingChange(waitsUntil, settings.timeout(), query, outcome -> {
+            release(cost);
+            answer.accept(outcome);
+        }));
+    }
+
+    /** Returns the settings of the client. */
+    public ClientSettings settings() {
+        return settings;
+    }
+
+    public long deadline() {
+        return nanos.getAsLong() + timeout;
+    }
+
+    /**
+     * Sets the function that wakes the client when a call is added to the empty queue. The client must drain the queue
+     * once after this.
+     */
+    public void setWaker(Runnable newWaker) {
+        waker = newWaker;
+    }
+
+    /** Moves all calls to the send queue, in the order in which they were added. */
+    public void drainTo(SendQueue sendQueue) {
+        if (newest.get() != null && newest.get() != CLOSED) {
+            moveTo(sendQueue, newest.getAndSet(null));
+        }
+    }
+
+    /** Like {@link #drainTo}, but rejects all later calls. */
+    public void closeInto(SendQueue sendQueue) {
+        Call last = newest.getAndSet(CLOSED);
+        if (last != CLOSED) {
+            moveTo(sendQueue, last);
+        }
+    }
+
+    /** Sets what requests are told when the client has ended. */
+    public void setClosedReason(String reason) {
+        closedReason = reason;
+    }
+
+    public String closedReason() {
+        return closedReason;
+    }
+
+    /** Rejects all calls in the queue, and all later ones. For a client that has ended without doing so. */
+    public void close() {
+        SendQueue left = new SendQueue();
+        closeInto(left);
+        for (Call call : left.takeAll()) {
+            release(call.cost());
+            call.answer(new Outcome.Unavailable<>(closedReason));
+        }
+    }
+
+    /**
+     * Reserves the bytes of one more call. Returns false when the limit is reached; a single call is accepted whatever
+     * its size.
+     */
+    boolean reserve(long bytes) {
+        long pending = pendingBytes.addAndGet(bytes);
+        boolean room = pending <= settings.maxPendingBytes() || pending == bytes;
+        if (!room) {
+            release(bytes);
+        }
+        return room;
+    }
+
+    /** Releases the bytes of answered calls. */
+    public void release(long bytes) {
+        pendingBytes.addAndGet(-bytes);
+    }
+
+    /** Returns the bytes of all calls that are accepted and not yet answered. */
+    public long pendingBytes() {
+        return pendingBytes.get();
+    }
+
+    private void enqueue(Call call) {
+        if (!reserve(call.cost())) {
+            call.answer(busy());
+            return;
+        }
+        Call before = push(call);
+        if (before == null) {
+            waker.run();
+        } else if (before == CLOSED) {
+            release(call.cost());
+            call.answer(new Outcome.Unavailable<>(closedReason));
+        }
+    }
+
+    private <T> Outcome<T> tooLarge(long bytes) {
+        return new Outcome.Refused<>(
+                Outcome.Refusal.TOO_LARGE,
+                bytes + " bytes, more than raft.max-command-size " + settings.maxCommandBytes());
+    }
+
+    private <T> Outcome<T> busy() {
+        return new Outcome.Unavailable<>(
+                "busy: more than raft.client.max-pending " + settings.maxPendingBytes() + " bytes wait for an answer");
+    }
+
+    /** Adds a call. Returns the newest call before it: null if the queue was empty, or {@link #CLOSED}. */
+    private Call push(Call call) {
+        while (true) {
+            Call before = newest.get();
+            if (before == CLOSED) {
+                return before;
+            }
+            call.before(before);
+            if (newest.compareAndSet(before, call)) {
+                return before;
+            }
+        }
+    }
+
+    /**
+     * Moves a chain of calls, which begins with the newest one, to the send queue. Reverses the links in place, which
+     * needs no memory.
+     */
+    private static void moveTo(SendQueue sendQueue, Call last) {
+        Call oldest = null;
+        Call call = last;
+        while (call != null) {
+            Call before = call.before();
+            call.before(oldest);
+            oldest = call;
+            call = before;
+        }
+        while (oldest != null) {
+            Call after = oldest.before();
+            oldest.before(null);
+            sendQueue.add(oldest);
+            oldest = after;
+        }
+    }
+}

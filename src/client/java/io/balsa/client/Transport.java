@@ -1,0 +1,83 @@
+package io.balsa.client;
+
+import com.typesafe.config.Config;
+import io.balsa.Applied;
+import io.balsa.InternalApi;
+import io.balsa.client.delivery.Outcome;
+import io.balsa.protocol.AdminQuestion;
+import io.balsa.protocol.Target;
+import io.balsa.protocol.reply.AdminReply;
+import io.balsa.protocol.reply.ClientReply.SessionOpened;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+
+/**
+ * The way of a {@link Connection} to its cluster: the client actor, or one connection to an HTTP port. Ordinary
+ * commands and queries reach it through the {@link RequestQueue}; these methods are for all other requests.
+ *
+ * <p>Any thread may call them, and none blocks. Answers come on a thread of the transport, which they must not block.
+ */
+@InternalApi
+public interface Transport {
+    /** Applies a command at most once for this session and sequence, even if other clients send the same pair. */
+    void submit(long session, long sequence, byte[] command, Consumer<? super Outcome<Applied>> answer);
+
+    /**
+     * Applies a command of a {@link KeptSession}.
+     *
+     * @param firstUnacknowledged the client has the replies to all commands below this sequence
+     */
+    void submitKept(
+            long session,
+            long sequence,
+            long firstUnacknowledged,
+            byte[] command,
+            Consumer<? super Outcome<Applied>> answer);
+
+    /** Queries the state machine, and lets the leader wait for a change before it answers. */
+    void await(byte[] query, Duration wait, Consumer<? super Outcome<Applied>> answer);
+
+    void openSession(Consumer<? super Outcome<Long>> answer);
+
+    /** Opens a session that expires soon when it is not used. */
+    void openKept(Duration expireAfter, Consumer<? super Outcome<SessionOpened>> answer);
+
+    void closeSession(long session, Consumer<? super Outcome<Long>> answer);
+
+    /** Closes the client's own session, if it has one, when all requests are answered. */
+    void releaseSession(Consumer<? super Outcome<Long>> answer);
+
+    void subscribe(Subscriber subscriber);
+
+    /** Answers with the full addresses of some servers, for {@link #ask}. */
+    void listServers(Consumer<? super Outcome<List<String>>> answer);
+
+    /** Asks the server at a full address. Its answer is of the kind that belongs to the question. */
+    void ask(String address, AdminQuestion question, Consumer<? super Outcome<AdminReply>> answer);
+
+    /** Closes the client's session and waits for its threads, for some seconds. Does nothing for a borrowed client. */
+    default void stop() {}
+
+    /** Begins to end the client without closing its session. Does nothing for a borrowed client. */
+    default void abort() {}
+
+    /** Completes when a client of its own has ended, also when it has failed. */
+    default CompletionStage<?> ended() {
+        return new CompletableFuture<Void>();
+    }
+
+    /** Opens connections through the client actor. Only {@code balsa-core} has the implementation. */
+    interface Actors {
+        /** Does {@link Connection#open(String...)}. */
+        Connection open(List<String> nodes);
+
+        /** Does {@link Connection#open(Config)}. */
+        Connection open(Config config);
+
+        /** Does {@link Connection#open(List, Target, Config)}. */
+        Connection open(List<String> endpoints, Target target, Config config);
+    }
+}

@@ -1,0 +1,128 @@
+package io.balsa.client;
+
+import io.balsa.InternalApi;
+import io.balsa.LowLevel;
+import io.balsa.protocol.reply.AdminReply.Peer;
+import io.balsa.protocol.reply.AdminReply.Replica;
+import io.balsa.protocol.reply.AdminReply.Status;
+import io.balsa.protocol.reply.Alarm;
+import io.balsa.protocol.reply.Digests;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * The result of {@link Admin#verify}: the digests of the members' states at one index. Later versions may add
+ * components.
+ *
+ * @param index of the entry at which the members have digested their states
+ * @param digests of the members that were compared, by their ids
+ * @param omitted the other members by their ids, each with the reason
+ * @param suspended the ids of the members that are suspended, because this comparison or an earlier one has found them
+ *     in the minority
+ * @param agreedIndex the last index at which all of these members are known to have agreed; 0 for none
+ */
+@LowLevel
+public record Verification(
+        long index,
+        SortedMap<String, Digests> digests,
+        SortedMap<String, Omission> omitted,
+        List<String> suspended,
+        long agreedIndex) {
+    @InternalApi
+    public Verification {
+        digests = Collections.unmodifiableSortedMap(new TreeMap<>(digests));
+        omitted = Collections.unmodifiableSortedMap(new TreeMap<>(omitted));
+        suspended = List.copyOf(suspended);
+    }
+
+    /** Why a member was not compared. */
+    public enum Omission {
+        /** It does not answer. */
+        UNREACHABLE,
+        /** It is suspended, and has no digests for this index. */
+        SUSPENDED,
+        /** Its state machine fails on an earlier command. */
+        HELD,
+        /** It had no digests for this index in time. */
+        LATE
+    }
+
+    /** Returns whether all members that were compared have the same state, and no member is suspended. */
+    public boolean isSound() {
+        return differing().isEmpty() && suspended.isEmpty();
+    }
+
+    /** Returns the names of the {@linkplain Digests.Part parts} in which members differ, in alphabetical order. */
+    public List<String> differing() {
+        return differing(digests.values());
+    }
+
+    private static List<String> differing(Collection<Digests> all) {
+        List<Digests.Part> parts =
+                all.stream().flatMap(one -> one.parts().stream()).toList();
+        return parts.stream()
+                .filter(part -> parts.stream().anyMatch(part::contradicts))
+                .map(Digests.Part::name)
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
+    /** Compares the members at the index, from {@code least} on, for which most of them have digests. */
+    static Verification of(Collection<Status> answers, long least) {
+        SortedMap<String, Replica> replicas = new TreeMap<>();
+        List<String> members =
+                Survey.newest(answers).peers().stream().map(Peer::node).toList();
+        answers.stream().filter(status -> members.contains(status.node())).forEach(status -> status.replica()
+                .ifPresent(replica -> replicas.put(status.node(), replica)));
+        long index = commonIndex(replicas.values(), least);
+        SortedMap<String, Digests> digests = new TreeMap<>();
+        SortedMap<String, Omission> omitted = new TreeMap<>();
+        for (String id : members) {
+            Optional<Replica> replica = Optional.ofNullable(replicas.get(id));
+            replica.map(Replica::digests)
+                    .filter(own -> own.index() == index)
+                    .ifPresentOrElse(own -> digests.put(id, own), () -> omitted.put(id, omission(replica)));
+        }
+        List<String> suspended = replicas.keySet().stream()
+                .filter(id -> isSuspended(replicas.get(id)))
+                .toList();
+        boolean sound = suspended.isEmpty() && differing(digests.values()).isEmpty();
+        return new Verification(index, digests, omitted, suspended, sound ? index : lastAgreed(replicas.values()));
+    }
+
+    private static long commonIndex(Collection<Replica> replicas, long least) {
+        Map<Long, Long> members = replicas.stream()
+                .map(replica -> replica.digests().index())
+                .filter(index -> index >= least)
+                .collect(Collectors.groupingBy(index -> index, Collectors.counting()));
+        return members.keySet().stream()
+                .max(Comparator.<Long, Long>comparing(members::get).thenComparing(Comparator.naturalOrder()))
+                .orElse(least);
+    }
+
+    private static long lastAgreed(Collection<Replica> replicas) {
+        return replicas.stream().mapToLong(Replica::agreedIndex).min().orElse(0);
+    }
+
+    private static Omission omission(Optional<Replica> replica) {
+        if (replica.isEmpty()) {
+            return Omission.UNREACHABLE;
+        }
+        if (isSuspended(replica.get())) {
+            return Omission.SUSPENDED;
+        }
+        return replica.get().poisonIndex() == 0 ? Omission.LATE : Omission.HELD;
+    }
+
+    static boolean isSuspended(Replica replica) {
+        return replica.alarms().stream().anyMatch(alarm -> alarm.name().equals(Alarm.REPLICA_SUSPENDED));
+    }
+}

@@ -1,0 +1,179 @@
+package io.balsa.client.delivery;
+
+import io.balsa.Applied;
+import io.balsa.protocol.Request;
+import io.balsa.protocol.reply.ClientReply;
+import io.balsa.protocol.reply.ClientReply.Status;
+import io.balsa.protocol.reply.RefusedCommand;
+import io.balsa.protocol.reply.WithheldReply;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** Consecutive commands of the client's session. Every attempt sends the same sequence numbers. */
+final class CommandBatch extends PendingRequest {
+    private final ClientSession session;
+    private final long firstSequence;
+    private final List<Call> calls;
+    private final Origin origin;
+
+    /** The owner of the session and the queue. */
+    interface Origin {
+        /** The cluster no longer has the session. */
+        void expired(ClientSession session);
+
+        /** These calls must be sent again. They were not applied, and never will be with their old sequences. */
+        void sendAgain(List<Call> calls);
+
+        /** Releases the bytes of answered calls. */
+        void release(long bytes);
+    }
+
+    private CommandBatch(ClientSession session, long firstSequence, List<Call> calls, Origin origin) {
+        super(calls.get(0).deadline());
+        this.session = session;
+        this.firstSequence = firstSequence;
+        this.calls = calls;
+        this.origin = origin;
+    }
+
+    static CommandBatch of(ClientSession session, List<Call> calls, Origin origin) {
+        return new CommandBatch(session, session.reserve(calls.size()), calls, origin);
+    }
+
+    @Override
+    Request message() {
+        byte[][] commands = new byte[calls.size()][];
+        for (int i = 0; i < commands.length; i++) {
+            commands[i] = calls.get(i).bytes();
+        }
+        return new Request.Submit(session.id(), firstSequence, session.firstUnacknowledged(), commands);
+    }
+
+    @Override
+    long bytes() {
+        long bytes = 0;
+        for (Call call : calls) {
+            bytes += call.bytes().length + SendQueue.ENCODING;
+        }
+        return bytes;
+    }
+
+    @Override
+    boolean answered(ClientReply reply) {
+        if (!(reply instanceof ClientReply.Submitted submitted) || !fits(submitted)) {
+            return false;
+        }
+        session.settle(firstSequence);
+        List<Status> statuses = Arrays.asList(submitted.statuses());
+        noteRefusals(statuses);
+        List<Call> again = refusedCalls(statuses);
+        origin.sendAgain(again);
+        release(again);
+        for (int i = 0; i < calls.size(); i++) {
+            answer(calls.get(i), submitted, i);
+        }
+        return true;
+    }
+
+    @Override
+    void refuse(Outcome.Refusal refusal, String reason) {
+        boolean unknown = mayBeApplied();
+        String doubt = reason + ", but it had been sent before";
+        end(call -> unknown ? new Outcome.Unknown<>(doubt) : new Outcome.Refused<>(refusal, reason));
+    }
+
+    @Override
+    void giveUp(String reason) {
+        boolean unknown = mayBeApplied();
+        end(call -> unknown ? new Outcome.Unknown<>(reason) : new Outcome.Unavailable<>(reason));
+    }
+
+    /**
+     * Returns one request for each command, with the same sequence. If the batch may have been applied, so may each of
+     * them.
+     */
+    @Override
+    List<PendingRequest> split() {
+        if (calls.size() == 1) {
+            return List.of();
+        }
+        session.settle(firstSequence);
+        List<PendingRequest> parts = new ArrayList<>(calls.size());
+        for (int i = 0; i < calls.size(); i++) {
+            session.keepOpen(firstSequence + i);
+            CommandBatch part = new CommandBatch(session, firstSequence + i, List.of(calls.get(i)), origin);
+            part.copyDoubtFrom(this);
+            parts.add(part);
+        }
+        return parts;
+    }
+
+    private boolean fits(ClientReply.Submitted submitted) {
+        int count = calls.size();
+        return submitted.statuses().length == count
+                && submitted.indexes().length == count
+                && submitted.replies().length == count;
+    }
+
+    /** Ends an expired session, and narrows a window that was too large. */
+    private void noteRefusals(List<Status> statuses) {
+        if (statuses.contains(Status.SESSION_EXPIRED)) {
+            origin.expired(session);
+        }
+        if (statuses.contains(Status.BEYOND_WINDOW)) {
+            session.narrow();
+        }
+    }
+
+    /** Returns the commands to send again: those that were refused, unless an earlier attempt may have been applied. */
+    private List<Call> refusedCalls(List<Status> statuses) {
+        List<Call> again = new ArrayList<>(0);
+        for (int i = 0; i < calls.size(); i++) {
+            if (isRefused(statuses.get(i)) && !mayBeApplied()) {
+                again.add(calls.get(i));
+            }
+        }
+        return again;
+    }
+
+    private void answer(Call call, ClientReply.Submitted submitted, int i) {
+        Status status = submitted.statuses()[i];
+        Optional<WithheldReply> withheld = WithheldReply.in(submitted, i);
+        if (withheld.isPresent()) {
+            call.answer(Outcome.Unknown.withheld(submitted.indexes()[i], withheld.get()));
+        } else if (status == Status.DONE) {
+            call.answer(new Outcome.Done<>(
+                    new Applied(submitted.indexes()[i], submitted.replies()[i])));
+        } else if (!isRefused(status)) {
+            call.answer(RefusedCommand.in(submitted, i)
+                    .<Outcome<Applied>>map(Outcome.Refused::of)
+                    .orElseGet(() -> new Outcome.Unknown<>("the reply is no longer kept")));
+        } else if (mayBeApplied()) {
+            call.answer(new Outcome.Unknown<>("its session has expired, and it had been sent before"));
+        }
+    }
+
+    private static boolean isRefused(Status status) {
+        return status == Status.SESSION_EXPIRED || status == Status.BEYOND_WINDOW;
+    }
+
+    private void end(Function<Call, Outcome<Applied>> outcome) {
+        session.settle(firstSequence);
+        release(List.of());
+        calls.forEach(call -> call.answer(outcome.apply(call)));
+    }
+
+    private void release(List<Call> kept) {
+        long cost = 0;
+        for (Call call : calls) {
+            cost += call.cost();
+        }
+        for (Call call : kept) {
+            cost -= call.cost();
+        }
+        origin.release(cost);
+    }
+}

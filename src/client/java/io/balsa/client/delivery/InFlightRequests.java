@@ -1,0 +1,122 @@
+package io.balsa.client.delivery;
+
+import io.balsa.InternalApi;
+import io.balsa.client.link.Endpoint;
+import io.balsa.protocol.Request;
+import io.balsa.protocol.Target;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/** The open requests, in the order in which they were accepted, and every attempt that may still be answered. */
+@InternalApi
+public final class InFlightRequests {
+    private final Set<PendingRequest> open = new LinkedHashSet<>();
+    private final Map<Long, Attempt> attempts = new HashMap<>();
+
+    /** The servers that may have an open request. Thousands of requests are not searched for the others. */
+    private final Set<Endpoint> used = new HashSet<>();
+
+    private long requests;
+
+    /** One message to one server for a request. */
+    record Attempt(PendingRequest pending, Endpoint endpoint, int number, long sentAt) {
+        /** Returns whether this is the latest attempt. */
+        boolean isLast() {
+            return pending.attempts() == number;
+        }
+    }
+
+    /**
+     * Returns a random number to start numbering requests from. An answer is matched to its request only by this
+     * number, so other processes must not be able to guess it.
+     */
+    public static long randomFirstNumber() {
+        return new SecureRandom().nextLong() >>> 2;
+    }
+
+    /**
+     * @param numbers the number before the first request
+     */
+    public InFlightRequests(long numbers) {
+        this.requests = numbers;
+    }
+
+    void accept(PendingRequest pending) {
+        open.add(pending);
+    }
+
+    void send(PendingRequest pending, Endpoint endpoint, Target target, long now) {
+        long request = ++requests;
+        pending.sent(request, endpoint, now);
+        used.add(endpoint);
+        attempts.put(request, new Attempt(pending, endpoint, pending.attempts(), now));
+        endpoint.send(target, request, pending.message(), pending.bytes(), pending.deadline());
+    }
+
+    /** Asks a server which queries of this client wait there. Returns the request number. */
+    long askForWaitingList(Endpoint endpoint, Target target) {
+        endpoint.send(target, ++requests, Request.Query.waiting(0), 0, Long.MAX_VALUE);
+        return requests;
+    }
+
+    /** Removes and returns the attempt with this request number; none if its request has ended. */
+    Optional<Attempt> takeAttempt(long request) {
+        return Optional.ofNullable(attempts.remove(request));
+    }
+
+    /** Removes a request with all its attempts. */
+    void remove(PendingRequest pending) {
+        open.remove(pending);
+        pending.requests().forEach(attempts::remove);
+    }
+
+    boolean isEmpty() {
+        return open.isEmpty();
+    }
+
+    List<PendingRequest> select(Predicate<PendingRequest> filter) {
+        List<PendingRequest> selected = new ArrayList<>();
+        for (PendingRequest pending : open) {
+            if (filter.test(pending)) {
+                selected.add(pending);
+            }
+        }
+        return selected;
+    }
+
+    long count(Predicate<PendingRequest> filter) {
+        return select(filter).size();
+    }
+
+    /**
+     * Returns since when this server should have sent a message, because it has open requests.
+     *
+     * @param quietTime how long it may be silent when a request lets it wait for a change
+     */
+    OptionalLong silentSince(Endpoint endpoint, long quietTime) {
+        if (!used.contains(endpoint)) {
+            return OptionalLong.empty();
+        }
+        long earliest = Long.MAX_VALUE;
+        for (PendingRequest pending : open) {
+            if (pending.isWith(endpoint)) {
+                long allowed = pending.answerAfter() > 0 ? quietTime : pending.allowance();
+                earliest = Math.min(earliest, Math.max(pending.sentAt(), endpoint.heardAt()) + allowed);
+            }
+        }
+        if (earliest == Long.MAX_VALUE) {
+            used.remove(endpoint);
+            return OptionalLong.empty();
+        }
+        return OptionalLong.of(earliest);
+    }
+}

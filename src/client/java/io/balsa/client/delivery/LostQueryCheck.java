@@ -1,0 +1,77 @@
+package io.balsa.client.delivery;
+
+import io.balsa.client.link.Endpoint;
+import io.balsa.protocol.Target;
+import io.balsa.protocol.reply.ClientReply;
+import io.balsa.protocol.reply.WaitingListReply;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Finds waiting queries that were lost, or whose answers were. Silence is normal for them, so no timeout can do this.
+ * Instead the client asks the server for its {@code WaitingList}, with one message for any number of queries.
+ */
+final class LostQueryCheck {
+    /** A waiter learns of its grant within this time, so it is half the shortest time to live of a session. */
+    static final long INTERVAL = Duration.ofMillis(500).toNanos();
+
+    /** How many questions may be unanswered. The oldest one is forgotten then. */
+    private static final int MOST_OPEN = 8;
+
+    private final InFlightRequests inFlight;
+    private final Deque<Question> open = new ArrayDeque<>();
+    private Optional<Question> last = Optional.empty();
+
+    private record Question(long request, Endpoint server, long sentAt) {}
+
+    LostQueryCheck(InFlightRequests inFlight) {
+        this.inFlight = inFlight;
+    }
+
+    /** Asks a server for its list, if that is due. Returns whether it has asked. */
+    boolean askIfDue(Endpoint server, Target target, long now) {
+        boolean recent =
+                last.filter(question -> now - question.sentAt() < INTERVAL).isPresent();
+        if (recent || waitingAt(server, now).isEmpty()) {
+            return false;
+        }
+        last = Optional.of(new Question(inFlight.askForWaitingList(server, target), server, now));
+        open.addLast(last.get());
+        if (open.size() > MOST_OPEN) {
+            open.removeFirst();
+        }
+        return true;
+    }
+
+    /** Marks the queries that a list lacks to be sent again. Ignores replies to other requests. */
+    void onReply(ClientReply reply, long now) {
+        for (Question question : open) {
+            if (question.request() == reply.request()) {
+                open.remove(question);
+                question.server().heard(now);
+                WaitingListReply.in(reply).ifPresent(waiting -> repeatMissing(question, waiting));
+                return;
+            }
+        }
+    }
+
+    private void repeatMissing(Question question, Set<Long> waiting) {
+        for (PendingRequest pending : waitingAt(question.server(), question.sentAt())) {
+            ((QueryAwaitingChange) pending).checked(pending.requests().stream().anyMatch(waiting::contains));
+        }
+    }
+
+    /**
+     * Returns the queries that the server should have had at a time. Large messages take another connection and may
+     * be overtaken, so a query must have been under way for a while, and for longer after each loss in a row.
+     */
+    private List<PendingRequest> waitingAt(Endpoint server, long time) {
+        return inFlight.select(pending -> pending instanceof QueryAwaitingChange query
+                && pending.isWith(server)
+                && time - pending.sentAt() >= query.checkAfter());
+    }
+}

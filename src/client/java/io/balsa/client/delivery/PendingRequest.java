@@ -1,0 +1,162 @@
+package io.balsa.client.delivery;
+
+import io.balsa.InternalApi;
+import io.balsa.client.link.Endpoint;
+import io.balsa.protocol.Request;
+import io.balsa.protocol.reply.ClientReply;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A request that is repeated until it is answered or its time is up, possibly to several servers.
+ *
+ * <p>It records whether any attempt may have been applied. Only if the servers rejected every attempt can the client
+ * report that the request was not carried out.
+ */
+@InternalApi
+public abstract class PendingRequest {
+    /**
+     * An attempt counts as lost after this time without an answer, even if its server answers others. The time doubles
+     * with each attempt that has no answer.
+     */
+    private static final long LOST = Duration.ofSeconds(1).toNanos();
+
+    private static final int MOST_DOUBLINGS = 4;
+
+    private final long deadline;
+    private final List<Long> requests = new ArrayList<>(1);
+    private Optional<Endpoint> server = Optional.empty();
+    private boolean waiting = true;
+    private boolean doubtful;
+    private int unanswered;
+    private long sentAt;
+
+    PendingRequest(long deadline) {
+        this.deadline = deadline;
+    }
+
+    /** Creates the content of the next attempt. */
+    abstract Request message();
+
+    /** Returns the approximate size of the message. */
+    abstract long bytes();
+
+    /** Returns whether any server may answer, not only the leader. */
+    boolean isForAnyServer() {
+        return false;
+    }
+
+    /** Called when a server that is not the leader could not answer. */
+    void requireLeader() {}
+
+    /** Returns how long after the latest attempt the server may take before it answers, in nanoseconds. */
+    long answerAfter() {
+        return 0;
+    }
+
+    /**
+     * Handles an answer other than a rejection.
+     *
+     * @return false if the reply does not fit this request
+     */
+    abstract boolean answered(ClientReply reply);
+
+    abstract void refuse(Outcome.Refusal refusal, String reason);
+
+    /**
+     * Ends the request without an answer. The outcome is unavailable if no attempt can have been applied, otherwise
+     * unknown.
+     */
+    abstract void giveUp(String reason);
+
+    /** Divides the request into smaller ones, which replace it; none if it cannot be divided. */
+    List<PendingRequest> split() {
+        return List.of();
+    }
+
+    final long deadline() {
+        return deadline;
+    }
+
+    final boolean isWaiting() {
+        return waiting;
+    }
+
+    /** Returns whether an attempt may have been applied, or may still be. */
+    final boolean mayBeApplied() {
+        return doubtful || unanswered > 0;
+    }
+
+    final int attempts() {
+        return requests.size();
+    }
+
+    final List<Long> requests() {
+        return requests;
+    }
+
+    final boolean isWith(Endpoint endpoint) {
+        return !waiting && server.isPresent() && server.get().equals(endpoint);
+    }
+
+    final long sentAt() {
+        return sentAt;
+    }
+
+    final void sent(long request, Endpoint endpoint, long now) {
+        requests.add(request);
+        server = Optional.of(endpoint);
+        waiting = false;
+        unanswered++;
+        sentAt = now;
+    }
+
+    /** Returns the text for a request that the servers reject as too large. */
+    String tooLarge() {
+        return "larger than the servers' raft.max-command-size";
+    }
+
+    /**
+     * Records the answer to an attempt. {@code doubt} is true for a rejection after which the attempt may still be
+     * applied.
+     */
+    final void close(boolean doubt) {
+        unanswered--;
+        doubtful |= doubt;
+    }
+
+    /** Records an answer that does not fit the request, so that its outcome is unknown. */
+    final void markDoubtful() {
+        doubtful = true;
+    }
+
+    /** Returns whether it was sent to a server in this actor system, where no message is lost. */
+    final boolean isLocal() {
+        return server.map(Endpoint::isLocal).orElse(false);
+    }
+
+    /** Marks the request to be sent again. Earlier attempts may still be answered. */
+    final void markUnsent() {
+        waiting = true;
+    }
+
+    /** Takes over the doubt of the request that this one was a part of: if that may have been applied, so may this. */
+    final void copyDoubtFrom(PendingRequest whole) {
+        doubtful = whole.mayBeApplied();
+    }
+
+    /** Returns the {@link Endpoint#allowance} for the latest attempt, as far as it leaves time for another server. */
+    long allowance() {
+        return Math.max(0, Math.min(server.orElseThrow().allowance(), (deadline - sentAt) / 5));
+    }
+
+    /** Returns whether the latest attempt counts as lost. */
+    final boolean isLost(long now) {
+        int doublings = Math.max(0, Math.min(unanswered - 1, MOST_DOUBLINGS));
+        return !waiting
+                && server.orElseThrow().losesMessages()
+                && now - sentAt - answerAfter() - allowance() >= LOST << doublings;
+    }
+}

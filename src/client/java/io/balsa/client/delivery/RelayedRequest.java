@@ -1,0 +1,74 @@
+package io.balsa.client.delivery;
+
+import io.balsa.InternalApi;
+import io.balsa.protocol.Request;
+import io.balsa.protocol.reply.ClientReply;
+
+/** A request that a node passes on for a client on HTTP. That client interprets the reply. */
+@InternalApi
+public final class RelayedRequest extends PendingRequest {
+    private final Request request;
+    private final long bytes;
+    private final Answer answer;
+    private boolean needsLeader;
+
+    /** Receives what {@link RequestDispatcher#onRelayed} takes. The outcome is never unknown; that is the doubt. */
+    @FunctionalInterface
+    public interface Answer {
+        void accept(Outcome<ClientReply> outcome, boolean doubt);
+    }
+
+    public RelayedRequest(Request request, long bytes, long deadline, Answer answer) {
+        super(deadline);
+        this.request = request;
+        this.bytes = bytes;
+        this.answer = answer;
+    }
+
+    @Override
+    Request message() {
+        return request;
+    }
+
+    @Override
+    long bytes() {
+        return bytes;
+    }
+
+    @Override
+    boolean isForAnyServer() {
+        return !needsLeader && request instanceof Request.Query query && query.anyServer();
+    }
+
+    @Override
+    void requireLeader() {
+        needsLeader = true;
+    }
+
+    /** The request may renew a short session, which must find a new leader at once. */
+    @Override
+    long allowance() {
+        return request instanceof Request.Submit submit && submit.commands().length == 1 ? 0 : super.allowance();
+    }
+
+    @Override
+    String tooLarge() {
+        return request instanceof Request.Query ? QueryBatch.TOO_LARGE : super.tooLarge();
+    }
+
+    @Override
+    boolean answered(ClientReply reply) {
+        answer.accept(new Outcome.Done<>(reply), mayBeApplied());
+        return true;
+    }
+
+    @Override
+    void refuse(Outcome.Refusal refusal, String reason) {
+        answer.accept(new Outcome.Refused<>(refusal, reason), mayBeApplied());
+    }
+
+    @Override
+    void giveUp(String reason) {
+        answer.accept(new Outcome.Unavailable<>(reason), mayBeApplied());
+    }
+}

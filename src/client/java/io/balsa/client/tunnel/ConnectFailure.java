@@ -1,0 +1,54 @@
+package io.balsa.client.tunnel;
+
+import io.balsa.client.delivery.Outcome.Refusal;
+import java.io.IOException;
+import java.net.SocketTimeoutException;
+import java.net.UnknownHostException;
+import java.security.cert.CertificateException;
+import java.util.Optional;
+import javax.net.ssl.SSLException;
+
+/** Why a tunnel could not be opened, or has ended. The message names the next step, where there is one. */
+final class ConnectFailure extends IOException {
+    private final transient Optional<Refusal> refusal;
+
+    ConnectFailure(String message) {
+        this(message, Optional.empty());
+    }
+
+    /**
+     * @param refusal present if another attempt will not help
+     */
+    ConnectFailure(String message, Optional<Refusal> refusal) {
+        super(message);
+        this.refusal = refusal;
+    }
+
+    static ConnectFailure of(Throwable failure) {
+        if (failure instanceof ConnectFailure known) {
+            return known;
+        } else if (failure instanceof UnknownHostException) {
+            return new ConnectFailure("neither the hosts file nor a name server knows this host");
+        } else if (failure instanceof SocketTimeoutException) {
+            return new ConnectFailure("no answer in time");
+        } else if (failure instanceof SSLException tls) {
+            return ofTls(tls);
+        }
+        return new ConnectFailure(
+                failure instanceof IOException ? String.valueOf(failure.getMessage()) : failure.toString());
+    }
+
+    private static ConnectFailure ofTls(SSLException failure) {
+        return failure.getCause() instanceof CertificateException untrusted
+                ? new ConnectFailure(
+                        "its certificate is not accepted: " + untrusted.getMessage() + "; set raft.tls.trust-store to"
+                                + " its authority, and use a host name that the certificate has",
+                        Optional.of(Refusal.DENIED))
+                : new ConnectFailure("TLS has failed: " + failure.getMessage()
+                        + "; check that it speaks HTTPS, and that it trusts the certificate in raft.tls.key-store");
+    }
+
+    Optional<Refusal> refusal() {
+        return refusal;
+    }
+}

@@ -1,0 +1,288 @@
+package io.balsa.client.tunnel;
+
+import io.balsa.client.delivery.Outcome.Refusal;
+import io.balsa.client.link.Endpoint;
+import io.balsa.config.HttpClientSettings;
+import io.balsa.protocol.Request;
+import io.balsa.protocol.Target;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The one tunnel that a client uses. For the dispatcher it is the only server, and the leader while its node knows one.
+ *
+ * <p>When the node is silent, knows no leader, or leaves a request unanswered for long, the client searches for another
+ * one. It keeps the old tunnel until a node with a leader has greeted it, and ends the search if the old one recovers.
+ * So an election or a slow moment costs no connection.
+ *
+ * <p>Only {@link #call} is thread-safe.
+ */
+public final class Failover extends Endpoint {
+    /** After this time without the answer to a request, the client pings the node. */
+    private static final long PING_AFTER = Duration.ofMillis(100).toNanos();
+
+    /** The same while no answer is due. It also keeps load balancers and routers from dropping the connection. */
+    private static final long PING_IDLE_AFTER = Duration.ofSeconds(5).toNanos();
+
+    /** After this time without the answer to a ping, the tunnel is closed even if there is no other. */
+    private static final long DEAD_AFTER = Duration.ofSeconds(15).toNanos();
+
+    /** A node that answers pings may still be unable to reach the leader. It gets so many times the usual patience. */
+    private static final int STUCK_FACTOR = 4;
+
+    private static final int MOST_DOUBLINGS = 4;
+
+    private final NodeSearch search;
+    private final int endpoints;
+    private final Runnable onChange;
+
+    /** The requests whose answers are due, oldest first, each with the time at which it was sent. */
+    private final Map<Long, Long> due = new LinkedHashMap<>();
+
+    private volatile Optional<TunnelSocket> current = Optional.empty();
+    private Target target;
+    private String address = "";
+    private boolean hasLeader;
+    private boolean pinged;
+    private long pingedAt;
+    private long leaderlessSince;
+    private long usableFrom;
+
+    /** The changes of node since the last reply. Patience doubles with each, so that a slow line gets its time. */
+    private int changes;
+
+    /**
+     * @param target an empty name is taken from the first node that greets
+     * @param onChange called when the answers to what was sent can no longer arrive
+     */
+    public Failover(HttpClientSettings settings, Target target, TunnelSocket.Listener listener, Runnable onChange) {
+        super("tunnel");
+        this.search = new NodeSearch(settings, listener);
+        this.endpoints = settings.endpoints().size();
+        this.target = target;
+        this.onChange = onChange;
+    }
+
+    public Target target() {
+        return target;
+    }
+
+    /** Returns the full address of the node at the other end. */
+    public String nodeAddress() {
+        return address;
+    }
+
+    public boolean isConnected() {
+        return current.isPresent();
+    }
+
+    /** Returns whether the node can pass requests on to a leader. */
+    public boolean reachesLeader(long now) {
+        return hasLeader && answers(now);
+    }
+
+    /** Returns whether the next {@link #check} must come soon. */
+    public boolean isUrgent(long now) {
+        return !due.isEmpty() || pinged || !reachesLeader(now);
+    }
+
+    /** Has the writer of the tunnel call the listener. Returns false if there is no tunnel. */
+    public boolean call() {
+        Optional<TunnelSocket> socket = current;
+        socket.ifPresent(TunnelSocket::call);
+        return socket.isPresent();
+    }
+
+    @Override
+    public boolean answers(long now) {
+        return current.isPresent() && silence(now) < patience() && (hasLeader || now - usableFrom >= 0);
+    }
+
+    @Override
+    public boolean isLocal() {
+        return true;
+    }
+
+    @Override
+    public boolean losesMessages() {
+        return false;
+    }
+
+    @Override
+    public void send(Target cluster, long number, Request request, long bytes, long deadline) {
+        long now = System.nanoTime();
+        boolean waits =
+                request instanceof Request.Query query && query.waitMillis().orElse(0L) > 0;
+        if (!waits) {
+            due.put(number, now);
+        }
+        send(new Frame.Relay(number, timeoutMillis(deadline, now), request));
+    }
+
+    /** Queues a frame for the next {@link #flush}. Pings the node at once, unless it has just been heard. */
+    public void sendChecked(Frame frame, long now) {
+        send(frame);
+        if (now - current.orElseThrow().heardAt() >= PING_AFTER) {
+            ping(now);
+        }
+    }
+
+    /** Queues a frame for the next {@link #flush}. */
+    public void send(Frame frame) {
+        current.ifPresent(socket -> socket.send(frame));
+    }
+
+    public void flush() {
+        current.ifPresent(TunnelSocket::flush);
+    }
+
+    /** Returns how long a node may try. It is a little less than the client has, so that the node can say why. */
+    public static long timeoutMillis(long deadline, long now) {
+        long left = TimeUnit.NANOSECONDS.toMillis(deadline - now);
+        return Math.max(1, left - Math.min(left / 10, 200));
+    }
+
+    /** Handles a frame. Returns whether it is an answer on the current tunnel, which the caller handles too. */
+    public boolean onFrame(TunnelSocket socket, Frame frame, long now) {
+        boolean isCurrent = current.orElse(null) == socket;
+        if (frame instanceof Frame.State state) {
+            if (isCurrent) {
+                onState(state, now);
+            } else if (search.isAttempt(socket)) {
+                onGreeting(socket, state, now);
+            }
+            return false;
+        }
+        if (isCurrent) {
+            due.remove(frame.id());
+            changes = frame instanceof Frame.Failed ? changes : 0;
+        }
+        return isCurrent;
+    }
+
+    public void onEnd(TunnelSocket socket, Throwable reason, long now) {
+        if (search.isAttempt(socket)) {
+            search.settle(socket, Optional.of(ConnectFailure.of(reason)), now);
+        } else if (current.orElse(null) == socket) {
+            use(Optional.empty());
+        }
+    }
+
+    /**
+     * Pings the node when that is due, and searches for another one when it is in doubt.
+     *
+     * @param needed whether the client has a request or a subscription
+     */
+    public void check(boolean needed, long now) {
+        if (current.isPresent() && silence(now) >= DEAD_AFTER) {
+            use(Optional.empty());
+        }
+        if (current.isPresent() && isPingDue(now)) {
+            ping(now);
+        }
+        if (needed && isInDoubt(now)) {
+            search.proceed(now);
+        } else {
+            search.stop(now);
+        }
+    }
+
+    /** Returns why no node will serve this client; empty if one may. */
+    public Optional<Refusal> refusal() {
+        return current.isPresent() ? Optional.empty() : search.refusal();
+    }
+
+    /** Closes all tunnels. The stage completes when their threads are about to end. */
+    public CompletionStage<Void> close() {
+        search.stop(System.nanoTime());
+        current.ifPresent(TunnelSocket::close);
+        current = Optional.empty();
+        return search.ended();
+    }
+
+    private void onState(Frame.State state, long now) {
+        leaderlessSince = hasLeader ? now : leaderlessSince;
+        hasLeader = state.hasLeader();
+        pinged = false;
+    }
+
+    private void onGreeting(TunnelSocket socket, Frame.State state, long now) {
+        if (!target.fits(state.target())) {
+            String other = "it belongs to cluster \"" + state.target().cluster() + "\" group \""
+                    + state.target().group() + "\", not to \"" + target.cluster() + "\" \"" + target.group() + "\"";
+            search.settle(socket, Optional.of(new ConnectFailure(other, Optional.of(Refusal.FOREIGN))), now);
+            socket.close();
+            return;
+        }
+        search.settle(socket, Optional.empty(), now);
+        boolean answers = current.isPresent() && silence(now) < patience();
+        if (answers && !state.hasLeader()) {
+            socket.close();
+            return;
+        }
+        changes += current.isPresent() ? 1 : 0;
+        target = state.target();
+        address = state.address();
+        hasLeader = state.hasLeader();
+        // A node without a leader may be cut off. The others get a moment before it is asked anything.
+        leaderlessSince = now - patience();
+        usableFrom = endpoints > 1 ? now + SILENCE / 2 : now;
+        use(Optional.of(socket));
+    }
+
+    private void use(Optional<TunnelSocket> socket) {
+        current.ifPresent(TunnelSocket::close);
+        current = socket;
+        pinged = false;
+        pingedAt = System.nanoTime();
+        due.clear();
+        onChange.run();
+    }
+
+    private boolean isInDoubt(long now) {
+        return current.isEmpty()
+                || silence(now) >= patience()
+                || (!hasLeader && now - leaderlessSince >= patience())
+                || (hasLeader && longestWait(now) >= STUCK_FACTOR * patience());
+    }
+
+    private boolean isPingDue(long now) {
+        long sincePing = now - pingedAt;
+        return sincePing >= PING_IDLE_AFTER || (sincePing >= PING_AFTER && longestWait(now) >= PING_AFTER);
+    }
+
+    private void ping(long now) {
+        if (!pinged) {
+            pinged = true;
+            pingedAt = now;
+            send(new Frame.Ping(0));
+        }
+    }
+
+    private long longestWait(long now) {
+        return due.isEmpty() ? 0 : now - due.values().iterator().next();
+    }
+
+    /** Returns for how long nothing has arrived although a ping is unanswered. */
+    private long silence(long now) {
+        return pinged ? Math.min(now - pingedAt, now - current.orElseThrow().heardAt()) : 0;
+    }
+
+    private long patience() {
+        return SILENCE << Math.min(changes, MOST_DOUBLINGS);
+    }
+
+    @Override
+    public String asLeader() {
+        return "the leader, asked through " + current.orElseThrow().endpoint() + ",";
+    }
+
+    @Override
+    public String toString() {
+        return search.toString();
+    }
+}

@@ -1,0 +1,209 @@
+package io.balsa.client.tunnel;
+
+import io.balsa.Consistency;
+import io.balsa.client.delivery.Outcome.Refusal;
+import io.balsa.protocol.Request;
+import io.balsa.protocol.Target;
+import io.balsa.protocol.reply.ClientReply;
+import io.balsa.protocol.reply.ClientReply.Status;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The format of frames: four bytes with the length of the rest, one with the type, eight with the id, and then the
+ * components of the record in their order.
+ *
+ * <p>Numbers have eight bytes and counts four, the highest first. Bytes, texts in UTF-8 and lists follow their count.
+ * An optional value follows a byte that is 1 if it is present. A later version may add types, and fields at the end of
+ * a frame, which this one ignores.
+ */
+final class FrameCodec {
+    /** The bytes of length, type and id. */
+    static final int HEAD = Integer.BYTES + 1 + Long.BYTES;
+
+    // From the client.
+    private static final int PING = 1;
+    private static final int SUBMIT = 2;
+    private static final int QUERY = 3;
+    private static final int OPEN_SESSION = 4;
+    private static final int CLOSE_SESSION = 5;
+    private static final int ASK = 6;
+    private static final int SUBSCRIBE = 7;
+    private static final int PROCESSED = 8;
+    private static final int UNSUBSCRIBE = 9;
+
+    // From the node.
+    private static final int STATE = 64;
+    private static final int SUBMITTED = 65;
+    private static final int QUERIED = 66;
+    private static final int SESSION_OPENED = 67;
+    private static final int SESSION_CLOSED = 68;
+    private static final int ANSWERED = 69;
+    private static final int FAILED = 70;
+    private static final int DELIVER = 71;
+
+    /** A value is encoded as its position here. */
+    private static final List<Consistency> CONSISTENCIES =
+            List.of(Consistency.LINEARIZABLE, Consistency.LEASE, Consistency.STALE);
+
+    private static final List<Status> STATUSES =
+            List.of(Status.DONE, Status.SESSION_EXPIRED, Status.SETTLED, Status.BEYOND_WINDOW);
+
+    private FrameCodec() {}
+
+    static void write(Frame frame, FieldWriter out) {
+        int start = out.written().position();
+        out.count(0).code(0).number(frame.id());
+        int type = writeFields(frame, out);
+        ByteBuffer written = out.written();
+        written.putInt(start, written.position() - start - Integer.BYTES).put(start + Integer.BYTES, (byte) type);
+    }
+
+    /** Returns the type. */
+    private static int writeFields(Frame frame, FieldWriter out) {
+        if (frame instanceof Frame.Relay relay) {
+            return write(relay.request(), out.number(relay.timeoutMillis()));
+        } else if (frame instanceof Frame.Replied replied) {
+            return write(replied.reply(), out.flag(replied.doubt()));
+        } else if (frame instanceof Frame.Ask ask) {
+            AdminCodec.write(ask.question(), out.number(ask.timeoutMillis()).text(ask.address()));
+            return ASK;
+        } else if (frame instanceof Frame.Answered answered) {
+            AdminCodec.write(answered.reply(), out);
+            return ANSWERED;
+        } else if (frame instanceof Frame.Failed failed) {
+            out.flag(failed.doubt())
+                    .optionalText(failed.refusal().map(Enum::name))
+                    .text(failed.reason());
+            return FAILED;
+        } else if (frame instanceof Frame.State state) {
+            out.text(state.target().cluster()).text(state.target().group()).text(state.address());
+            out.flag(state.hasLeader());
+            return STATE;
+        }
+        return frame instanceof Frame.Ping ? PING : writeOfSubscription(frame, out);
+    }
+
+    private static int writeOfSubscription(Frame frame, FieldWriter out) {
+        if (frame instanceof Frame.Deliver deliver) {
+            out.number(deliver.commitIndex()).number(deliver.generation()).bytes(deliver.block());
+            return DELIVER;
+        } else if (frame instanceof Frame.Processed processed) {
+            out.number(processed.index());
+            return PROCESSED;
+        } else if (frame instanceof Frame.Subscribe subscribe) {
+            out.number(subscribe.from());
+            return SUBSCRIBE;
+        }
+        return frame instanceof Frame.Unsubscribe ? UNSUBSCRIBE : 0;
+    }
+
+    private static int write(Request request, FieldWriter out) {
+        if (request instanceof Request.Submit submit) {
+            out.number(submit.session()).number(submit.firstSequence()).number(submit.firstUnacknowledged());
+            out.blocks(submit.commands());
+            return SUBMIT;
+        } else if (request instanceof Request.Query query) {
+            out.code(CONSISTENCIES.indexOf(query.consistency())).number(query.maxAgeMillis());
+            out.flag(query.anyServer()).blocks(query.queries()).optionalNumber(query.waitMillis());
+            return QUERY;
+        } else if (request instanceof Request.OpenSession open) {
+            out.optionalNumber(open.expireAfterMillis());
+            return OPEN_SESSION;
+        }
+        out.number(((Request.CloseSession) request).session());
+        return CLOSE_SESSION;
+    }
+
+    private static int write(ClientReply reply, FieldWriter out) {
+        if (reply instanceof ClientReply.Submitted submitted) {
+            out.count(submitted.statuses().length);
+            for (int i = 0; i < submitted.statuses().length; i++) {
+                out.code(STATUSES.indexOf(submitted.statuses()[i]));
+                out.number(submitted.indexes()[i]).bytes(submitted.replies()[i]);
+            }
+            return SUBMITTED;
+        } else if (reply instanceof ClientReply.Queried queried) {
+            out.code(CONSISTENCIES.indexOf(queried.consistency())).number(queried.appliedIndex());
+            out.blocks(queried.answers());
+            return QUERIED;
+        } else if (reply instanceof ClientReply.SessionOpened opened) {
+            out.number(opened.session()).optionalNumber(opened.expireAfterMillis());
+            return SESSION_OPENED;
+        } else if (reply instanceof ClientReply.SessionClosed) {
+            return SESSION_CLOSED;
+        }
+        throw new IllegalArgumentException("a node handles this reply itself: " + reply);
+    }
+
+    /** Reads the fields of a frame from a client. Throws a runtime exception when they are malformed. */
+    static Frame readOfClient(int type, long id, FieldReader in) {
+        return switch (type) {
+            case PING -> new Frame.Ping(id);
+            case SUBMIT ->
+                new Frame.Relay(
+                        id, in.number(), new Request.Submit(in.number(), in.number(), in.number(), in.blocks()));
+            case QUERY -> new Frame.Relay(id, in.number(), query(in));
+            case OPEN_SESSION -> new Frame.Relay(id, in.number(), new Request.OpenSession(in.optionalNumber()));
+            case CLOSE_SESSION -> new Frame.Relay(id, in.number(), new Request.CloseSession(in.number()));
+            case ASK -> ask(id, in.number(), in.text(), in);
+            case SUBSCRIBE -> new Frame.Subscribe(id, in.number());
+            case PROCESSED -> new Frame.Processed(id, in.number());
+            case UNSUBSCRIBE -> new Frame.Unsubscribe(id);
+            default -> new Frame.Unknown(id);
+        };
+    }
+
+    /** Reads the fields of a frame from a node. Throws a runtime exception when they are malformed. */
+    static Frame readOfNode(int type, long id, FieldReader in) {
+        return switch (type) {
+            case STATE -> new Frame.State(id, new Target(in.text(), in.text()), in.text(), in.flag());
+            case SUBMITTED -> new Frame.Replied(id, in.flag(), submitted(id, in));
+            case QUERIED -> new Frame.Replied(id, in.flag(), queried(id, in));
+            case SESSION_OPENED ->
+                new Frame.Replied(id, in.flag(), new ClientReply.SessionOpened(id, in.number(), in.optionalNumber()));
+            case SESSION_CLOSED -> new Frame.Replied(id, in.flag(), new ClientReply.SessionClosed(id));
+            case ANSWERED -> AdminCodec.readAnswer(id, in);
+            case FAILED -> new Frame.Failed(id, in.flag(), in.optionalText().map(FrameCodec::refusal), in.text());
+            case DELIVER -> new Frame.Deliver(id, in.number(), in.number(), in.bytes());
+            default -> new Frame.Unknown(id);
+        };
+    }
+
+    private static Frame ask(long id, long timeoutMillis, String address, FieldReader in) {
+        Optional<Frame> ask =
+                AdminCodec.readQuestion(in).map(question -> new Frame.Ask(id, timeoutMillis, address, question));
+        return ask.orElse(new Frame.Unknown(id));
+    }
+
+    private static Request query(FieldReader in) {
+        return new Request.Query(
+                CONSISTENCIES.get(in.code()), in.number(), in.flag(), in.blocks(), in.optionalNumber());
+    }
+
+    private static ClientReply queried(long id, FieldReader in) {
+        return new ClientReply.Queried(id, CONSISTENCIES.get(in.code()), in.number(), in.blocks());
+    }
+
+    private static ClientReply submitted(long id, FieldReader in) {
+        int count = in.count(1 + Long.BYTES + Integer.BYTES);
+        ClientReply.Submitted reply =
+                new ClientReply.Submitted(id, new Status[count], new long[count], new byte[count][]);
+        for (int i = 0; i < count; i++) {
+            reply.statuses()[i] = STATUSES.get(in.code());
+            reply.indexes()[i] = in.number();
+            reply.replies()[i] = in.bytes();
+        }
+        return reply;
+    }
+
+    /** A later version may have more reasons. */
+    private static Refusal refusal(String name) {
+        return Arrays.stream(Refusal.values())
+                .filter(refusal -> refusal.name().equals(name))
+                .findFirst()
+                .orElse(Refusal.UNSUPPORTED);
+    }
+}

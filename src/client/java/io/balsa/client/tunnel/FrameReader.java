@@ -1,0 +1,177 @@
+package io.balsa.client.tunnel;
+
+import java.net.ProtocolException;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+
+/** Reads the frames of one tunnel from the bytes of its WebSocket, which may arrive in pieces of any size. */
+public final class FrameReader {
+    private static final int OPCODE = 0x0F;
+    private static final int RESERVED = 0x70;
+    private static final int LENGTH = 0x7F;
+    private static final int SHORTEST_HEAD = 2;
+
+    private final boolean ofClient;
+    private final Receiver receiver;
+
+    /** The head of a fragment of the WebSocket (RFC 6455 §5.2), as far as it has arrived. */
+    private final ByteBuffer fragmentHead = ByteBuffer.allocate(SHORTEST_HEAD + Long.BYTES + Integer.BYTES);
+
+    private final ByteBuffer frameHead = ByteBuffer.allocate(FrameCodec.HEAD);
+    private long fragmentLeft;
+    private int opcode;
+    private int mask;
+    private ByteBuffer control;
+
+    /** The fields of the current frame; null while its head is incomplete, or if it is skipped. */
+    private ByteBuffer fields;
+
+    private int fieldsLeft;
+
+    /** Receives what a reader has read. */
+    public interface Receiver {
+        /** Returns whether the reader may keep a frame with fields of this size. If not, it skips the frame. */
+        boolean admits(long id, int bytes);
+
+        /** Receives an admitted frame. */
+        void onFrame(Frame frame, int bytes);
+
+        /** Receives a ping of the WebSocket itself. */
+        void onPing(byte[] payload);
+    }
+
+    /**
+     * @param ofClient whether the frames come from a client
+     */
+    public FrameReader(boolean ofClient, Receiver receiver) {
+        this.ofClient = ofClient;
+        this.receiver = receiver;
+        fragmentHead.limit(SHORTEST_HEAD);
+    }
+
+    /**
+     * Reads the next bytes, and may change them.
+     *
+     * @return false if the other end has closed the WebSocket
+     */
+    public boolean read(byte[] bytes, int length) throws ProtocolException {
+        ByteBuffer in = ByteBuffer.wrap(bytes, 0, length);
+        while (in.hasRemaining() && opcode != WebSocket.CLOSE) {
+            if (fragmentLeft > 0) {
+                readPayload(in);
+            } else if (fill(fragmentHead, in)) {
+                onFragmentHead();
+            }
+        }
+        return opcode != WebSocket.CLOSE;
+    }
+
+    private void onFragmentHead() throws ProtocolException {
+        int length = fragmentHead.get(1) & LENGTH;
+        boolean masked = (fragmentHead.get(1) & WebSocket.MASKED) != 0;
+        int longer = length == WebSocket.TWO_BYTES ? Short.BYTES : length == WebSocket.EIGHT_BYTES ? Long.BYTES : 0;
+        int size = SHORTEST_HEAD + longer + (masked ? Integer.BYTES : 0);
+        if (fragmentHead.position() < size) {
+            fragmentHead.limit(size);
+            return;
+        }
+        opcode = fragmentHead.get(0) & OPCODE;
+        mask = masked ? fragmentHead.getInt(size - Integer.BYTES) : 0;
+        fragmentLeft = switch (longer) {
+            case Short.BYTES -> Short.toUnsignedInt(fragmentHead.getShort(SHORTEST_HEAD));
+            case Long.BYTES -> fragmentHead.getLong(SHORTEST_HEAD);
+            default -> length;
+        };
+        if (masked != ofClient || (fragmentHead.get(0) & RESERVED) != 0 || !isAllowed(opcode, fragmentLeft)) {
+            throw new ProtocolException("the other end sends no binary WebSocket messages");
+        }
+        fragmentHead.clear().limit(SHORTEST_HEAD);
+        control = opcode >= WebSocket.CLOSE ? ByteBuffer.allocate((int) fragmentLeft) : null;
+        answerPing();
+    }
+
+    private static boolean isAllowed(int opcode, long length) {
+        return switch (opcode) {
+            case WebSocket.CONTINUATION, WebSocket.BINARY -> length >= 0;
+            case WebSocket.CLOSE, WebSocket.PING, WebSocket.PONG -> length >= 0 && length < WebSocket.TWO_BYTES;
+            default -> false;
+        };
+    }
+
+    private void readPayload(ByteBuffer in) throws ProtocolException {
+        int length = (int) Math.min(fragmentLeft, in.remaining());
+        mask = WebSocket.applyMask(mask, in.array(), in.position(), length);
+        ByteBuffer payload = in.slice(in.position(), length);
+        in.position(in.position() + length);
+        fragmentLeft -= length;
+        if (control != null) {
+            control.put(payload);
+            answerPing();
+        }
+        while (payload.hasRemaining()) {
+            readFrame(payload);
+        }
+    }
+
+    private void answerPing() {
+        if (opcode == WebSocket.PING && fragmentLeft == 0) {
+            receiver.onPing(Arrays.copyOf(control.array(), control.position()));
+        }
+    }
+
+    private void readFrame(ByteBuffer payload) throws ProtocolException {
+        if (frameHead.hasRemaining()) {
+            if (!fill(frameHead, payload)) {
+                return;
+            }
+            onFrameHead();
+        }
+        int length = Math.min(fieldsLeft, payload.remaining());
+        if (fields != null) {
+            fields.put(payload.slice(payload.position(), length));
+        }
+        payload.position(payload.position() + length);
+        fieldsLeft -= length;
+        if (fieldsLeft == 0) {
+            onFrameEnd();
+        }
+    }
+
+    private void onFrameHead() throws ProtocolException {
+        int length = frameHead.getInt(0);
+        if (length < FrameCodec.HEAD - Integer.BYTES) {
+            throw new ProtocolException("the other end sends a frame of " + length + " bytes");
+        }
+        fieldsLeft = length - (FrameCodec.HEAD - Integer.BYTES);
+        fields = receiver.admits(id(), fieldsLeft) ? ByteBuffer.allocate(fieldsLeft) : null;
+    }
+
+    private void onFrameEnd() throws ProtocolException {
+        if (fields != null) {
+            receiver.onFrame(decode(new FieldReader(fields.flip())), fields.capacity());
+        }
+        fields = null;
+        frameHead.clear();
+    }
+
+    private Frame decode(FieldReader in) throws ProtocolException {
+        int type = Byte.toUnsignedInt(frameHead.get(Integer.BYTES));
+        try {
+            return ofClient ? FrameCodec.readOfClient(type, id(), in) : FrameCodec.readOfNode(type, id(), in);
+        } catch (RuntimeException malformed) {
+            throw new ProtocolException("the other end sends a malformed frame of type " + type + ": " + malformed);
+        }
+    }
+
+    private long id() {
+        return frameHead.getLong(Integer.BYTES + 1);
+    }
+
+    /** Moves as many bytes as fit. Returns whether the head is full. */
+    private static boolean fill(ByteBuffer head, ByteBuffer in) {
+        while (head.hasRemaining() && in.hasRemaining()) {
+            head.put(in.get());
+        }
+        return !head.hasRemaining();
+    }
+}

@@ -1,0 +1,118 @@
+package io.balsa.client.tunnel;
+
+import io.balsa.client.delivery.Outcome.Refusal;
+import io.balsa.config.HttpClientSettings;
+import io.balsa.config.HttpEndpoint;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Collectors;
+
+/**
+ * Opens tunnels to the endpoints in turn. It tries the next one as soon as an attempt has failed, and beside it when an
+ * attempt is slow, because a paused node accepts connections and says nothing. After each round it pauses for longer.
+ */
+final class NodeSearch {
+    /** How long the first attempt has for itself. The time doubles with each further one under way. */
+    private static final long HEAD_START = Duration.ofMillis(300).toNanos();
+
+    private static final long SHORTEST_PAUSE = Duration.ofMillis(10).toNanos();
+    private static final int MOST_DOUBLINGS = 7;
+    private static final int MOST_AT_ONCE = 4;
+
+    private final HttpClientSettings settings;
+    private final TunnelSocket.Listener listener;
+    private final Deque<TunnelSocket> attempts = new ArrayDeque<>();
+    private final Set<TunnelSocket> running = ConcurrentHashMap.newKeySet();
+    private final Map<HttpEndpoint, ConnectFailure> failures = new HashMap<>();
+
+    /** Clients with the same list begin at different nodes. */
+    private final int first = ThreadLocalRandom.current().nextInt(1 << 16);
+
+    private int next;
+    private int tried;
+    private long due = System.nanoTime();
+
+    NodeSearch(HttpClientSettings settings, TunnelSocket.Listener listener) {
+        this.settings = settings;
+        this.listener = listener;
+    }
+
+    /** Begins another attempt if it is due. */
+    void proceed(long now) {
+        if (now - due < 0) {
+            return;
+        }
+        if (attempts.size() == MOST_AT_ONCE) {
+            attempts.removeFirst().close();
+        }
+        List<HttpEndpoint> endpoints = settings.endpoints();
+        HttpEndpoint endpoint = endpoints.get(Math.floorMod(first + next, endpoints.size()));
+        TunnelSocket socket = new TunnelSocket(endpoint, settings.credentials(), listener, next / endpoints.size());
+        next++;
+        tried++;
+        due = now + (HEAD_START << attempts.size());
+        attempts.add(socket);
+        running.add(socket);
+        socket.ended().thenRun(() -> running.remove(socket));
+        socket.open();
+    }
+
+    boolean isAttempt(TunnelSocket socket) {
+        return attempts.contains(socket);
+    }
+
+    /** Takes a tunnel out of the search, whose node has greeted or which has failed. The search may go on. */
+    void settle(TunnelSocket socket, Optional<ConnectFailure> failure, long now) {
+        attempts.remove(socket);
+        failures.compute(socket.endpoint(), (endpoint, before) -> failure.orElse(null));
+        int size = settings.endpoints().size();
+        long pause = tried % size == 0 ? SHORTEST_PAUSE << Math.min(tried / size, MOST_DOUBLINGS) : 0;
+        due = now + pause / 2 + ThreadLocalRandom.current().nextLong(pause / 2 + 1);
+    }
+
+    /** Ends all attempts. The next search begins without a long pause. */
+    void stop(long now) {
+        if (tried > 0) {
+            attempts.forEach(TunnelSocket::close);
+            attempts.clear();
+            failures.clear();
+            tried = 0;
+            due = now + SHORTEST_PAUSE;
+        }
+    }
+
+    /** Returns why every endpoint refuses this client for good; empty if one may still serve it. */
+    Optional<Refusal> refusal() {
+        boolean all = failures.size() == settings.endpoints().size()
+                && failures.values().stream()
+                        .allMatch(failure -> failure.refusal().isPresent());
+        return all ? failures.get(settings.endpoints().get(0)).refusal() : Optional.empty();
+    }
+
+    /** Completes when the threads of all tunnels so far are about to end. */
+    CompletionStage<Void> ended() {
+        return CompletableFuture.allOf(running.stream()
+                .map(socket -> socket.ended().toCompletableFuture())
+                .toArray(CompletableFuture<?>[]::new));
+    }
+
+    /** Lists the endpoints, each with its latest failure. */
+    @Override
+    public String toString() {
+        return settings.endpoints().stream()
+                .map(endpoint -> failures.containsKey(endpoint)
+                        ? endpoint + " (" + failures.get(endpoint).getMessage() + ")"
+                        : endpoint.toString())
+                .collect(Collectors.joining(", "));
+    }
+}

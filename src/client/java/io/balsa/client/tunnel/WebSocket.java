@@ -1,0 +1,110 @@
+package io.balsa.client.tunnel;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+import java.util.OptionalInt;
+
+/**
+ * What a tunnel sends of RFC 6455; {@link FrameReader} reads it. The JDK's own client is no choice: in Java 17 its
+ * threads cannot be ended, and it takes longer to start than a whole verb should.
+ */
+public final class WebSocket {
+    /** The path of the tunnel on a node. */
+    public static final String PATH = "/api/v1/tunnel";
+
+    /** The subprotocol. It changes only if an older client could no longer read the frames. */
+    public static final String PROTOCOL = "balsa.1";
+
+    public static final String VERSION = "13";
+
+    static final int CONTINUATION = 0;
+    static final int BINARY = 2;
+    static final int CLOSE = 8;
+    static final int PING = 9;
+    static final int PONG = 10;
+
+    static final int FINAL = 0x80;
+    static final int MASKED = 0x80;
+
+    /** Lengths that stand for a longer field. */
+    static final int TWO_BYTES = 126;
+
+    static final int EIGHT_BYTES = 127;
+
+    /** Proxies limit the size of a message, some to 64 KiB. */
+    private static final int LONGEST_MESSAGE = 32 * 1024 - 8;
+
+    private static final int LONGEST_HEAD = 8;
+    private static final String GUID = "258EAFA5-E914-47DA-95CA-C5AB0DC85B11";
+
+    private WebSocket() {}
+
+    /** Returns {@code Sec-WebSocket-Accept} for a key (§4.2.2). */
+    public static String accept(String key) {
+        try {
+            byte[] hash = MessageDigest.getInstance("SHA-1").digest((key + GUID).getBytes(US_ASCII));
+            return Base64.getEncoder().encodeToString(hash);
+        } catch (NoSuchAlgorithmException impossible) {
+            throw new IllegalStateException(impossible);
+        }
+    }
+
+    /**
+     * Returns frames as binary messages.
+     *
+     * @param mask unpredictable for a client, and empty for a node (§5.3)
+     */
+    public static byte[] encode(List<Frame> frames, OptionalInt mask) {
+        FieldWriter fields = new FieldWriter();
+        frames.forEach(frame -> FrameCodec.write(frame, fields));
+        return messages(BINARY, fields.written().flip(), mask);
+    }
+
+    /** Returns the answer to a ping of the WebSocket itself, which proxies may send. */
+    public static byte[] pong(byte[] payload, OptionalInt mask) {
+        return messages(PONG, ByteBuffer.wrap(payload), mask);
+    }
+
+    /** Returns the message that ends a WebSocket. */
+    public static byte[] close(OptionalInt mask) {
+        return messages(CLOSE, ByteBuffer.allocate(0), mask);
+    }
+
+    private static byte[] messages(int opcode, ByteBuffer payload, OptionalInt mask) {
+        ByteBuffer out =
+                ByteBuffer.allocate(payload.remaining() + (payload.remaining() / LONGEST_MESSAGE + 1) * LONGEST_HEAD);
+        int masked = mask.isPresent() ? MASKED : 0;
+        do {
+            int length = Math.min(payload.remaining(), LONGEST_MESSAGE);
+            out.put((byte) (FINAL | opcode)).put((byte) (masked | Math.min(length, TWO_BYTES)));
+            if (length >= TWO_BYTES) {
+                out.putShort((short) length);
+            }
+            mask.ifPresent(out::putInt);
+            int start = out.position();
+            payload.get(out.array(), start, length);
+            applyMask(mask.orElse(0), out.array(), start, length);
+            out.position(start + length);
+        } while (payload.hasRemaining());
+        return out.hasRemaining() ? Arrays.copyOf(out.array(), out.position()) : out.array();
+    }
+
+    /** Masks or unmasks bytes in place. Returns the mask for the bytes after them. */
+    static int applyMask(int mask, byte[] bytes, int start, int length) {
+        if (mask == 0) {
+            return 0;
+        }
+        int rotated = mask;
+        for (int i = start; i < start + length; i++) {
+            rotated = Integer.rotateLeft(rotated, Byte.SIZE);
+            bytes[i] = (byte) (bytes[i] ^ rotated);
+        }
+        return rotated;
+    }
+}

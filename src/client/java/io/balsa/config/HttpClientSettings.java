@@ -1,0 +1,194 @@
+package io.balsa.config;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
+import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigList;
+import com.typesafe.config.ConfigObject;
+import com.typesafe.config.ConfigResolveOptions;
+import com.typesafe.config.ConfigValue;
+import io.balsa.InternalApi;
+import io.balsa.model.NodeId;
+import io.balsa.tls.ClientCredentials;
+import io.balsa.tls.UnusableFileException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeSet;
+
+/**
+ * The settings of a client that uses the HTTP port.
+ *
+ * @param clusterId {@code raft.cluster-id}; empty when it is not set
+ * @param group {@code raft.group}; empty when it is not set
+ */
+@InternalApi
+public record HttpClientSettings(
+        List<HttpEndpoint> endpoints,
+        String clusterId,
+        String group,
+        ClientSettings client,
+        ClientCredentials credentials) {
+    private static final String SECTION = "raft.client";
+    private static final String ENDPOINTS = "raft.client.endpoints";
+    private static final String TOKEN = "raft.client.token";
+    private static final String TOKEN_FILE = "raft.client.token-file";
+    private static final String SOURCE = "configuration";
+
+    /** What a client needs of {@code reference.conf}, which {@code balsa-client} lacks. A test compares the two. */
+    static final Config DEFAULTS = ConfigFactory.parseMap(
+            Map.ofEntries(
+                    Map.entry(ENDPOINTS, List.of()),
+                    Map.entry(TOKEN, ""),
+                    Map.entry(TOKEN_FILE, ""),
+                    Map.entry("raft.client.timeout", "5 s"),
+                    Map.entry("raft.client.max-in-flight", 8),
+                    Map.entry("raft.client.max-pending", "64 MiB"),
+                    Map.entry("raft.client.read-from", "leader"),
+                    Map.entry("raft.max-command-size", "1 MiB"),
+                    Map.entry("raft.session.window", 8192),
+                    Map.entry("raft.read.clock-drift-percent", 10),
+                    Map.entry("raft.tls.key-store", ""),
+                    Map.entry("raft.tls.trust-store", ""),
+                    Map.entry("raft.tls.password-file", ""),
+                    Map.entry("raft.tls.reload-interval", "10 s")),
+            "reference.conf of balsa-client");
+
+    /** Returns whether one of these addresses is meant for HTTP. */
+    public static boolean hasHttp(List<String> addresses) {
+        return addresses.stream().anyMatch(HttpEndpoint::isMeant);
+    }
+
+    /** Returns whether a configuration has {@code raft.client.endpoints}, be they right or wrong. */
+    public static boolean hasEndpoints(Config config) {
+        try {
+            return !addresses(config.resolve(ConfigResolveOptions.defaults().setAllowUnresolved(true)))
+                    .isEmpty();
+        } catch (ConfigException unresolved) {
+            return false;
+        }
+    }
+
+    /** Returns {@code raft.client.endpoints}: a list, or a text with commas as a variable has it. */
+    public static List<String> addresses(Config config) {
+        Optional<ConfigValue> value = ConfigReader.find(config, ENDPOINTS).filter(set -> set.unwrapped() != null);
+        List<?> parts = value.map(set -> set instanceof ConfigList list
+                        ? list.unwrapped()
+                        : Arrays.asList(set.unwrapped().toString().split(",", -1)))
+                .orElse(List.of());
+        return parts.stream()
+                .map(part -> String.valueOf(part).strip())
+                .filter(part -> !part.isEmpty())
+                .toList();
+    }
+
+    /**
+     * Reads the settings, and the files that they name.
+     *
+     * @throws BadConfigException naming every problem at once
+     */
+    public static HttpClientSettings of(Config config) {
+        ConfigReader reader = reader(config);
+        return read(reader, endpoints(reader));
+    }
+
+    /**
+     * Does the same with other endpoints.
+     *
+     * @throws IllegalArgumentException when one of them is no HTTP address
+     */
+    public static HttpClientSettings of(List<String> endpoints, Config config) {
+        return read(reader(config), endpoints.stream().map(HttpEndpoint::parse).toList());
+    }
+
+    static ConfigReader reader(Config config) {
+        try {
+            return new ConfigReader(config.withFallback(DEFAULTS).resolve(), DEFAULTS, SOURCE);
+        } catch (ConfigException unresolved) {
+            throw new BadConfigException(List.of(new Problem(SOURCE, 0, unresolved.getMessage())));
+        }
+    }
+
+    /** Checks the settings that only this kind of client uses, without reading their files. */
+    static void check(ConfigReader reader) {
+        endpoints(reader);
+        token(reader);
+    }
+
+    private static HttpClientSettings read(ConfigReader reader, List<HttpEndpoint> endpoints) {
+        reportUnknownKeys(reader);
+        String clusterId = name(reader, "raft.cluster-id");
+        String group = name(reader, "raft.group");
+        ClientSettings client = new ClientSettingsReader(reader).read();
+        ClientCredentials.Sources sources = new ClientCredentials.Sources(
+                token(reader),
+                file(reader, TOKEN_FILE),
+                file(reader, "raft.tls.key-store"),
+                file(reader, "raft.tls.trust-store"),
+                file(reader, "raft.tls.password-file"),
+                reader.read(
+                        "raft.tls.reload-interval", ValueType.DURATION, Duration.ofMillis(100), Duration.ofHours(1)));
+        reader.throwIfInvalid();
+        try {
+            boolean secure = endpoints.stream().anyMatch(HttpEndpoint::secure);
+            return new HttpClientSettings(
+                    endpoints.stream().distinct().toList(),
+                    clusterId,
+                    group,
+                    client,
+                    new ClientCredentials(sources, secure));
+        } catch (UnusableFileException unusable) {
+            throw BadConfigException.of(reader.config().getValue(unusable.key()).origin(), unusable.getMessage());
+        }
+    }
+
+    private static List<HttpEndpoint> endpoints(ConfigReader reader) {
+        try {
+            return addresses(reader.config()).stream().map(HttpEndpoint::parse).toList();
+        } catch (IllegalArgumentException malformed) {
+            reader.addProblem(ENDPOINTS, ENDPOINTS + "  " + malformed.getMessage());
+            return List.of();
+        }
+    }
+
+    /** The message must not show the token. */
+    private static String token(ConfigReader reader) {
+        String token = reader.read(TOKEN, ValueType.TEXT).strip();
+        if (!token.isEmpty() && !ClientCredentials.isToken(token)) {
+            reader.addProblem(TOKEN, TOKEN + "  must be the token alone: visible ASCII characters without a space");
+        }
+        if (!token.isEmpty() && !reader.read(TOKEN_FILE, ValueType.TEXT).isEmpty()) {
+            reader.addProblem(TOKEN, TOKEN + "  is set together with " + TOKEN_FILE + "; remove one of them");
+        }
+        return token;
+    }
+
+    private static Path file(ConfigReader reader, String key) {
+        return reader.path(key, reader.read(key, ValueType.TEXT), "must be the path of a file");
+    }
+
+    private static String name(ConfigReader reader, String key) {
+        if (reader.origin(key).isEmpty() || !reader.config().hasPath(key)) {
+            return "";
+        }
+        String name = reader.required(key, "");
+        if (reader.usable(key) && !NodeId.isOne(name)) {
+            reader.reject(key, "must be 1 to 64 letters, digits, dots, dashes or underscores");
+        }
+        return name;
+    }
+
+    private static void reportUnknownKeys(ConfigReader reader) {
+        TreeSet<String> known = new TreeSet<>(DEFAULTS.getObject(SECTION).keySet());
+        if (ConfigReader.find(reader.config(), SECTION).orElse(null) instanceof ConfigObject given) {
+            given.keySet().stream()
+                    .filter(key -> !known.contains(key))
+                    .forEach(key -> reader.add(
+                            Optional.of(given.get(key).origin()),
+                            SECTION + "." + key + "  unknown key. Known here: " + String.join(", ", known)));
+        }
+    }
+}

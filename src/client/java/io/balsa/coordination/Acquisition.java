@@ -1,0 +1,298 @@
+package io.balsa.coordination;
+
+import io.balsa.client.KeptSession;
+import io.balsa.client.OutcomeUnknownException;
+import io.balsa.client.SessionLostException;
+import io.balsa.client.UnavailableException;
+import io.balsa.lock.LockQuery;
+import io.balsa.lock.LockReply;
+import io.balsa.threads.TimerThread;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+
+/**
+ * Gets permits of a lock, a semaphore or an election, without a thread that waits. It joins the queue, asks the leader
+ * to answer when the permits are granted, and begins again with another session if its session is lost.
+ *
+ * <p>The result is empty when the cluster has confirmed that the permits are taken. After every result but a grant, and
+ * after a failure, the claim is released, so a late grant never stays.
+ */
+final class Acquisition {
+    /** A wait that does not end by itself. */
+    static final Duration FOREVER = Duration.ofDays(25_000);
+
+    /** The time that the cluster has for its answer, however short the wait is. */
+    private static final Duration SHORTEST_LIMIT = Duration.ofSeconds(3);
+
+    /** The longest time for which one query waits in the cluster. */
+    private static final Duration LONGEST_QUERY = Duration.ofSeconds(30);
+
+    /** How long before the end of the wait the cluster is asked to confirm that the permits are still taken. */
+    private static final Duration LAST_ANSWER = Duration.ofMillis(500);
+
+    /**
+     * The least time between two requests. Without it, they would follow each other at once when the leader lets no
+     * more queries wait, or when there is no leader.
+     */
+    private static final Duration PAUSE = Duration.ofMillis(100);
+
+    private final Context context;
+    private final Wanted wanted;
+    private final Patience patience;
+    private final long end;
+    private final CompletableFuture<Optional<Held>> result = new CompletableFuture<>();
+
+    /** Whether the cluster has said near the end of the wait that the permits are taken. */
+    private volatile boolean taken;
+
+    private volatile String problem = "the cluster does not answer";
+    private Optional<Attempt> attempt = Optional.empty();
+    private Future<?> pause = CompletableFuture.completedFuture(null);
+
+    /** What an acquisition waits for. */
+    enum Patience {
+        /** Only for the answer, within {@code raft.client.timeout}. */
+        NONE,
+        /** For the permits too. It ends when no session can be opened. */
+        FOR_PERMITS,
+        /** For the permits, and for a cluster that does not answer. */
+        FOR_CLUSTER
+    }
+
+    private Acquisition(Context context, Wanted wanted, Patience patience, Duration wait) {
+        this.context = context;
+        this.wanted = wanted;
+        this.patience = patience;
+        this.end = System.nanoTime() + wait.toNanos();
+    }
+
+    /** Waits in the queue for a time. A negative time counts as none, and a huge one as {@link #FOREVER}. */
+    static Operation<Optional<Held>> within(Duration time, Context context, Wanted wanted, Patience patience) {
+        Duration wait = time.isNegative() ? Duration.ZERO : min(time, FOREVER);
+        return Operation.revocable(context.ofProgram(), () -> {
+            Duration shortest = min(SHORTEST_LIMIT, context.connection().timeout());
+            return new Acquisition(context, wanted, patience, wait).begin(wait, max(wait, shortest));
+        });
+    }
+
+    /** Gets the permits if they are free. */
+    static Operation<Optional<Held>> ifFree(Context context, Wanted wanted) {
+        Duration limit = min(context.connection().timeout(), FOREVER);
+        return Operation.revocable(
+                context.ofProgram(), () -> new Acquisition(context, wanted, Patience.NONE, limit).begin(limit, limit));
+    }
+
+    private Operation.Begun<Optional<Held>> begin(Duration wait, Duration limit) {
+        if (wait.compareTo(limit) < 0) {
+            TimerThread.unlessDone(result, wait, this::endIfTaken);
+        }
+        TimerThread.unlessDone(result, limit, this::giveUp);
+        Future<?> unused = result.whenComplete((held, failure) -> cleanUp(failure == null ? held : Optional.empty()));
+        openSession();
+        return new Operation.Begun<>(result, this::revoke);
+    }
+
+    private void endIfTaken() {
+        if (taken && left().isZero()) {
+            result.complete(Optional.empty());
+        }
+    }
+
+    private void giveUp() {
+        if (taken) {
+            result.complete(Optional.empty());
+        } else {
+            fail(problem);
+        }
+    }
+
+    private void fail(String why) {
+        result.completeExceptionally(new UnavailableException(
+                wanted.name() + " was not acquired: " + why + ". If the cluster grants it later, it is released"));
+    }
+
+    private void revoke() {
+        fail("the program no longer waits");
+        Future<?> unused = result.thenAccept(held -> held.ifPresent(Held::release));
+    }
+
+    private void cleanUp(Optional<Held> granted) {
+        Optional<Attempt> last;
+        synchronized (this) {
+            pause.cancel(false);
+            last = attempt;
+        }
+        // An earlier attempt may have been granted while its session was being lost.
+        last.ifPresent(own -> own.end(
+                granted.filter(held -> held.session() == own.claim.session()).isPresent()));
+    }
+
+    private synchronized void after(Duration time, Runnable action) {
+        if (!result.isDone()) {
+            pause = TimerThread.after(time, action);
+        }
+    }
+
+    private void openSession() {
+        Future<?> unused = context.session().get().whenComplete((session, failure) -> {
+            if (failure == null) {
+                join(session);
+            } else {
+                onNoSession(Operation.unchecked(failure));
+            }
+        });
+    }
+
+    private void onNoSession(RuntimeException failure) {
+        if (!(failure instanceof UnavailableException)) {
+            result.completeExceptionally(failure);
+        } else if (patience == Patience.FOR_CLUSTER && !context.session().isClosed()) {
+            problem = failure.getMessage();
+            after(PAUSE, this::openSession);
+        } else {
+            fail(failure.getMessage());
+        }
+    }
+
+    private void join(KeptSession session) {
+        Attempt next = new Attempt(new OwnClaim(session, wanted, context.nextOwner()));
+        synchronized (this) {
+            if (result.isDone()) {
+                return;
+            }
+            attempt = Optional.of(next);
+        }
+        next.begin();
+    }
+
+    private Duration left() {
+        return Duration.ofNanos(Math.max(0, end - System.nanoTime()));
+    }
+
+    /** The part of the acquisition that uses one session. */
+    private final class Attempt {
+        private final OwnClaim claim;
+        private final Consumer<String> onLoss = this::onLost;
+        private final AtomicBoolean over = new AtomicBoolean();
+
+        /** Completes when the command has ended, with whether it may have left a claim in the cluster. */
+        private final CompletableFuture<Boolean> claimed = new CompletableFuture<>();
+
+        Attempt(OwnClaim claim) {
+            this.claim = claim;
+        }
+
+        void begin() {
+            claim.session().addListener(onLoss);
+            claim.acquire(patience != Patience.NONE).whenComplete((reply, failure) -> {
+                claimed.complete(failure != null || reply.status() != LockReply.Status.TAKEN);
+                onAnswer(reply, failure, System.nanoTime() - PAUSE.toNanos());
+            });
+        }
+
+        /** Releases only after the command has ended, because it could be applied after its release otherwise. */
+        void end(boolean granted) {
+            if (over.compareAndSet(false, true)) {
+                Future<?> unused = claimed.thenAccept(exists -> {
+                    claim.session().removeListener(onLoss);
+                    if (exists && !granted) {
+                        claim.release();
+                    }
+                });
+            }
+        }
+
+        private void onLost(String reason) {
+            if (over.compareAndSet(false, true)) {
+                claim.session().removeListener(onLoss);
+                taken = false;
+                problem = reason;
+                after(Duration.ZERO, Acquisition.this::openSession);
+            }
+        }
+
+        private void onAnswer(LockReply reply, Throwable failure, long askedAt) {
+            if (over.get()) {
+                return;
+            }
+            if (failure != null) {
+                onFailure(Operation.unchecked(failure), askedAt);
+                return;
+            }
+            switch (reply.status()) {
+                case GRANTED -> onGrant(reply.fence());
+                case TAKEN -> result.complete(Optional.empty());
+                case WAITING -> onWaiting(askedAt);
+                case NOT_HELD -> claim.session().abandon("the cluster has ended it");
+                default -> result.completeExceptionally(wanted.refusal(reply));
+            }
+        }
+
+        private void onGrant(long fence) {
+            if (claim.session().isAlive()) {
+                result.complete(Optional.of(new Held(context, claim, fence)));
+            } else {
+                onLost("the session has ended before the answer came");
+            }
+        }
+
+        /** The leader may answer a little earlier than it was asked to. */
+        private void onWaiting(long askedAt) {
+            taken = left().compareTo(LAST_ANSWER.plus(PAUSE)) <= 0;
+            endIfTaken();
+            askSoon(askedAt);
+        }
+
+        private void onFailure(RuntimeException failure, long askedAt) {
+            if (failure instanceof SessionLostException) {
+                onLost(failure.getMessage());
+            } else if (failure instanceof UnavailableException
+                    && !context.session().isClosed()) {
+                problem = failure.getMessage();
+                askSoon(askedAt);
+            } else if (failure instanceof UnavailableException || failure instanceof OutcomeUnknownException) {
+                fail(failure.getMessage());
+            } else {
+                result.completeExceptionally(failure);
+            }
+        }
+
+        private void askSoon(long askedAt) {
+            Duration rest = PAUSE.minusNanos(System.nanoTime() - askedAt);
+            if (rest.isNegative()) {
+                askForGrant();
+            } else {
+                after(rest, this::askForGrant);
+            }
+        }
+
+        /** When the answer with a grant is lost, the permits may stay unused until the query is over. */
+        private void askForGrant() {
+            if (over.get()) {
+                return;
+            }
+            Duration wait = taken ? left() : max(left().minus(LAST_ANSWER), Duration.ZERO);
+            Duration longest = min(context.session().timeToLive().dividedBy(3), LONGEST_QUERY);
+            LockQuery query = new LockQuery.Await(wanted.name(), claim.session().id(), claim.owner());
+            long askedAt = System.nanoTime();
+            CompletionStage<LockReply> answer = context.connection()
+                    .machine(Context.LOCKS)
+                    .await(query.encode(), min(wait, longest))
+                    .thenApply(OwnClaim::decode);
+            answer.whenComplete((reply, failure) -> onAnswer(reply, failure, askedAt));
+        }
+    }
+
+    private static Duration min(Duration one, Duration other) {
+        return one.compareTo(other) <= 0 ? one : other;
+    }
+
+    private static Duration max(Duration one, Duration other) {
+        return one.compareTo(other) >= 0 ? one : other;
+    }
+}

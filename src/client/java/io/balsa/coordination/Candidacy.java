@@ -1,0 +1,146 @@
+package io.balsa.coordination;
+
+import io.balsa.client.UnavailableException;
+import io.balsa.threads.Log;
+import io.balsa.threads.TimerThread;
+import io.balsa.threads.Waits;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+
+/** The part that a program takes in an {@link Election}, until it closes this object or its {@link Coordination}. */
+public final class Candidacy implements AutoCloseable {
+    private static final Log LOG = new Log(Candidacy.class);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration PAUSE = Duration.ofMillis(200);
+    private static final Duration FAILURE_PAUSE = Duration.ofSeconds(5);
+    private static final int MOST_DOUBLINGS = 6;
+    private static final String LEFT = "this program has left the election";
+
+    private final Context context;
+    private final Wanted wanted;
+    private final Program program;
+    private final Thread thread;
+    private final Context.Activity activity = this::leave;
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
+
+    /** The terms in a row whose {@code elected} has failed. */
+    private int failures;
+
+    /** Guards the two fields below. The program could block the monitor of this object. */
+    private final Object lock = new Object();
+
+    /** The newest leadership; null while the thread waits for one, or pauses. */
+    private Leadership leadership;
+
+    private boolean left;
+
+    /** The callbacks of the program. */
+    record Program(Consumer<Election.Term> elected, Consumer<String> lost) {}
+
+    private Candidacy(Context context, Wanted wanted, Program program) {
+        this.context = context;
+        this.wanted = wanted;
+        this.program = program;
+        this.thread = new Thread(this::run, "election " + wanted.name());
+        thread.setDaemon(true);
+    }
+
+    /** Begins to take part. */
+    static Candidacy start(Context context, Wanted wanted, Program program) {
+        Candidacy candidacy = new Candidacy(context, wanted, program);
+        context.add(candidacy.activity);
+        candidacy.thread.start();
+        return candidacy;
+    }
+
+    /**
+     * Leaves the election. A leader ends its work first: others follow when {@code elected} and {@code lost} have
+     * returned. Waits up to five seconds for that, also on an interrupted thread.
+     */
+    @Override
+    public void close() {
+        Waits.uninterruptibly(leave(), CLOSE_TIMEOUT);
+    }
+
+    /** Does {@link #close} without blocking. */
+    public CompletionStage<Void> closeAsync() {
+        CompletionStage<?> unused = leave();
+        return context.ofProgram().handOver(TimerThread.completeAfter(ended.copy(), null, CLOSE_TIMEOUT));
+    }
+
+    /** Returns what the caller can wait for. A callback of this candidacy cannot wait for its own end. */
+    private CompletionStage<?> leave() {
+        Leadership present;
+        synchronized (lock) {
+            left = true;
+            present = leadership;
+            if (present == null) {
+                thread.interrupt();
+            }
+        }
+        if (present != null) {
+            present.end(LEFT);
+        }
+        boolean isCallback = Thread.currentThread() == thread || (present != null && present.isTellingOnThisThread());
+        return isCallback ? CompletableFuture.completedFuture(null) : ended;
+    }
+
+    private void run() {
+        try {
+            while (isCandidate()) {
+                takePart();
+            }
+        } finally {
+            context.remove(activity);
+            ended.complete(null);
+        }
+    }
+
+    private boolean isCandidate() {
+        synchronized (lock) {
+            Thread.interrupted(); // left by a callback
+            leadership = null;
+            return !left && !context.session().isClosed();
+        }
+    }
+
+    private void takePart() {
+        try {
+            Thread.sleep(campaign().toMillis());
+        } catch (InterruptedException interrupted) {
+            // The loop ends when this program has left the election.
+        }
+    }
+
+    /** Waits for the leadership, and leads. Returns the pause before the next attempt. */
+    private Duration campaign() throws InterruptedException {
+        Duration pause;
+        try (Held held = Acquisition.within(Acquisition.FOREVER, context, wanted, Acquisition.Patience.FOR_CLUSTER)
+                .awaitInterruptibly()
+                .orElseThrow()) {
+            // After a failure of the program, another candidate follows during the pause.
+            failures = lead(held) ? 0 : Math.min(failures + 1, MOST_DOUBLINGS);
+            pause = failures == 0 ? Duration.ZERO : PAUSE.multipliedBy(1L << (failures - 1));
+        } catch (UnavailableException later) {
+            pause = PAUSE;
+        } catch (RuntimeException failure) {
+            LOG.error("the election {} has failed, and is tried again", wanted.name(), failure);
+            pause = FAILURE_PAUSE;
+        }
+        return isCandidate() ? pause : Duration.ZERO;
+    }
+
+    /** Returns false when the program has failed to begin its work. */
+    private boolean lead(Held held) {
+        Leadership next = new Leadership(context, held, program);
+        synchronized (lock) {
+            if (left) {
+                return true;
+            }
+            leadership = next;
+        }
+        return next.lead();
+    }
+}

@@ -1,0 +1,98 @@
+package io.balsa.coordination;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.balsa.Applied;
+import io.balsa.client.KeptSession;
+import io.balsa.client.MachineClient;
+import io.balsa.kv.KvCommand;
+import io.balsa.kv.KvQuery;
+import io.balsa.kv.KvReply;
+import java.time.Duration;
+import java.util.concurrent.CompletionStage;
+
+/** Sends commands and queries to the key-value machine. */
+final class KeyClient {
+    private static final Duration SHORTEST = Duration.ofMillis(1);
+    private static final Duration LONGEST = Duration.ofMillis(Long.MAX_VALUE);
+
+    private final Context context;
+    private final MachineClient keys;
+
+    KeyClient(Context context) {
+        this.context = context;
+        this.keys = context.connection().machine(Context.KEYS);
+    }
+
+    Context context() {
+        return context;
+    }
+
+    Operation<KvReply> submit(KvCommand command) {
+        byte[] encoded = command.encode();
+        return Operation.write(context.ofProgram(), () -> keys.submit(encoded)).map(KeyClient::checked);
+    }
+
+    /** Submits a command in the session of this process, so that the value can end with it. */
+    Operation<KvReply> submitInSession(KvCommand command) {
+        return Operation.write(
+                        context.ofProgram(),
+                        () -> context.session().get().thenCompose(session -> submit(session, command)))
+                .map(KeyClient::checked);
+    }
+
+    static CompletionStage<Applied> submit(KeptSession session, KvCommand command) {
+        return session.machine(Context.KEYS).submit(command.encode());
+    }
+
+    Operation<KvReply> query(KvQuery query) {
+        return context.reading(() -> ask(query));
+    }
+
+    CompletionStage<KvReply> ask(KvQuery query) {
+        return keys.read(query.encode()).thenApply(Applied::reply).thenApply(KeyClient::checked);
+    }
+
+    /** Asks, and waits for a change. The answer has the last index that was applied to the queried state. */
+    CompletionStage<Applied> await(KvQuery query, Duration wait) {
+        return query instanceof KvQuery.ChangesInGeneration changes
+                ? changes.ask(bytes -> keys.await(bytes, wait))
+                : keys.await(query.encode(), wait);
+    }
+
+    /**
+     * Returns a time to live in milliseconds.
+     *
+     * @throws IllegalArgumentException when it is less than one millisecond
+     */
+    static long millis(Duration timeToLive) {
+        if (timeToLive.compareTo(SHORTEST) < 0) {
+            throw new IllegalArgumentException("a time to live of " + timeToLive + " is less than a millisecond");
+        }
+        return timeToLive.compareTo(LONGEST) < 0 ? timeToLive.toMillis() : Long.MAX_VALUE;
+    }
+
+    static byte[] bytes(String text) {
+        return text.getBytes(UTF_8);
+    }
+
+    static String text(byte[] bytes) {
+        return new String(bytes, UTF_8);
+    }
+
+    static KvReply checked(Applied applied) {
+        return checked(applied.reply());
+    }
+
+    /** Decodes a reply. Throws an exception when the machine has refused the command or query. */
+    private static KvReply checked(byte[] bytes) {
+        KvReply reply = Decoding.trusted(() -> KvReply.decode(bytes));
+        return switch (reply.status()) {
+            case OK, NOT_FOUND, MISMATCH -> reply;
+            case TOO_LARGE ->
+                throw new IllegalArgumentException("a key has more than " + KvCommand.MAX_KEY_BYTES + " bytes");
+            case NOT_A_NUMBER -> throw new ArithmeticException("the value is not a 64-bit integer, or the sum is not");
+            case MALFORMED -> throw new IllegalArgumentException("a key is empty, or a time to live is negative");
+        };
+    }
+}

@@ -1,0 +1,150 @@
+package io.balsa.coordination;
+
+import io.balsa.client.UnavailableException;
+import io.balsa.threads.Log;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.Lock;
+
+/** A shared lock behind the interface of the JDK; see {@link SharedLock#asLock}. */
+final class LockAdapter implements Lock {
+    private static final Log LOG = new Log(SharedLock.class);
+
+    /** Changed by each unlock and each grant, so that a thread sees what the holder before it in this JVM wrote. */
+    private static final AtomicLong HAND_OVERS = new AtomicLong();
+
+    private final Context context;
+    private final Wanted wanted;
+    private final Map<Holder, Hold> holds;
+
+    /** What the threads of one {@link Coordination} hold, whichever adapter they have used. */
+    static final class Holds {
+        private final Map<Holder, Hold> byHolder = new ConcurrentHashMap<>();
+    }
+
+    private record Holder(String name, Thread thread) {}
+
+    /** What a thread holds, and how often it has locked it. */
+    private static final class Hold {
+        private final Held held;
+        private long count = 1;
+
+        Hold(Held held) {
+            this.held = held;
+        }
+    }
+
+    LockAdapter(Context context, Wanted wanted, Holds holds) {
+        this.context = context;
+        this.wanted = wanted;
+        this.holds = holds.byHolder;
+    }
+
+    @Override
+    public void lock() {
+        if (!lockAgain()) {
+            keep(within(Acquisition.FOREVER).awaitUninterruptibly());
+        }
+    }
+
+    @Override
+    public void lockInterruptibly() throws InterruptedException {
+        throwIfInterrupted();
+        if (!lockAgain()) {
+            keep(within(Acquisition.FOREVER).awaitInterruptibly());
+        }
+    }
+
+    @Override
+    public boolean tryLock() {
+        try {
+            return lockAgain() || keep(Acquisition.ifFree(context, wanted).awaitUninterruptibly());
+        } catch (UnavailableException failure) {
+            return notLocked(failure);
+        }
+    }
+
+    @Override
+    public boolean tryLock(long time, TimeUnit unit) throws InterruptedException {
+        Duration wait = Duration.ofNanos(unit.toNanos(time));
+        throwIfInterrupted();
+        try {
+            return lockAgain()
+                    || keep((time > 0 ? within(wait) : Acquisition.ifFree(context, wanted)).awaitInterruptibly());
+        } catch (UnavailableException failure) {
+            return notLocked(failure);
+        }
+    }
+
+    @Override
+    public void unlock() {
+        Hold hold = holds.get(holder());
+        if (hold == null) {
+            throw new IllegalMonitorStateException("this thread does not hold " + wanted.name());
+        }
+        boolean lost = !hold.held.isHeld();
+        if (--hold.count == 0) {
+            holds.remove(holder());
+            HAND_OVERS.incrementAndGet();
+            hold.held.close();
+        }
+        if (lost) {
+            throw new IllegalMonitorStateException("the session has ended, and " + wanted.name() + " with it");
+        }
+    }
+
+    @Override
+    public Condition newCondition() {
+        throw new UnsupportedOperationException("a shared lock has no conditions; watch a key of a shared map instead");
+    }
+
+    private Operation<Optional<Held>> within(Duration time) {
+        return Acquisition.within(time, context, wanted, Acquisition.Patience.FOR_CLUSTER);
+    }
+
+    /** Returns false when this thread has not locked it yet. */
+    private boolean lockAgain() {
+        Hold hold = holds.get(holder());
+        if (hold == null) {
+            return false;
+        }
+        if (!hold.held.isHeld()) {
+            throw new IllegalMonitorStateException("this thread has lost " + wanted.name()
+                    + " with its session, and another program may have it: unlock it before you lock it again");
+        }
+        hold.count++;
+        return true;
+    }
+
+    private boolean keep(Optional<Held> granted) {
+        granted.ifPresent(held -> {
+            HAND_OVERS.incrementAndGet();
+            holds.put(holder(), new Hold(held));
+        });
+        return granted.isPresent();
+    }
+
+    /** A loop around {@code tryLock} must end when no later attempt can succeed. */
+    private boolean notLocked(UnavailableException failure) {
+        if (context.session().isClosed()) {
+            throw failure;
+        }
+        LOG.warn("tryLock answers false: {}", failure.getMessage());
+        return false;
+    }
+
+    private Holder holder() {
+        return new Holder(wanted.name(), Thread.currentThread());
+    }
+
+    private static void throwIfInterrupted() throws InterruptedException {
+        if (Thread.interrupted()) {
+            throw new InterruptedException();
+        }
+    }
+}

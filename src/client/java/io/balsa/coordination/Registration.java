@@ -1,0 +1,218 @@
+package io.balsa.coordination;
+
+import io.balsa.Applied;
+import io.balsa.client.KeptSession;
+import io.balsa.client.RefusedException;
+import io.balsa.kv.KvCommand;
+import io.balsa.kv.KvQuery;
+import io.balsa.kv.KvReply;
+import io.balsa.threads.Log;
+import io.balsa.threads.OwnThreads;
+import io.balsa.threads.TimerThread;
+import io.balsa.threads.Waits;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
+import java.util.function.Consumer;
+
+/**
+ * A value that is stored as long as this program lives and reaches the cluster. It is stored again when an outage or a
+ * pause has cost the session, and when anything else has removed it, until the program closes this object or its {@link
+ * Coordination}. A value by which another program replaces it stays until the next loss of the session,
+ * so give each process a key of its own.
+ */
+public final class Registration implements AutoCloseable {
+    private static final Log LOG = new Log(Registration.class);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration WAIT = Duration.ofSeconds(30);
+    private static final Duration PAUSE = Duration.ofMillis(200);
+    private static final Duration REFUSAL_PAUSE = Duration.ofSeconds(5);
+    private static final int MOST_CHANGES = 1000;
+
+    private final KeyClient keys;
+    private final KvCommand.PutExpiring put;
+    private final Context.Activity activity = this::stop;
+    private final CompletableFuture<Round> lastRound = new CompletableFuture<>();
+    private final CompletionStage<?> removed = lastRound.thenCompose(Round::end).thenCompose(this::removeIn);
+
+    /** Guards the fields below. The program could block the monitor of this object. */
+    private final Object lock = new Object();
+
+    private Round round = new Round();
+    private Future<?> timer = CompletableFuture.completedFuture(null);
+    private boolean closed;
+
+    /** Stores the value once, and watches it until it is gone. Does nothing more when another round has begun. */
+    private final class Round {
+        private final CompletableFuture<KeptSession> session = new CompletableFuture<>();
+        private final CompletableFuture<Void> stored = session.thenCompose(this::store);
+        private final Consumer<String> onLoss = this::onLost;
+        private volatile boolean lost;
+
+        void begin() {
+            Future<?> unused = keys.context().session().get().whenComplete((opened, failure) -> {
+                if (failure == null) {
+                    session.complete(opened);
+                } else {
+                    session.completeExceptionally(failure);
+                }
+            });
+        }
+
+        private CompletionStage<Void> store(KeptSession own) {
+            return KeyClient.submit(own, put).thenAccept(applied -> {
+                KeyClient.checked(applied);
+                own.addListener(onLoss);
+                watch(applied.index());
+            });
+        }
+
+        private void onLost(String reason) {
+            lost = true;
+            after(Duration.ZERO, this, Registration.this::storeAgain);
+        }
+
+        private void watch(long index) {
+            keys.await(new KvQuery.Changes(put.key(), false, index, MOST_CHANGES), WAIT)
+                    .thenAccept(this::onChanges)
+                    .exceptionally(failure -> {
+                        after(PAUSE, this, () -> watch(index));
+                        return null;
+                    });
+        }
+
+        private void onChanges(Applied answer) {
+            KvReply.Changes page = Watch.changes(KeyClient.checked(answer));
+            List<KvReply.Change> changes = page.changes();
+            boolean gone = changes.isEmpty()
+                    ? page.gap()
+                    : changes.get(changes.size() - 1).value().isEmpty();
+            after(PAUSE, this, gone ? Registration.this::storeAgain : () -> watch(page.next()));
+        }
+
+        /** Completes when no command of this round is under way, with its session if it has had one. */
+        CompletionStage<Optional<KeptSession>> end() {
+            return stored.handle((done, failure) -> {
+                Optional<KeptSession> own =
+                        session.isCompletedExceptionally() ? Optional.empty() : Optional.of(session.join());
+                own.ifPresent(used -> used.removeListener(onLoss));
+                return own;
+            });
+        }
+
+        boolean isStored() {
+            return stored.isDone()
+                    && !stored.isCompletedExceptionally()
+                    && session.join().isAlive();
+        }
+    }
+
+    private Registration(KeyClient keys, KvCommand.PutExpiring put) {
+        this.keys = keys;
+        this.put = put;
+    }
+
+    /** Stores the value for the first time. If that fails, or the program stops waiting, the value is removed. */
+    static Operation<Registration> of(KeyClient keys, KvCommand.PutExpiring put) {
+        return Operation.revocableWrite(keys.context().ofProgram(), () -> {
+            Registration registration = new Registration(keys, put);
+            Round first = registration.round;
+            keys.context().add(registration.activity);
+            first.begin();
+            CompletionStage<Registration> stored = first.stored.thenApply(done -> registration);
+            stored.exceptionally(failure -> {
+                registration.remove();
+                return null;
+            });
+            return new Operation.Begun<>(stored, registration::remove);
+        });
+    }
+
+    /** Returns whether the value was stored in a session that is still alive. */
+    public boolean isRegistered() {
+        synchronized (lock) {
+            return !closed && round.isStored();
+        }
+    }
+
+    /**
+     * Removes the value, unless a different one has replaced it. Waits for up to two seconds for the confirmation, also
+     * on an interrupted thread. Without one, the session goes on trying in the background.
+     */
+    @Override
+    public void close() {
+        Waits.uninterruptibly(remove(), CLOSE_TIMEOUT);
+    }
+
+    /** Does {@link #close} without blocking. The stage never fails. */
+    public CompletionStage<Void> closeAsync() {
+        return keys.context().ofProgram().handOver(remove().handle((done, lostMeanwhile) -> null));
+    }
+
+    /** Takes the next step of a round after a time. After the loss of its session, that is always another round. */
+    private void after(Duration time, Round asking, Runnable step) {
+        synchronized (lock) {
+            if (!closed && asking == round && !keys.context().session().isClosed()) {
+                timer.cancel(false);
+                timer = TimerThread.after(time, asking.lost ? this::storeAgain : step);
+            }
+        }
+    }
+
+    private void storeAgain() {
+        Round next = new Round();
+        Round last;
+        synchronized (lock) {
+            if (closed) {
+                return;
+            }
+            last = round;
+            round = next;
+        }
+        last.end().thenRun(next::begin);
+        Future<?> unused = next.stored.exceptionally(failure -> {
+            retry(next, Operation.unchecked(failure));
+            return null;
+        });
+    }
+
+    private void retry(Round failed, RuntimeException failure) {
+        boolean refused = failure instanceof RefusedException;
+        if (refused) {
+            OwnThreads.CALLBACKS.execute(() ->
+                    LOG.warn("{} cannot be registered again: {}", KeyClient.text(put.key()), failure.getMessage()));
+        }
+        after(refused ? REFUSAL_PAUSE : PAUSE, failed, this::storeAgain);
+    }
+
+    /** Stores the value no more. It ends with its session. */
+    private CompletionStage<?> stop() {
+        keys.context().remove(activity);
+        synchronized (lock) {
+            closed = true;
+            timer.cancel(false);
+        }
+        return CompletableFuture.completedFuture(null);
+    }
+
+    /** Removes the value once, after the last attempt to store it, which could overtake the removal otherwise. */
+    private CompletionStage<?> remove() {
+        CompletionStage<?> unused = stop();
+        Round last;
+        synchronized (lock) {
+            last = round;
+        }
+        lastRound.complete(last);
+        return removed;
+    }
+
+    private CompletionStage<?> removeIn(Optional<KeptSession> session) {
+        KvCommand delete = new KvCommand.Transaction(
+                List.of(new KvCommand.Condition(put.key(), Optional.of(put.value()))),
+                List.of(new KvCommand.Delete(put.key())));
+        return session.isEmpty() ? CompletableFuture.completedFuture(null) : KeyClient.submit(session.get(), delete);
+    }
+}

@@ -1,0 +1,213 @@
+package io.balsa.kv;
+
+import io.balsa.Applied;
+import io.balsa.InternalApi;
+import io.balsa.LowLevel;
+import io.balsa.machine.codec.ByteReader;
+import io.balsa.machine.codec.ByteWriter;
+import io.balsa.model.FormatLevel;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/** A query to the key-value machine, which changes nothing. It is encoded like a {@link KvCommand}. */
+@LowLevel
+public sealed interface KvQuery {
+
+    /** Reads a value. Answered with the value, or {@code NOT_FOUND}. */
+    record Get(byte[] key) implements KvQuery {
+        @Override
+        public byte[] encode() {
+            return Kind.GET.begin().rest(key);
+        }
+    }
+
+    /**
+     * Reads pairs whose key begins with {@code prefix}, sorted by key as unsigned bytes. Answered with a {@link
+     * KvReply.Page}.
+     *
+     * @param after returns only keys after this one; empty for the first page
+     * @param limit largest number of pairs, from 1 on; the machine may return fewer
+     */
+    record Scan(byte[] prefix, Optional<byte[]> after, int limit) implements KvQuery {
+        /** Largest number of pairs in a page. */
+        public static final int MAX_PAIRS = 1000;
+
+        /** Largest size of a page in bytes, unless a single pair is larger. */
+        public static final int MAX_BYTES = 48 * 1024;
+
+        /** Returns the query for the first page, of the largest size. */
+        public static Scan of(byte[] prefix) {
+            return new Scan(prefix, Optional.empty(), MAX_PAIRS);
+        }
+
+        /** Returns the query for the next page, with {@link KvReply.Page#next} of the previous one. */
+        public Scan after(byte[] next) {
+            return new Scan(prefix, Optional.of(next), limit);
+        }
+
+        /** Returns a lower bound for the keys of this page. */
+        byte[] firstKey() {
+            if (after.isEmpty() || Arrays.compareUnsigned(after.get(), prefix) < 0) {
+                return prefix;
+            }
+            return Arrays.copyOf(after.get(), after.get().length + 1);
+        }
+
+        boolean covers(byte[] key) {
+            return startsWith(key, prefix);
+        }
+
+        @Override
+        public byte[] encode() {
+            return Kind.SCAN
+                    .begin()
+                    .bytes(prefix)
+                    .optionalBytes(after)
+                    .integer(limit)
+                    .end();
+        }
+    }
+
+    /**
+     * Reads the changes of a key, in their order. Answered with {@link KvReply.Changes}. A client that sends it with a
+     * time to wait gets the answer when there is such a change.
+     *
+     * <p>Known from format level 3 on; {@code MALFORMED} before.
+     *
+     * @param key the key, or the beginning of the keys, which may be empty
+     * @param prefix whether to read the changes of all keys that begin with {@code key}
+     * @param after returns only changes with a larger index. A negative number always gets the present pairs.
+     *     So does a linearizable query with an index that the cluster has not reached, as after a restore
+     * @param limit largest number of changes, from 1 on; the machine may return fewer. It returns more when a single
+     *     entry of the log has changed more keys
+     */
+    record Changes(byte[] key, boolean prefix, long after, int limit) implements KvQuery {
+        /** Returns {@code OK}, or why the machine refuses the key. */
+        KvReply.Status fault() {
+            return prefix && key.length == 0 ? KvReply.Status.OK : KvReply.Status.ofKey(key);
+        }
+
+        /** Returns the query for the present pairs of the same keys. */
+        Changes present() {
+            return new Changes(key, prefix, -1, limit);
+        }
+
+        boolean covers(byte[] changed) {
+            return prefix ? startsWith(changed, key) : Arrays.equals(changed, key);
+        }
+
+        @Override
+        public byte[] encode() {
+            return writeTo(Kind.CHANGES.begin()).end();
+        }
+
+        private ByteWriter writeTo(ByteWriter out) {
+            return out.bytes(key).flag(prefix).number(after).integer(limit);
+        }
+    }
+
+    /**
+     * Asks for changes after an index of one generation. A restore or a forced recovery begins another generation, in
+     * which the same index may be another entry; the reply is then a gap. It names the present generation.
+     *
+     * @param generation that of the reply which the index is from, or {@link #ANY}
+     */
+    record ChangesInGeneration(Changes changes, long generation) implements KvQuery {
+        /** The generation of a client that has had no reply yet. */
+        public static final long ANY = -1;
+
+        /**
+         * Sends this query. A cluster below format level 4 refuses it, and then gets the query that it knows.
+         *
+         * @param send sends an encoded query to the key-value machine
+         */
+        @InternalApi
+        public CompletionStage<Applied> ask(Function<byte[], CompletionStage<Applied>> send) {
+            return send.apply(encode())
+                    .thenCompose(answer -> Arrays.equals(answer.reply(), KvReply.bytes(KvReply.Status.MALFORMED))
+                            ? send.apply((fits(0) ? changes : changes.present()).encode())
+                            : CompletableFuture.completedFuture(answer));
+        }
+
+        boolean fits(long present) {
+            return generation == ANY || generation == present;
+        }
+
+        @Override
+        public byte[] encode() {
+            return changes.writeTo(Kind.CHANGES_IN_GENERATION.begin())
+                    .number(generation)
+                    .end();
+        }
+    }
+
+    /** The table of queries, as {@link KvCommand.Kind} is that of commands; not for programs. */
+    @InternalApi
+    enum Kind {
+        GET(16, FormatLevel.FIRST, Get.class),
+        SCAN(17, FormatLevel.FIRST, Scan.class),
+        CHANGES(18, FormatLevel.THIRD, Changes.class),
+        CHANGES_IN_GENERATION(19, FormatLevel.FOURTH, ChangesInGeneration.class);
+
+        private static final Kind[] ALL = values();
+
+        private final int number;
+        private final int level;
+        private final Class<? extends KvQuery> type;
+
+        Kind(int number, int level, Class<? extends KvQuery> type) {
+            this.number = number;
+            this.level = level;
+            this.type = type;
+        }
+
+        static Kind of(KvQuery query) {
+            for (Kind kind : ALL) {
+                if (kind.type == query.getClass()) {
+                    return kind;
+                }
+            }
+            throw new IllegalStateException("KvQuery.Kind has no constant for " + query.getClass());
+        }
+
+        /** Returns the first format level at which the machine answers the query. */
+        int level() {
+            return level;
+        }
+
+        private ByteWriter begin() {
+            return ByteWriter.ofKind(number);
+        }
+    }
+
+    byte[] encode();
+
+    /**
+     * Decodes a query from {@link #encode}.
+     *
+     * @throws MalformedException when the bytes are anything else
+     */
+    static KvQuery decode(byte[] bytes) throws MalformedException {
+        return ByteReader.decode(bytes, MalformedException::new, KvQuery::read);
+    }
+
+    private static KvQuery read(ByteReader<MalformedException> in) throws MalformedException {
+        return switch (in.afterVersion().oneOf(Kind.ALL, kind -> kind.number, "kind of query")) {
+            case GET -> new Get(in.rest());
+            case SCAN -> new Scan(in.bytes(), in.optionalBytes(), in.integer());
+            case CHANGES -> readChanges(in);
+            case CHANGES_IN_GENERATION -> new ChangesInGeneration(readChanges(in), in.number());
+        };
+    }
+
+    private static Changes readChanges(ByteReader<MalformedException> in) throws MalformedException {
+        return new Changes(in.bytes(), in.octet() != 0, in.number(), in.integer());
+    }
+
+    private static boolean startsWith(byte[] key, byte[] prefix) {
+        return key.length >= prefix.length && Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length);
+    }
+}

@@ -1,0 +1,36 @@
+package io.balsa.model;
+
+import io.balsa.InternalApi;
+
+/**
+ * Version numbers of the data formats: kinds of entries, fields in them, commands, snapshots, and the replies that
+ * sessions keep.
+ *
+ * <p>A cluster has one level, which its configuration names. It moves to a newer level when every member agrees, and
+ * never goes back. Data of a level is written only after the configuration with that level is committed.
+ */
+@InternalApi
+public final class FormatLevel {
+    /** The level of the first release, and of members that do not send their level. */
+    public static final int FIRST = 1;
+
+    /** Adds the level itself to configurations, and to the key-value machine's replies whether a key is new. */
+    public static final int SECOND = 2;
+
+    /**
+     * Adds named state machines, each with its own part of a snapshot. The key-value machine gets values that expire,
+     * transactions, and queries for changes.
+     */
+    public static final int THIRD = 3;
+
+    /**
+     * Adds {@link Decisions} to configurations, entries that ask for a comparison of the replicas, and commands that
+     * are refused by a quota or skipped.
+     */
+    public static final int FOURTH = 4;
+
+    /** The newest level that this version can read. */
+    public static final int NEWEST = FOURTH;
+
+    private FormatLevel() {}
+}

@@ -1,0 +1,53 @@
+package io.balsa.model;
+
+import io.balsa.InternalApi;
+
+/**
+ * The sender and the receiver of a message between servers. A server refuses messages that are not meant for it.
+ *
+ * @param cluster the cluster's id, from configuration
+ * @param group the Raft group within the cluster
+ * @param from the sending server
+ * @param to the receiving server
+ * @param storage the id that the sender's data folder got when it was created; another id under the same node id means
+ *     that the server has lost its votes and acknowledgements
+ * @param pass a random token that the receiver gave to the sender alone, over a link on which it had seen the sender's
+ *     certificate; 0 for none
+ */
+@InternalApi
+public record Sender(String cluster, String group, NodeId from, NodeId to, long storage, long pass) {
+    /** The longest id of a cluster or a group, in characters. */
+    public static final int LONGEST_ID = 256;
+
+    /**
+     * @throws IllegalArgumentException when the cluster or the group is no valid id; ids appear in logs and are stored
+     */
+    public Sender {
+        requireId(cluster);
+        requireId(group);
+    }
+
+    /**
+     * @throws IllegalArgumentException when the id is longer than {@link #LONGEST_ID} or contains a control character
+     */
+    public static void requireId(String id) {
+        boolean valid = id.length() <= LONGEST_ID;
+        for (int i = 0; valid && i < id.length(); i++) {
+            valid = !Character.isISOControl(id.charAt(i));
+        }
+        if (!valid) {
+            throw new IllegalArgumentException("not a valid id of a cluster or a group");
+        }
+    }
+
+    /** The same with another pass. */
+    public Sender withPass(long newPass) {
+        return new Sender(cluster, group, from, to, storage, newPass);
+    }
+
+    /** Leaves out the pass, which must stay secret. */
+    @Override
+    public String toString() {
+        return from + " to " + to + " in " + cluster + "/" + group + " with storage " + storage;
+    }
+}

@@ -1,0 +1,45 @@
+package io.balsa.protocol;
+
+import io.balsa.Consistency;
+import io.balsa.InternalApi;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * What a client asks of a cluster, whichever way it travels. The records of the same names in {@code ClientRequest}
+ * explain the components; they add the actors that get the answer.
+ */
+@InternalApi
+public sealed interface Request {
+    /** The bytes by which a command may exceed {@code raft.max-command-size}. */
+    int ROOM = 8 * 1024;
+
+    /** Commands with consecutive sequences of one session. */
+    record Submit(long session, long firstSequence, long firstUnacknowledged, byte[][] commands) implements Request {}
+
+    /** Asks for a new session. */
+    record OpenSession(Optional<Long> expireAfterMillis) implements Request {}
+
+    /** Ends a session. */
+    record CloseSession(long session) implements Request {}
+
+    /**
+     * Queries of the same consistency.
+     *
+     * @param anyServer whether a server that does not lead may answer
+     */
+    record Query(
+            Consistency consistency, long maxAgeMillis, boolean anyServer, byte[][] queries, Optional<Long> waitMillis)
+            implements Request {
+        /** No limit on the age. */
+        public static final long ANY_AGE = Long.MAX_VALUE;
+
+        /** The longest time that a server waits before it answers. */
+        public static final Duration LONGEST_WAIT = Duration.ofMinutes(5);
+
+        /** Returns linearizable queries that let the leader wait for a change. */
+        public static Query waiting(long millis, byte[]... queries) {
+            return new Query(Consistency.LINEARIZABLE, ANY_AGE, false, queries, Optional.of(millis));
+        }
+    }
+}

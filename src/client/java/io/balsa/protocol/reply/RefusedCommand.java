@@ -1,0 +1,94 @@
+package io.balsa.protocol.reply;
+
+import io.balsa.InternalApi;
+import io.balsa.protocol.reply.ClientReply.Status;
+import java.nio.ByteBuffer;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Replaces the reply to a command that is committed and that no replica has applied, with the status {@link
+ * Status#SETTLED}. Sessions keep it like a reply, so a repetition is refused too. A client of an older version takes it
+ * as a reply that is no longer kept, and does not send the command again.
+ *
+ * @param used the size of the state when the command was refused, bytes, or the number of sessions that held
+ *     something; 0 for a skipped command
+ * @param limit the limit for {@code used} at that moment; 0 for a skipped command
+ */
+@InternalApi
+public record RefusedCommand(Cause cause, long used, long limit) {
+    /** The refusal of a command that an operator had skipped. */
+    public static final RefusedCommand SKIPPED = new RefusedCommand(Cause.SKIPPED, 0, 0);
+
+    private static final int LENGTH = 1 + 2 * Long.BYTES;
+
+    /** Why the command was not applied. The number is part of the format of snapshots. */
+    public enum Cause {
+        /** The state has reached its quota, and the command could make it grow. */
+        QUOTA(1),
+        /** The state machine failed on the command, and an operator had it skipped. */
+        SKIPPED(2),
+        /** The command could make its session hold something, and too many sessions do. */
+        SESSIONS_FULL(3);
+
+        private final byte number;
+
+        Cause(int number) {
+            this.number = (byte) number;
+        }
+
+        /** Returns the way out, for people to read. */
+        public String nextStep() {
+            return switch (this) {
+                case QUOTA ->
+                    "delete keys or data of your own state machine, release locks, or give every node more heap or a"
+                            + " larger raft.quota";
+                case SKIPPED -> "do not send it again before the state machine is mended";
+                case SESSIONS_FULL ->
+                    "client.sh session list shows who holds what, and client.sh session close ends a session";
+            };
+        }
+    }
+
+    /** Returns why the command was not applied, for people to read. */
+    public String problem() {
+        return switch (cause) {
+            case QUOTA ->
+                "the state takes " + size(used) + " of its quota of " + size(limit)
+                        + ", and the command could make it grow";
+            case SKIPPED -> "the state machine failed on the command, and an operator had it skipped";
+            case SESSIONS_FULL ->
+                used + " sessions hold something, and raft.session.max and raft.quota leave room for " + limit;
+        };
+    }
+
+    /** Returns a number of bytes for people to read. */
+    public static String size(long bytes) {
+        return bytes < 1024 * 1024
+                ? bytes / 1024 + " KiB"
+                : String.format(Locale.ROOT, "%.1f MiB", bytes / (1024.0 * 1024));
+    }
+
+    /** The form in which it is kept, and sent among the replies. */
+    public byte[] encode() {
+        return ByteBuffer.allocate(LENGTH)
+                .put(cause.number)
+                .putLong(used)
+                .putLong(limit)
+                .array();
+    }
+
+    /** The refusal of the command with this number, if it was refused. */
+    public static Optional<RefusedCommand> in(ClientReply.Submitted submitted, int number) {
+        byte[] reply = submitted.replies()[number];
+        if (submitted.statuses()[number] != Status.SETTLED || reply.length != LENGTH) {
+            return Optional.empty();
+        }
+        ByteBuffer sizes = ByteBuffer.wrap(reply, 1, LENGTH - 1);
+        return Stream.of(Cause.values())
+                .filter(cause -> cause.number == reply[0])
+                .findFirst()
+                .map(cause -> new RefusedCommand(cause, sizes.getLong(), sizes.getLong()));
+    }
+}

@@ -1,0 +1,73 @@
+package io.balsa.threads;
+
+import java.util.Arrays;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The log of the classes in {@code balsa-client}, where SLF4J is optional. It writes to SLF4J if the program has it,
+ * and otherwise to the JDK's logger. Neither is started before the first line.
+ *
+ * @param owner gives the logger its name
+ */
+public record Log(Class<?> owner) {
+    private static final String PLACEHOLDER = "{}";
+
+    /** Logs a warning. Each <code>{}</code> stands for an argument, and an exception may follow the last one. */
+    public void warn(String format, Object... arguments) {
+        log(System.Logger.Level.WARNING, format, arguments);
+    }
+
+    /** Logs an error, with arguments as for {@link #warn}. */
+    public void error(String format, Object... arguments) {
+        log(System.Logger.Level.ERROR, format, arguments);
+    }
+
+    private void log(System.Logger.Level level, String format, Object[] arguments) {
+        Throwable cause = Arrays.stream(arguments)
+                .filter(Throwable.class::isInstance)
+                .map(Throwable.class::cast)
+                .findFirst()
+                .orElse(null);
+        String line = fill(format, arguments);
+        if (hasSlf4j()) {
+            Slf4j.log(owner, level, line, cause);
+        } else {
+            System.getLogger(owner.getName()).log(level, line, cause);
+        }
+    }
+
+    private static String fill(String format, Object[] arguments) {
+        StringBuilder line = new StringBuilder();
+        int from = 0;
+        for (Object argument : arguments) {
+            int at = format.indexOf(PLACEHOLDER, from);
+            if (at >= 0) {
+                line.append(format, from, at).append(argument);
+                from = at + PLACEHOLDER.length();
+            }
+        }
+        return line.append(format, from, format.length()).toString();
+    }
+
+    private static boolean hasSlf4j() {
+        try {
+            Class.forName("org.slf4j.LoggerFactory", false, Log.class.getClassLoader());
+            return true;
+        } catch (ClassNotFoundException absent) {
+            return false;
+        }
+    }
+
+    /** A class of its own, so that it is loaded only with SLF4J. It uses only what SLF4J 1.7 has too. */
+    private static final class Slf4j {
+        private Slf4j() {}
+
+        static void log(Class<?> owner, System.Logger.Level level, String line, Throwable cause) {
+            if (level == System.Logger.Level.ERROR) {
+                LoggerFactory.getLogger(owner).error(line, cause);
+            } else {
+                LoggerFactory.getLogger(owner).warn(line, cause);
+            }
+        }
+    }
+}

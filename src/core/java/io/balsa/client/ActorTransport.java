@@ -1,0 +1,103 @@
+package io.balsa.client;
+
+import io.balsa.Applied;
+import io.balsa.InternalApi;
+import io.balsa.client.delivery.Outcome;
+import io.balsa.client.delivery.RelayedRequest;
+import io.balsa.protocol.AdminQuestion;
+import io.balsa.protocol.reply.AdminReply;
+import io.balsa.protocol.reply.ClientReply.SessionOpened;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.apache.pekko.actor.typed.ActorRef;
+
+/** Passes the requests of a {@link Connection} to a {@link RaftClient} as messages. */
+@InternalApi
+public class ActorTransport implements Transport {
+    private final ActorRef<RaftClient.Command> client;
+
+    public ActorTransport(ActorRef<RaftClient.Command> client) {
+        this.client = client;
+    }
+
+    /**
+     * Returns a connection over the client that has this queue. The caller must stop that client and close the
+     * connection. Its stages complete on the client's thread, so their callbacks must not block.
+     */
+    public static Connection connection(ActorRef<RaftClient.Command> client, RequestQueue requestQueue) {
+        return Connection.over(new ActorTransport(client), requestQueue);
+    }
+
+    /** Returns the transport of a connection from {@link #connection}. */
+    public static ActorTransport of(Connection connection) {
+        return (ActorTransport) connection.transport();
+    }
+
+    /** Passes on the request of another client. The caller limits the memory of such requests. */
+    public void relay(RelayedRequest request) {
+        client.tell(new RaftClient.Relay(request));
+    }
+
+    @Override
+    public void submit(long session, long sequence, byte[] command, Consumer<? super Outcome<Applied>> answer) {
+        client.tell(new RaftClient.SubmitAs(session, sequence, command, answer));
+    }
+
+    @Override
+    public void submitKept(
+            long session,
+            long sequence,
+            long firstUnacknowledged,
+            byte[] command,
+            Consumer<? super Outcome<Applied>> answer) {
+        client.tell(new RaftClient.SubmitKept(session, sequence, firstUnacknowledged, command, answer));
+    }
+
+    @Override
+    public void await(byte[] query, Duration wait, Consumer<? super Outcome<Applied>> answer) {
+        client.tell(new RaftClient.Await(query, wait, answer));
+    }
+
+    @Override
+    public void openSession(Consumer<? super Outcome<Long>> answer) {
+        client.tell(new RaftClient.OpenSession(answer));
+    }
+
+    @Override
+    public void openKept(Duration expireAfter, Consumer<? super Outcome<SessionOpened>> answer) {
+        client.tell(new RaftClient.OpenKept(expireAfter, answer));
+    }
+
+    @Override
+    public void closeSession(long session, Consumer<? super Outcome<Long>> answer) {
+        client.tell(new RaftClient.CloseSession(session, answer));
+    }
+
+    @Override
+    public void releaseSession(Consumer<? super Outcome<Long>> answer) {
+        client.tell(new RaftClient.ReleaseSession(answer));
+    }
+
+    @Override
+    public void subscribe(Subscriber subscriber) {
+        client.tell(new RaftClient.SubscribeAsync(subscriber));
+    }
+
+    @Override
+    public void listServers(Consumer<? super Outcome<List<String>>> answer) {
+        client.tell(new RaftClient.ListServers(answer));
+    }
+
+    @Override
+    public void ask(String address, AdminQuestion question, Consumer<? super Outcome<AdminReply>> answer) {
+        client.tell(new RaftClient.AskServer(address, new AdminMessage(question, Optional.empty()), answer));
+    }
+
+    /** Asks a server for another client, which has a timeout of its own. */
+    public void ask(
+            String address, AdminQuestion question, Duration timeout, Consumer<? super Outcome<AdminReply>> answer) {
+        client.tell(new RaftClient.AskServer(address, new AdminMessage(question, Optional.of(timeout)), answer));
+    }
+}

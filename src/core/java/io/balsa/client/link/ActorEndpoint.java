@@ -1,0 +1,80 @@
+package io.balsa.client.link;
+
+import io.balsa.protocol.Client;
+import io.balsa.protocol.ClientRequest;
+import io.balsa.protocol.RaftMessage;
+import io.balsa.protocol.Request;
+import io.balsa.protocol.Target;
+import io.balsa.protocol.link.Link;
+
+/** A server that a client actor sends messages to. */
+public final class ActorEndpoint extends Endpoint {
+    private final Link link;
+    private final Client client;
+
+    /**
+     * @param client receives the answers
+     */
+    public ActorEndpoint(String address, Link link, Client client) {
+        super(address);
+        this.link = link;
+        this.client = client;
+    }
+
+    @Override
+    public boolean isLocal() {
+        return link instanceof LocalLink;
+    }
+
+    @Override
+    public void send(Target target, long number, Request request, long bytes, long deadline) {
+        send(message(target, number, request), bytes);
+    }
+
+    /** Sends a message of about {@code bytes} bytes. Call it only for a server that answers. */
+    public void send(RaftMessage message, long bytes) {
+        if (bytes > Client.SMALL) {
+            link.bulk(message);
+        } else {
+            link.tell(message);
+        }
+    }
+
+    /**
+     * Sends a small request: normally to a server that answers, otherwise as a probe that does not keep a dead
+     * connection open.
+     */
+    public void probe(RaftMessage question, long now) {
+        probed(now);
+        if (answers(now)) {
+            link.tell(question);
+        } else {
+            link.probe(question);
+        }
+    }
+
+    private ClientRequest message(Target target, long number, Request request) {
+        if (request instanceof Request.Submit submit) {
+            return new ClientRequest.Submit(
+                    target,
+                    number,
+                    client,
+                    submit.session(),
+                    submit.firstSequence(),
+                    submit.firstUnacknowledged(),
+                    submit.commands());
+        } else if (request instanceof Request.Query query) {
+            return new ClientRequest.Query(
+                    target,
+                    number,
+                    client,
+                    query.consistency(),
+                    query.maxAgeMillis(),
+                    query.queries(),
+                    query.waitMillis());
+        } else if (request instanceof Request.OpenSession open) {
+            return new ClientRequest.OpenSession(target, number, client, open.expireAfterMillis());
+        }
+        return new ClientRequest.CloseSession(target, number, client, ((Request.CloseSession) request).session());
+    }
+}

@@ -1,0 +1,40 @@
+package io.balsa.http;
+
+import java.util.concurrent.atomic.AtomicLong;
+
+/** Memory that all tunnels of a node share. Thread-safe. */
+final class SharedBytes {
+    private final long limit;
+    private final AtomicLong taken = new AtomicLong();
+
+    SharedBytes(long limit) {
+        this.limit = limit;
+    }
+
+    /** Takes bytes if there is room. While nothing else is taken, there is room for any number. */
+    boolean tryTake(long bytes) {
+        long all = taken.addAndGet(bytes);
+        boolean room = all <= limit || all == bytes;
+        if (!room) {
+            release(bytes);
+        }
+        return room;
+    }
+
+    /** Takes bytes that are in memory already. */
+    void take(long bytes) {
+        taken.addAndGet(bytes);
+    }
+
+    void release(long bytes) {
+        taken.addAndGet(-bytes);
+    }
+
+    boolean isFull() {
+        return taken.get() >= limit;
+    }
+
+    long taken() {
+        return taken.get();
+    }
+}

@@ -1,0 +1,111 @@
+package io.balsa.http;
+
+import io.balsa.client.tunnel.WebSocket;
+import io.balsa.config.NodeConfig;
+import io.balsa.role.NodeView;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.pekko.http.javadsl.model.HttpHeader;
+import org.apache.pekko.http.javadsl.model.HttpMethods;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.StatusCodes;
+import org.apache.pekko.http.javadsl.model.headers.Connection;
+import org.apache.pekko.http.javadsl.model.headers.RawHeader;
+
+/** The route that opens a {@link Tunnel} for the Java client. Each tunnel has the place of one waiting request. */
+final class TunnelRoutes {
+    private static final String KEY = "Sec-WebSocket-Key";
+    private static final String PROTOCOL = "Sec-WebSocket-Protocol";
+
+    private final Shared shared;
+    private final WaitingRequests waiting;
+    private final Authenticator authenticator;
+    private final AuditLog audit = new AuditLog();
+    private final AtomicInteger count = new AtomicInteger();
+
+    /**
+     * What the tunnels of a node share.
+     *
+     * @param pending for requests without an answer
+     * @param unsent for answers that are not written yet
+     */
+    record Shared(
+            Gateway gateway,
+            NodeConfig config,
+            TunnelStates states,
+            SharedBytes pending,
+            SharedBytes unsent,
+            Semaphore subscriptions) {}
+
+    TunnelRoutes(Gateway gateway, NodeConfig config, NodeView view, WaitingRequests waiting) {
+        this.shared = new Shared(
+                gateway,
+                config,
+                new TunnelStates(config.settings(), () -> view.leader().isPresent()),
+                new SharedBytes(config.client().maxPendingBytes()),
+                new SharedBytes(config.client().maxPendingBytes()),
+                new Semaphore(config.settings().subscriptions().max()));
+        this.waiting = waiting;
+        this.authenticator = new Authenticator(config.http().access());
+    }
+
+    List<Route> routes() {
+        return List.of(Route.get(WebSocket.PATH, this::open));
+    }
+
+    /** Returns the number of open tunnels. */
+    int count() {
+        return count.get();
+    }
+
+    private CompletionStage<HttpResponse> open(RoutedRequest routed) {
+        HttpRequest request = routed.request();
+        requireHandshake(routed);
+        Tunnel tunnel = new Tunnel(
+                shared,
+                new TunnelAccess(authenticator, audit, HttpRequest.create().addHeaders(request.getHeaders())));
+        CompletionStage<?> ended = waiting.keep(request, () -> ConnectionStage.upgrade(request, tunnel));
+        count.incrementAndGet();
+        ended.thenRun(count::decrementAndGet);
+        return CompletableFuture.completedFuture(HttpResponse.create()
+                .withStatus(StatusCodes.SWITCHING_PROTOCOLS)
+                .addHeader(Connection.create("upgrade"))
+                .addHeader(RawHeader.create("Upgrade", "websocket"))
+                .addHeader(RawHeader.create(
+                        "Sec-WebSocket-Accept",
+                        WebSocket.accept(routed.header(KEY).orElseThrow())))
+                .addHeader(RawHeader.create(PROTOCOL, WebSocket.PROTOCOL)));
+    }
+
+    /** Browsers let any page open a WebSocket to any host, and always name its origin. */
+    private static void requireHandshake(RoutedRequest routed) {
+        HttpRequest request = routed.request();
+        if (request.getHeader("Origin").isPresent()) {
+            throw HttpProblem.of(ProblemType.FOREIGN_ORIGIN, "pages may not open a tunnel; use the other routes");
+        }
+        if (!request.method().equals(HttpMethods.GET)
+                || !lists(request, "Upgrade", "websocket")
+                || routed.header(KEY).isEmpty()) {
+            throw HttpProblem.of(
+                    ProblemType.BAD_REQUEST,
+                    "this is a WebSocket for the Java client; let each proxy between pass the headers Upgrade and Connection on");
+        }
+        if (!lists(request, "Sec-WebSocket-Version", WebSocket.VERSION)
+                || !lists(request, PROTOCOL, WebSocket.PROTOCOL)) {
+            throw HttpProblem.of(
+                    ProblemType.BAD_REQUEST,
+                    "this node speaks " + WebSocket.PROTOCOL
+                            + " in version 13 of WebSocket; upgrade the node or the client");
+        }
+    }
+
+    private static boolean lists(HttpRequest request, String header, String word) {
+        String words = request.getHeader(header).map(HttpHeader::value).orElse("");
+        return Arrays.stream(words.split(",", -1)).map(String::strip).anyMatch(word::equalsIgnoreCase);
+    }
+}
