@@ -7,12 +7,14 @@
  * state machine extends {@code typed.TypedMachine} or implements {@code machine.StateMachine}; locks, elections and
  * shared values are in {@code coordination.Coordination}.
  *
- * <p>The sources have five modules. Packages are below {@code io.balsa}:
+ * <p>The sources have six modules. Packages are below {@code io.balsa}:
  *
  * <pre>
- * src/core      consensus, log, host of the state machine, client, and {@link io.balsa.Raft}; packages model, protocol,
- *               role, journal, storage, machine, client, config, tls, transport, threads, trace, measure, warmup,
- *               node; typed (machines of records); and the machines kv and lock, with their client coordination
+ * src/client    what a program calls, and the way in over HTTP, without Pekko: client, coordination, and the values of
+ *               other packages that they need. The core's jar has these classes too
+ * src/core      consensus, log, host of the state machine, client actor, and {@link io.balsa.Raft}; packages model,
+ *               protocol, role, journal, storage, machine, client, config, tls, transport, threads, trace, measure,
+ *               warmup, node; typed (machines of records); and the machines kv and lock
  * src/server    the programs: command line (cli), HTTP, metrics and dashboard (http), node process (launcher), and what
  *               the command line and HTTP both show (show)
  * src/pekko     for Pekko applications (pekko): the extension, Pekko's Lease, streams, and examples
@@ -94,6 +96,8 @@
  * Clients and state machines
  *   a client searches for the leader            client.link.Endpoints; client.delivery.RequestDispatcher probes the
  *                                               servers and repeats requests
+ *   a client on HTTP changes its node           client.tunnel.Failover, for client.HttpTransport; http.Tunnel is the
+ *                                               node's end
  *   a repeated command is applied once          machine.Sessions#apply
  *   a session ends                              machine.Sessions: closed, expired, or too many
  *   a full state refuses a write                machine.Quota, with the sizes of each machine.Sized; the default is in
@@ -146,7 +150,7 @@
  * stopped one. The rules that hold the code together, with their reasons, are in {@code
  * src/site/markdown/decisions.md}.
  *
- * <p>Programs may use every class that is not marked with {@link org.apache.pekko.annotation.InternalApi}. The classes
+ * <p>Programs may use every class that is not marked with {@link io.balsa.InternalApi}. The classes
  * for programs have Javadoc, and later versions keep them.
  */
 package io.balsa;

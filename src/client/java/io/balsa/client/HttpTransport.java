@@ -256,6 +256,7 @@ final class HttpTransport implements Transport {
         dispatcher.connectionLost();
         adminRequests.connectionLost();
         subscriptions.connectionLost();
+        wakeTimer(); // for a call that has woken the writer of the old tunnel
     }
 
     private void onAnswer(Frame frame, long now) {

@@ -2,10 +2,10 @@
  * The client of a cluster (§8).
  *
  * <ul>
- *   <li>{@link io.balsa.client.RaftClient} is the client as an actor. {@link io.balsa.client.Connection} is the client
- *       for programs without actors.
- *   <li>{@link io.balsa.client.RequestQueue} passes commands and queries from any thread to the actor, and {@code
- *       CallbackThread} passes the answers to the program.
+ *   <li>{@link io.balsa.client.Connection} is the client for programs. Its {@code Transport} is the actor {@code
+ *       RaftClient} of {@code src/core}, or {@code HttpTransport}, which uses a {@code tunnel} and no Pekko.
+ *   <li>{@code RequestQueue} passes commands and queries from any thread to the transport, and {@code CallbackThread}
+ *       passes the answers to the program.
  *   <li>{@link io.balsa.client.delivery} batches and repeats requests, and {@link io.balsa.client.link} finds the
  *       servers and the leader.
  * </ul>
@@ -15,6 +15,6 @@
  * unavailable (not carried out), or unknown. It is unknown only for a command that was sent and not confirmed, or whose
  * reply can no longer be delivered.
  *
- * <p>Begin with {@link io.balsa.client.RaftClient}, then read {@link io.balsa.client.delivery.RequestDispatcher}.
+ * <p>Begin with {@link io.balsa.client.Connection}, then read {@link io.balsa.client.delivery.RequestDispatcher}.
  */
 package io.balsa.client;

@@ -120,6 +120,9 @@ public record HttpClientSettings(
 
     private static HttpClientSettings read(ConfigReader reader, List<HttpEndpoint> endpoints) {
         reportUnknownKeys(reader);
+        if (endpoints.stream().map(HttpEndpoint::secure).distinct().count() > 1) {
+            reader.addProblem(ENDPOINTS, endpoints + " has both http:// and https://; use one of them for all");
+        }
         String clusterId = name(reader, "raft.cluster-id");
         String group = name(reader, "raft.group");
         ClientSettings client = new ClientSettingsReader(reader).read();

@@ -24,6 +24,10 @@ import javax.net.ssl.TrustManager;
  * again when they have changed, for the next connection.
  */
 public final class ClientCredentials {
+    /** The next step for a client that has shown nothing. */
+    public static final String ADVICE = "set raft.client.token in the configuration of the client (for client.sh also"
+            + " RAFT_CLIENT_TOKEN), or use https:// with a certificate in raft.tls.key-store";
+
     private static final String TOKEN_FILE = "raft.client.token-file";
     private static final String PEM = "-----BEGIN CERTIFICATE-----";
 

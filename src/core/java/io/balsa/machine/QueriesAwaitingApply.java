@@ -117,7 +117,7 @@ final class QueriesAwaitingApply {
         long bytes = 0;
         try {
             tellNewestIndex(query);
-            for (int i = 0; i < answers.length; i++) {
+            for (int i = 0; i < answers.length && bytes <= limit.bytes(); i++) {
                 answers[i] = sessions.query(query.queries()[i]);
                 Invariant.check(answers[i] != null, "%s answered null to a query %s", machine.getClass(), i);
                 bytes += answers[i].length;
@@ -142,7 +142,8 @@ final class QueriesAwaitingApply {
     }
 
     private void reply(ClientRequest.Query query, byte[][] answers, long bytes) {
-        if (!limit.allows(bytes, query.client().bulk())) {
+        // Also for a client in this process: a few bytes of queries could fill the heap. It asks one by one then.
+        if (!limit.allows(bytes, query.client().bulk()) || (answers.length > 1 && bytes > limit.bytes())) {
             log.info("{} answers of {} bytes are too large to be sent: {} fit", answers.length, bytes, limit.bytes());
             reject(query, Reason.TOO_LARGE);
             return;

@@ -303,7 +303,7 @@ abstract class Role extends AbstractBehavior<RaftMessage> {
 
     /** The maximum age of the query in nanoseconds of this server's clock, which may run slow. */
     final long ageOnThisClock(ClientRequest.Query query) {
-        Duration longest = Duration.ofMillis(Math.min(query.maxAgeMillis(), LONGEST_AGE.toMillis()));
+        Duration longest = Duration.ofMillis(Math.max(0, Math.min(query.maxAgeMillis(), LONGEST_AGE.toMillis())));
         return node.clock().timing().onSlowestClock(longest).toNanos();
     }
 

@@ -11,10 +11,18 @@ final class SharedBytes {
         this.limit = limit;
     }
 
-    /** Takes bytes if there is room. While nothing else is taken, there is room for any number. */
-    boolean tryTake(long bytes) {
+    long limit() {
+        return limit;
+    }
+
+    /**
+     * Takes bytes if there is room. While no other request has any, there is room for any number.
+     *
+     * @param had the bytes that the caller has taken for the same thing before
+     */
+    boolean tryTake(long bytes, long had) {
         long all = taken.addAndGet(bytes);
-        boolean room = all <= limit || all == bytes;
+        boolean room = all <= limit || all == had + bytes;
         if (!room) {
             release(bytes);
         }
@@ -32,9 +40,5 @@ final class SharedBytes {
 
     boolean isFull() {
         return taken.get() >= limit;
-    }
-
-    long taken() {
-        return taken.get();
     }
 }

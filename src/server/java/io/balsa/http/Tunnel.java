@@ -2,28 +2,18 @@ package io.balsa.http;
 
 import io.balsa.client.delivery.Outcome.Refusal;
 import io.balsa.client.tunnel.Frame;
-import io.balsa.client.tunnel.FrameReader;
+import io.balsa.client.tunnel.TunnelReader;
 import io.balsa.protocol.Request;
 import java.net.ProtocolException;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
  * The node's end of one tunnel: it reads frames, and admits a request if the client may send it and there is memory for
  * it. {@link TunnelStage} calls it from one thread at a time.
- *
- * <p>Requests without an answer take of memory that all tunnels share. A few small ones of each tunnel are admitted
- * also when that is full, so that a flood of other clients costs no lock.
  */
-final class Tunnel implements FrameReader.Receiver {
-    /** The memory of a request besides its bytes. */
-    private static final int OVERHEAD = 512;
-
-    private static final int SMALL = 512;
-    private static final int ALWAYS_ADMITTED = 4;
-
+final class Tunnel implements TunnelReader.Receiver {
     /** The fields of a frame around its commands. A message with several has fewer bytes than one command may. */
     private static final int BATCH = 64 * 1024;
 
@@ -35,8 +25,9 @@ final class Tunnel implements FrameReader.Receiver {
     private final TunnelOutbox outbox;
     private final TunnelRequests requests;
     private final TunnelSubscriptions subscriptions;
-    private final FrameReader reader = new FrameReader(true, this);
-    private final AtomicInteger beyondLimit = new AtomicInteger();
+    private final TunnelReader reader = new TunnelReader(true, this);
+    private final TunnelMemory pending;
+    private final TunnelMemory waiting;
     private volatile boolean open = true;
 
     /** The time since the last whole frame, counted in checks so that a pause of this process does not count. */
@@ -48,13 +39,10 @@ final class Tunnel implements FrameReader.Receiver {
     Tunnel(TunnelRoutes.Shared shared, TunnelAccess access) {
         this.shared = shared;
         this.access = access;
-        this.outbox = new TunnelOutbox(shared.unsent());
-        this.requests = new TunnelRequests(
-                shared.gateway(),
-                shared.config().client().timeout(),
-                shared.config().settings().address(),
-                access,
-                () -> open);
+        this.outbox = new TunnelOutbox(shared.backlog());
+        this.pending = new TunnelMemory(shared.pending());
+        this.waiting = new TunnelMemory(shared.waiting());
+        this.requests = new TunnelRequests(shared, access, () -> open);
         this.subscriptions =
                 new TunnelSubscriptions(shared.gateway().transport(), shared.subscriptions(), outbox, access);
     }
@@ -65,7 +53,7 @@ final class Tunnel implements FrameReader.Receiver {
 
     /** Greets the client. */
     void start(Runnable onOutboxChange) {
-        outbox.onChange(onOutboxChange);
+        outbox.open(onOutboxChange);
         shared.states().tell(outbox);
     }
 
@@ -92,24 +80,30 @@ final class Tunnel implements FrameReader.Receiver {
         outbox.abort();
         subscriptions.cancelAll();
         shared.states().forget(outbox);
-        shared.pending().release(incomplete);
-        incomplete = 0;
+        releaseIncomplete();
     }
 
     @Override
-    public boolean admits(long id, int bytes) {
+    public boolean admits(long id, int size, int kept) {
         int limit = shared.config().client().maxCommandBytes();
-        if (bytes > (long) limit + Request.ROOM + BATCH) {
-            String reason = bytes + " bytes, more than the servers' raft.max-command-size " + limit;
+        if (size > (long) limit + Request.ROOM + BATCH) {
+            String reason = size + " bytes, more than the servers' raft.max-command-size " + limit;
             outbox.send(new Frame.Failed(id, false, Optional.of(Refusal.TOO_LARGE), reason));
             return false;
-        }
-        if (bytes > SMALL && !shared.pending().tryTake(cost(bytes))) {
+        } else if (size <= TunnelMemory.SMALL) {
+            return true;
+        } else if (!pending.tryTake(TunnelMemory.cost(kept) - incomplete, incomplete)) {
+            releaseIncomplete();
             outbox.send(busy(id));
             return false;
         }
-        incomplete = bytes > SMALL ? cost(bytes) : 0;
+        incomplete = TunnelMemory.cost(kept);
         return true;
+    }
+
+    private void releaseIncomplete() {
+        pending.release(incomplete);
+        incomplete = 0;
     }
 
     @Override
@@ -119,14 +113,25 @@ final class Tunnel implements FrameReader.Receiver {
         if (refusal.isPresent()) {
             outbox.send(refusal.get());
         } else if (frame instanceof Frame.Relay relay) {
-            admit(frame, bytes).ifPresent(answer -> requests.relay(relay, bytes, answer));
+            onRelay(relay, bytes);
         } else if (frame instanceof Frame.Ask ask) {
             admit(frame, bytes).ifPresent(answer -> requests.ask(ask, answer));
         } else {
             onOther(frame);
         }
-        shared.pending().release(incomplete);
-        incomplete = 0;
+        releaseIncomplete();
+    }
+
+    /** Without memory for its wait, a query is answered at once, as by a leader with too many of them. */
+    private void onRelay(Frame.Relay relay, int bytes) {
+        boolean waits = relay.request() instanceof Request.Query query
+                && query.waitMillis().orElse(0L) > 0;
+        long cost = TunnelMemory.cost(bytes);
+        if (waits && waiting.tryTake(cost, 0)) {
+            requests.relay(relay, bytes, true, answering(() -> waiting.release(cost)));
+        } else {
+            admit(relay, bytes).ifPresent(answer -> requests.relay(relay, bytes, false, answer));
+        }
     }
 
     private void onOther(Frame frame) {
@@ -154,26 +159,24 @@ final class Tunnel implements FrameReader.Receiver {
 
     /** Takes the memory of a request. Returns what sends its answer and frees that; empty if the node is busy. */
     private Optional<Consumer<Frame>> admit(Frame frame, int bytes) {
-        boolean taken = incomplete > 0 || shared.pending().tryTake(cost(bytes));
-        incomplete = 0;
-        if (taken) {
-            return Optional.of(answer -> {
-                shared.pending().release(cost(bytes));
-                outbox.send(answer);
-            });
-        } else if (beyondLimit.get() < ALWAYS_ADMITTED) {
-            beyondLimit.incrementAndGet();
-            return Optional.of(answer -> {
-                beyondLimit.decrementAndGet();
-                outbox.send(answer);
-            });
+        long cost = TunnelMemory.cost(bytes);
+        if (incomplete > 0 || pending.tryTake(cost, 0)) {
+            incomplete = 0;
+            return Optional.of(answering(() -> pending.release(cost)));
+        } else if (frame instanceof Frame.Relay relay
+                && !(relay.request() instanceof Request.Query)
+                && pending.tryTakeReserve()) {
+            return Optional.of(answering(pending::releaseReserve));
         }
         outbox.send(busy(frame.id()));
         return Optional.empty();
     }
 
-    private static long cost(int bytes) {
-        return (long) bytes + OVERHEAD;
+    private Consumer<Frame> answering(Runnable release) {
+        return answer -> {
+            release.run();
+            outbox.send(answer);
+        };
     }
 
     private static Frame busy(long id) {

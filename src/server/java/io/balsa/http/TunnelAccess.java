@@ -9,14 +9,16 @@ import io.balsa.model.Entries;
 import io.balsa.model.LogEntry;
 import io.balsa.model.MachineAddress;
 import io.balsa.model.Payload;
+import io.balsa.model.UnknownEntryException;
 import io.balsa.protocol.Request;
 import io.balsa.protocol.SessionList;
 import io.balsa.show.EntryLine;
 import io.balsa.tls.CertificateIdentity;
 import io.balsa.tls.CertificateIdentity.Kind;
+import io.balsa.tls.ClientCredentials;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Optional;
+import java.util.stream.LongStream;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 
 /** What the client of one tunnel may do. The roles are those of the other routes. */
@@ -49,8 +51,7 @@ final class TunnelAccess {
             audit.refused(decision.who(), describe(frame), problem.type().code());
             String reason = decision.who().isPresent()
                     ? problem.getMessage()
-                    : "this needs the role " + CertificateIdentity.word(least)
-                            + ": set raft.client.token (RAFT_CLIENT_TOKEN), or a certificate in raft.tls.key-store";
+                    : "this needs the role " + CertificateIdentity.word(least) + ": " + ClientCredentials.ADVICE;
             return new Frame.Failed(frame.id(), false, Optional.of(Refusal.DENIED), reason);
         });
     }
@@ -67,10 +68,19 @@ final class TunnelAccess {
         if (administering.refusal().isEmpty() || entries.isEmpty()) {
             return entries;
         }
-        List<LogEntry> masked = entries.toList().stream()
-                .map(entry -> new LogEntry(entry.id(), entry.time(), masked(entry.payload(), entry.index())))
-                .toList();
-        return Entries.of(masked);
+        return Entries.of(LongStream.rangeClosed(
+                        entries.first().index(), entries.last().index())
+                .mapToObj(index -> new LogEntry(entries.id(index), entries.timeAt(index), masked(entries, index)))
+                .toList());
+    }
+
+    /** An entry of a later version may have secrets anywhere. */
+    private static Payload masked(Entries entries, long index) {
+        try {
+            return masked(entries.entry(index).payload(), index);
+        } catch (UnknownEntryException newer) {
+            return new Payload.NoOp();
+        }
     }
 
     private static Payload masked(Payload payload, long index) {

@@ -10,67 +10,84 @@ import org.apache.pekko.util.ByteString;
 /**
  * What a node has not yet written to one tunnel. Thread-safe.
  *
- * <p>While the outboxes of a node are full together, a large answer is replaced by one that makes its client ask again,
- * and a client that does not read its small ones loses its tunnel. Neither loses a command.
+ * <p>While it has a quarter of the {@link TunnelBacklog}, or that is full, a large answer is replaced by one that makes
+ * the client ask again. A client that meanwhile lets its small answers pile up loses its tunnel.
  */
 final class TunnelOutbox {
     /** An answer with more bytes is large. */
     private static final int SMALL = 2048;
 
-    /** How many bytes one outbox may have beyond the shared limit. */
-    private static final int UNREAD = 2 * SMALL;
+    /** How many bytes of small answers an outbox may have beyond its limit: those for a thousand watches. */
+    private static final int MOST_EXCESS = 128 * 1024;
 
-    private static final String BACKLOG = "too many clients have not read their answers yet";
+    private static final int SHARES = 4;
+    private static final String BACKLOG = "too many answers of the node have not been read yet";
 
-    private final SharedBytes shared;
+    private final TunnelBacklog backlog;
     private ByteString unsent = ByteString.emptyByteString();
     private Runnable wake = () -> {};
     private boolean closing;
 
-    /** The bytes that were added beyond the shared limit, less those that were taken since. */
+    /** When the socket last took a piece, or the outbox last was empty. */
+    private long progressAt;
+
+    /** The bytes that were added beyond the limit, less those that were taken since. */
     private int excess;
 
-    TunnelOutbox(SharedBytes shared) {
-        this.shared = shared;
+    TunnelOutbox(TunnelBacklog backlog) {
+        this.backlog = backlog;
     }
 
     /** Sets what is called when there is something to {@link #take}, or the outbox has ended. */
-    synchronized void onChange(Runnable action) {
-        wake = action;
+    synchronized void open(Runnable onChange) {
+        wake = onChange;
+        backlog.add(this);
     }
 
     /** Returns false if the frame was replaced by a failure. */
     boolean send(Frame frame) {
+        boolean full = isFull();
         byte[] bytes = encode(frame);
-        boolean fits = bytes.length <= SMALL || !shared.isFull();
-        add(fits ? bytes : encode(new Frame.Failed(frame.id(), true, Optional.empty(), BACKLOG)));
+        boolean fits = bytes.length <= SMALL || !full;
+        add(fits ? bytes : encode(new Frame.Failed(frame.id(), true, Optional.empty(), BACKLOG)), full);
         return fits;
     }
 
     void pong(byte[] payload) {
-        add(WebSocket.pong(payload, OptionalInt.empty()));
+        add(WebSocket.pong(payload, OptionalInt.empty()), isFull());
     }
 
     /** Ends the WebSocket after what it has got so far. */
     synchronized void close() {
-        add(WebSocket.close(OptionalInt.empty()));
+        add(WebSocket.close(OptionalInt.empty()), false);
         closing = true;
     }
 
     /** Drops what was not written, and all later frames. */
     synchronized void abort() {
-        shared.release(unsent.size());
+        backlog.remove(this);
+        backlog.bytes().release(unsent.size());
         unsent = ByteString.emptyByteString();
         closing = true;
         wake.run();
+    }
+
+    /**
+     * @param time by {@link System#nanoTime}
+     */
+    synchronized void abortIfUnreadSince(long time) {
+        if (unsent.nonEmpty() && progressAt - time <= 0) {
+            abort();
+        }
     }
 
     /** Removes the next piece for the socket, which may be empty. */
     synchronized ByteString take() {
         ByteString piece = unsent.take(SocketStage.PIECE);
         unsent = unsent.drop(SocketStage.PIECE);
-        shared.release(piece.size());
+        backlog.bytes().release(piece.size());
         excess = Math.max(0, excess - piece.size());
+        progressAt = System.nanoTime();
         return piece;
     }
 
@@ -78,20 +95,26 @@ final class TunnelOutbox {
         return closing && unsent.isEmpty();
     }
 
-    private synchronized void add(byte[] bytes) {
-        if (closing) {
-            return;
-        }
-        int before = unsent.size();
-        excess += shared.isFull() ? Math.min(bytes.length, SMALL) : 0;
-        if (before > 0 && excess > UNREAD) {
+    private boolean isFull() {
+        return backlog.isFull() || size() > backlog.bytes().limit() / SHARES;
+    }
+
+    private synchronized int size() {
+        return unsent.size();
+    }
+
+    private synchronized void add(byte[] bytes, boolean beyondLimit) {
+        excess += beyondLimit && !closing ? bytes.length : 0;
+        if (excess > MOST_EXCESS) {
             abort();
-            return;
-        }
-        shared.take(bytes.length);
-        unsent = unsent.concat(ByteString.fromArrayUnsafe(bytes));
-        if (before == 0) {
-            wake.run();
+        } else if (!closing) {
+            boolean wasEmpty = unsent.isEmpty();
+            backlog.bytes().take(bytes.length);
+            unsent = unsent.concat(ByteString.fromArrayUnsafe(bytes));
+            if (wasEmpty) {
+                progressAt = System.nanoTime();
+                wake.run();
+            }
         }
     }
 

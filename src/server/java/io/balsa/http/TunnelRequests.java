@@ -2,7 +2,6 @@ package io.balsa.http;
 
 import io.balsa.Applied;
 import io.balsa.Consistency;
-import io.balsa.client.ActorTransport;
 import io.balsa.client.delivery.Outcome;
 import io.balsa.client.delivery.RelayedRequest;
 import io.balsa.client.tunnel.Frame;
@@ -12,6 +11,7 @@ import io.balsa.protocol.reply.AdminReply;
 import io.balsa.protocol.reply.ClientReply;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
@@ -20,62 +20,76 @@ final class TunnelRequests {
     /** A node cannot take a waiting query back from the leader. So it asks in parts, while the tunnel is open. */
     private static final Duration LONGEST_PART = Duration.ofSeconds(30);
 
+    /** By how much the leader may end a part early, because times are rounded and clocks differ. */
+    private static final Duration SLACK = Duration.ofMillis(100);
+
     private static final Duration LONGEST_ASK = Duration.ofMinutes(10);
 
     private final Gateway gateway;
+    private final Turns reads;
     private final Duration timeout;
     private final String self;
     private final TunnelAccess access;
     private final BooleanSupplier isOpen;
 
-    /**
-     * @param timeout the longest time for which the node repeats a request
-     * @param self the node's own address
-     */
-    TunnelRequests(Gateway gateway, Duration timeout, String self, TunnelAccess access, BooleanSupplier isOpen) {
-        this.gateway = gateway;
-        this.timeout = timeout;
-        this.self = self;
+    TunnelRequests(TunnelRoutes.Shared shared, TunnelAccess access, BooleanSupplier isOpen) {
+        this.gateway = shared.gateway();
+        this.reads = shared.reads();
+        this.timeout = shared.config().client().timeout();
+        this.self = shared.config().settings().address();
         this.access = access;
         this.isOpen = isOpen;
     }
 
-    void relay(Frame.Relay frame, int bytes, Consumer<Frame> answer) {
+    /**
+     * @param mayWait false if a query is to be answered at once, whatever it says
+     */
+    void relay(Frame.Relay frame, int bytes, boolean mayWait, Consumer<Frame> answer) {
         access.record(frame, "asked");
-        if (frame.request() instanceof Request.Query query && query.waitMillis().isPresent()) {
-            await(frame.id(), query, answer);
-            return;
-        }
+        long id = frame.id();
         long deadline =
                 System.nanoTime() + limited(frame.timeoutMillis(), timeout).toNanos();
+        if (!(frame.request() instanceof Request.Query query)) {
+            pass(id, frame.request(), bytes, deadline, answer);
+        } else if (query.maxAgeMillis() < 0 || (query.waitMillis().isPresent() && query.queries().length != 1)) {
+            String reason = "the age of a query cannot be negative, and only a single one may wait";
+            answer.accept(new Frame.Failed(id, false, Optional.of(Outcome.Refusal.UNSUPPORTED), reason));
+        } else if (mayWait) {
+            await(
+                    id,
+                    query.queries()[0],
+                    limited(query.waitMillis().orElseThrow(), Request.Query.LONGEST_WAIT),
+                    answer);
+        } else {
+            Request atOnce = query.waitMillis().isPresent() ? Request.Query.waiting(0, query.queries()) : query;
+            reads.run(() -> {
+                CompletableFuture<Frame> answered = new CompletableFuture<>();
+                pass(id, atOnce, bytes, deadline, answered::complete);
+                return answered.thenAccept(answer);
+            });
+        }
+    }
+
+    private void pass(long id, Request request, int bytes, long deadline, Consumer<Frame> answer) {
         gateway.transport()
                 .relay(new RelayedRequest(
-                        frame.request(),
+                        request,
                         bytes,
                         deadline,
+                        isOpen,
                         (outcome, doubt) -> answer.accept(
                                 outcome instanceof Outcome.Done<ClientReply> done
-                                        ? new Frame.Replied(frame.id(), doubt, done.value())
-                                        : Frame.Failed.of(frame.id(), doubt, outcome))));
+                                        ? new Frame.Replied(id, doubt, done.value())
+                                        : Frame.Failed.of(id, doubt, outcome))));
     }
 
-    private void await(long id, Request.Query query, Consumer<Frame> answer) {
-        if (query.queries().length != 1) {
-            answer.accept(new Frame.Failed(
-                    id, false, Optional.of(Outcome.Refusal.UNSUPPORTED), "only a single query may wait"));
-            return;
-        }
-        await(id, query.queries()[0], limited(query.waitMillis().orElseThrow(), Request.Query.LONGEST_WAIT), answer);
-    }
-
-    /** An answer near the end of a part may have no change. If it has one, the next part is answered at once. */
+    /** An answer at the end of a part may have no change. If it has one, the next part is answered at once. */
     private void await(long id, byte[] query, Duration wait, Consumer<Frame> answer) {
         long begin = System.nanoTime();
         Duration part = wait.compareTo(LONGEST_PART) < 0 ? wait : LONGEST_PART;
-        ActorTransport transport = wait.isZero() ? gateway.transport() : gateway.waitingTransport();
-        transport.await(query, part, outcome -> {
+        gateway.waitingTransport().await(query, part, outcome -> {
             Duration took = Duration.ofNanos(System.nanoTime() - begin);
-            boolean again = !part.equals(wait) && took.compareTo(part.dividedBy(2)) >= 0 && took.compareTo(wait) < 0;
+            boolean again = !part.equals(wait) && took.compareTo(part.minus(SLACK)) >= 0 && took.compareTo(wait) < 0;
             if (!(outcome instanceof Outcome.Done<Applied> done)) {
                 answer.accept(Frame.Failed.of(id, false, outcome));
             } else if (again && isOpen.getAsBoolean()) {

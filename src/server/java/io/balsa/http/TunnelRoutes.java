@@ -32,23 +32,30 @@ final class TunnelRoutes {
      * What the tunnels of a node share.
      *
      * @param pending for requests without an answer
-     * @param unsent for answers that are not written yet
+     * @param waiting for queries that wait
+     * @param reads limits the queries under way, because the answer to each may be large
      */
     record Shared(
             Gateway gateway,
             NodeConfig config,
             TunnelStates states,
             SharedBytes pending,
-            SharedBytes unsent,
+            SharedBytes waiting,
+            TunnelBacklog backlog,
+            Turns reads,
             Semaphore subscriptions) {}
 
     TunnelRoutes(Gateway gateway, NodeConfig config, NodeView view, WaitingRequests waiting) {
+        long bytes = config.client().maxPendingBytes();
+        TunnelBacklog backlog = new TunnelBacklog(bytes);
         this.shared = new Shared(
                 gateway,
                 config,
                 new TunnelStates(config.settings(), () -> view.leader().isPresent()),
-                new SharedBytes(config.client().maxPendingBytes()),
-                new SharedBytes(config.client().maxPendingBytes()),
+                new SharedBytes(bytes),
+                new SharedBytes(bytes),
+                backlog,
+                new Turns(WaitingRequests.readsAtOnce(bytes), backlog::isFull),
                 new Semaphore(config.settings().subscriptions().max()));
         this.waiting = waiting;
         this.authenticator = new Authenticator(config.http().access());

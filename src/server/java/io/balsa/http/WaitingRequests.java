@@ -42,9 +42,13 @@ final class WaitingRequests {
      * @param backlog returns true while clients have left too many answers unread
      */
     WaitingRequests(int most, long readBytes, BooleanSupplier backlog) {
-        int reads = (int) Math.max(FEWEST_READS, Math.min(MOST_READS, readBytes / READ_BYTES));
-        this.load = new WaitLimit.Load(count::get, new AtomicInteger(), new Turns(reads, backlog));
+        this.load = new WaitLimit.Load(count::get, new AtomicInteger(), new Turns(readsAtOnce(readBytes), backlog));
         this.most = most;
+    }
+
+    /** Returns how many reads may be under way with this memory for their answers. */
+    static int readsAtOnce(long bytes) {
+        return (int) Math.max(FEWEST_READS, Math.min(MOST_READS, bytes / READ_BYTES));
     }
 
     /** Returns the number of waiting requests. */

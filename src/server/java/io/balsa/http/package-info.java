@@ -12,6 +12,8 @@
  * read a response. {@link io.balsa.http.EventListener} passes the events of the node to {@code EventRing} (the event
  * stream), {@code Health} (readiness) and {@code NodeMeters} (metrics).
  *
+ * <p>{@code TunnelRoutes} opens a {@code Tunnel} for a Java client; {@link io.balsa.client.tunnel} explains it.
+ *
  * <p>To add a route: write a handler in the {@code *Routes} class of its subject, name it in {@code routes()} there
  * with the parameters, headers and body that it reads, and describe it in {@code openapi.json}. {@code RouteInputs}
  * refuses everything else. {@code OpenApiTest} and {@code HttpInputsIT} compare the routes with their description.

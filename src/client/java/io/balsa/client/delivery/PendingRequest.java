@@ -80,6 +80,11 @@ public abstract class PendingRequest {
         return deadline;
     }
 
+    /** Returns whether the client gives the request up. */
+    boolean isOver(long now) {
+        return deadline <= now;
+    }
+
     final boolean isWaiting() {
         return waiting;
     }

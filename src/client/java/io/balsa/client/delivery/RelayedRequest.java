@@ -3,12 +3,14 @@ package io.balsa.client.delivery;
 import io.balsa.InternalApi;
 import io.balsa.protocol.Request;
 import io.balsa.protocol.reply.ClientReply;
+import java.util.function.BooleanSupplier;
 
 /** A request that a node passes on for a client on HTTP. That client interprets the reply. */
 @InternalApi
 public final class RelayedRequest extends PendingRequest {
     private final Request request;
     private final long bytes;
+    private final BooleanSupplier wanted;
     private final Answer answer;
     private boolean needsLeader;
 
@@ -18,16 +20,25 @@ public final class RelayedRequest extends PendingRequest {
         void accept(Outcome<ClientReply> outcome, boolean doubt);
     }
 
-    public RelayedRequest(Request request, long bytes, long deadline, Answer answer) {
+    /**
+     * @param wanted returns false when the client has gone, and repeats the request elsewhere
+     */
+    public RelayedRequest(Request request, long bytes, long deadline, BooleanSupplier wanted, Answer answer) {
         super(deadline);
         this.request = request;
         this.bytes = bytes;
+        this.wanted = wanted;
         this.answer = answer;
     }
 
     @Override
     Request message() {
         return request;
+    }
+
+    @Override
+    boolean isOver(long now) {
+        return super.isOver(now) || !wanted.getAsBoolean();
     }
 
     @Override

@@ -310,11 +310,17 @@ public final class RequestDispatcher implements CommandBatch.Origin {
         inFlight.send(pending, endpoint, context.target(), context.nanos());
     }
 
-    /** Stores the new session. If it could not be opened, the waiting commands have their own deadlines. */
+    /** Stores the new session. Unless it is refused, the waiting commands have their own deadlines. */
     private void onSessionOpened(Outcome<Long> outcome) {
         opening = false;
         if (outcome instanceof Outcome.Done<Long> done) {
             session = Optional.of(new ClientSession(done.value(), settings.window()));
+        } else if (outcome instanceof Outcome.Refused<Long> refused) {
+            while (sendQueue.has(Call.Kind.COMMAND)) {
+                endUnsent(
+                        sendQueue.take(Call.Kind.COMMAND, Integer.MAX_VALUE),
+                        new Outcome.Refused<>(refused.refusal(), refused.reason()));
+            }
         }
     }
 
@@ -440,7 +446,7 @@ public final class RequestDispatcher implements CommandBatch.Origin {
     }
 
     private void expire(long now) {
-        List<PendingRequest> late = inFlight.select(pending -> pending.deadline() <= now);
+        List<PendingRequest> late = inFlight.select(pending -> pending.isOver(now));
         List<Call> unsent = sendQueue.takeExpired(now);
         if (late.isEmpty() && unsent.isEmpty()) {
             return;

@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * The one tunnel that a client uses. For the dispatcher it is the only server, and the leader while its node knows one.
  *
- * <p>When the node is silent, knows no leader, or leaves a request unanswered for long, the client searches for another
+ * <p>When the node is silent, knows no leader, or gets no request through for long, the client searches for another
  * one. It keeps the old tunnel until a node with a leader has greeted it, and ends the search if the old one recovers.
  * So an election or a slow moment costs no connection.
  *
@@ -33,6 +33,9 @@ public final class Failover extends Endpoint {
 
     /** A node that answers pings may still be unable to reach the leader. It gets so many times the usual patience. */
     private static final int STUCK_FACTOR = 4;
+
+    /** Failures that are further apart are not those of one request. */
+    private static final long LONGEST_RETRY = Duration.ofSeconds(3).toNanos();
 
     private static final int MOST_DOUBLINGS = 4;
 
@@ -52,8 +55,13 @@ public final class Failover extends Endpoint {
     private long leaderlessSince;
     private long usableFrom;
 
+    /** Present while the node has answered only with failures that may pass. */
+    private Optional<Failing> failing = Optional.empty();
+
     /** The changes of node since the last reply. Patience doubles with each, so that a slow line gets its time. */
     private int changes;
+
+    private record Failing(long since, long last) {}
 
     /**
      * @param target an empty name is taken from the first node that greets
@@ -159,7 +167,7 @@ public final class Failover extends Endpoint {
         }
         if (isCurrent) {
             due.remove(frame.id());
-            changes = frame instanceof Frame.Failed ? changes : 0;
+            onAnswer(frame, now);
         }
         return isCurrent;
     }
@@ -204,6 +212,18 @@ public final class Failover extends Endpoint {
         return search.ended();
     }
 
+    private void onAnswer(Frame frame, long now) {
+        if (!(frame instanceof Frame.Failed failed) || failed.refusal().isPresent()) {
+            changes = 0;
+            failing = Optional.empty();
+        } else {
+            long since = failing.filter(known -> now - known.last() < LONGEST_RETRY)
+                    .map(Failing::since)
+                    .orElse(now);
+            failing = Optional.of(new Failing(since, now));
+        }
+    }
+
     private void onState(Frame.State state, long now) {
         leaderlessSince = hasLeader ? now : leaderlessSince;
         hasLeader = state.hasLeader();
@@ -221,6 +241,7 @@ public final class Failover extends Endpoint {
         search.settle(socket, Optional.empty(), now);
         boolean answers = current.isPresent() && silence(now) < patience();
         if (answers && !state.hasLeader()) {
+            search.awaitElection(now);
             socket.close();
             return;
         }
@@ -240,6 +261,7 @@ public final class Failover extends Endpoint {
         pinged = false;
         pingedAt = System.nanoTime();
         due.clear();
+        failing = Optional.empty();
         onChange.run();
     }
 
@@ -247,7 +269,7 @@ public final class Failover extends Endpoint {
         return current.isEmpty()
                 || silence(now) >= patience()
                 || (!hasLeader && now - leaderlessSince >= patience())
-                || (hasLeader && longestWait(now) >= STUCK_FACTOR * patience());
+                || (hasLeader && Math.max(longestWait(now), failingFor(now)) >= STUCK_FACTOR * patience());
     }
 
     private boolean isPingDue(long now) {
@@ -261,6 +283,12 @@ public final class Failover extends Endpoint {
             pingedAt = now;
             send(new Frame.Ping(0));
         }
+    }
+
+    private long failingFor(long now) {
+        return failing.filter(known -> now - known.last() < LONGEST_RETRY)
+                .map(known -> known.last() - known.since())
+                .orElse(0L);
     }
 
     private long longestWait(long now) {

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.balsa.client.delivery.Outcome.Refusal;
 import io.balsa.config.HttpEndpoint;
+import io.balsa.tls.ClientCredentials;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -111,8 +112,7 @@ final class Handshake {
                 new ConnectFailure(
                         hasToken
                                 ? answer + ": the token is not known there; use one of its raft.http.token-file"
-                                : answer
-                                        + ": set raft.client.token (RAFT_CLIENT_TOKEN), or a certificate in raft.tls.key-store",
+                                : answer + ": " + ClientCredentials.ADVICE,
                         denied);
             case "403" -> new ConnectFailure(why, denied);
             case "404" -> new ConnectFailure(answer + ": it is no node, or one that is too old for this client");

@@ -27,6 +27,8 @@ final class NodeSearch {
 
     private static final long SHORTEST_PAUSE = Duration.ofMillis(10).toNanos();
     private static final int MOST_DOUBLINGS = 7;
+    private static final long ELECTION_PAUSE = Duration.ofMillis(500).toNanos();
+    private static final int MOST_ELECTION_DOUBLINGS = 3;
     private static final int MOST_AT_ONCE = 4;
 
     private final HttpClientSettings settings;
@@ -78,6 +80,12 @@ final class NodeSearch {
         int size = settings.endpoints().size();
         long pause = tried % size == 0 ? SHORTEST_PAUSE << Math.min(tried / size, MOST_DOUBLINGS) : 0;
         due = now + pause / 2 + ThreadLocalRandom.current().nextLong(pause / 2 + 1);
+    }
+
+    /** Pauses because two nodes know no leader. Thousands of clients must not slow down the nodes that elect one. */
+    void awaitElection(long now) {
+        long pause = ELECTION_PAUSE << Math.min(tried - 1, MOST_ELECTION_DOUBLINGS);
+        due = now + pause / 2 + ThreadLocalRandom.current().nextLong(pause / 2);
     }
 
     /** Ends all attempts. The next search begins without a long pause. */

@@ -31,9 +31,6 @@ public final class TunnelSocket {
     private static final int BUFFER_BYTES = 64 * 1024;
     private static final int NONCE_BYTES = 16;
 
-    /** A little more than the largest message between nodes that their settings allow. */
-    private static final int LARGEST_FRAME = 2_000_000_000;
-
     private final HttpEndpoint endpoint;
     private final ClientCredentials credentials;
     private final Listener listener;
@@ -173,7 +170,7 @@ public final class TunnelSocket {
 
     private void read(InputStream in) throws IOException {
         List<Frame> frames = new ArrayList<>();
-        FrameReader reader = new FrameReader(false, new Receiver(frames));
+        TunnelReader reader = new TunnelReader(false, new Receiver(frames));
         byte[] buffer = new byte[BUFFER_BYTES];
         boolean open = true;
         boolean greeted = false;
@@ -192,7 +189,7 @@ public final class TunnelSocket {
         }
     }
 
-    private final class Receiver implements FrameReader.Receiver {
+    private final class Receiver implements TunnelReader.Receiver {
         private final List<Frame> frames;
 
         Receiver(List<Frame> frames) {
@@ -200,8 +197,8 @@ public final class TunnelSocket {
         }
 
         @Override
-        public boolean admits(long id, int bytes) {
-            return bytes <= LARGEST_FRAME;
+        public boolean admits(long id, int size, int kept) {
+            return true;
         }
 
         @Override

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.OptionalInt;
 
 /**
- * What a tunnel sends of RFC 6455; {@link FrameReader} reads it. The JDK's own client is no choice: in Java 17 its
+ * What a tunnel sends of RFC 6455; {@link TunnelReader} reads it. The JDK's own client is no choice: in Java 17 its
  * threads cannot be ended, and it takes longer to start than a whole verb should.
  */
 public final class WebSocket {

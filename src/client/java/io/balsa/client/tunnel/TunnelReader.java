@@ -5,7 +5,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /** Reads the frames of one tunnel from the bytes of its WebSocket, which may arrive in pieces of any size. */
-public final class FrameReader {
+public final class TunnelReader {
     private static final int OPCODE = 0x0F;
     private static final int RESERVED = 0x70;
     private static final int LENGTH = 0x7F;
@@ -30,8 +30,13 @@ public final class FrameReader {
 
     /** Receives what a reader has read. */
     public interface Receiver {
-        /** Returns whether the reader may keep a frame with fields of this size. If not, it skips the frame. */
-        boolean admits(long id, int bytes);
+        /**
+         * Returns whether the reader may keep so many bytes of a frame. If not, it skips the frame. It asks again as
+         * more arrive, so that a head alone takes no memory.
+         *
+         * @param size of all fields of the frame
+         */
+        boolean admits(long id, int size, int kept);
 
         /** Receives an admitted frame. */
         void onFrame(Frame frame, int bytes);
@@ -43,7 +48,7 @@ public final class FrameReader {
     /**
      * @param ofClient whether the frames come from a client
      */
-    public FrameReader(boolean ofClient, Receiver receiver) {
+    public TunnelReader(boolean ofClient, Receiver receiver) {
         this.ofClient = ofClient;
         this.receiver = receiver;
         fragmentHead.limit(SHORTEST_HEAD);
@@ -127,6 +132,13 @@ public final class FrameReader {
             onFrameHead();
         }
         int length = Math.min(fieldsLeft, payload.remaining());
+        if (fields != null && fields.remaining() < length) {
+            int size = fields.position() + fieldsLeft;
+            int kept = (int) Math.min(size, Math.max(2L * fields.capacity(), fields.position() + length));
+            fields = receiver.admits(id(), size, kept)
+                    ? ByteBuffer.allocate(kept).put(fields.flip())
+                    : null;
+        }
         if (fields != null) {
             fields.put(payload.slice(payload.position(), length));
         }
@@ -143,7 +155,7 @@ public final class FrameReader {
             throw new ProtocolException("the other end sends a frame of " + length + " bytes");
         }
         fieldsLeft = length - (FrameCodec.HEAD - Integer.BYTES);
-        fields = receiver.admits(id(), fieldsLeft) ? ByteBuffer.allocate(fieldsLeft) : null;
+        fields = ByteBuffer.allocate(0);
     }
 
     private void onFrameEnd() throws ProtocolException {

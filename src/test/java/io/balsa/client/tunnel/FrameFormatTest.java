@@ -1,0 +1,125 @@
+package io.balsa.client.tunnel;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.balsa.protocol.Request;
+import io.balsa.protocol.reply.AdminReply;
+import java.net.ProtocolException;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.Random;
+import java.util.zip.CRC32C;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class FrameFormatTest {
+    private static final OptionalInt MASK = OptionalInt.of(0x37fa213d);
+    private static final OptionalInt NO_MASK = OptionalInt.empty();
+
+    private final SampleFrames node = new SampleFrames(true, 1 << 20);
+    private final SampleFrames client = new SampleFrames(false, 1 << 20);
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3, 7, 100_000})
+    void framesArriveWholeInPiecesOfAnySize(int piece) throws ProtocolException {
+        node.read(WebSocket.encode(SampleFrames.ofClient(), MASK), piece);
+        client.read(WebSocket.encode(SampleFrames.ofNode(), NO_MASK), piece);
+
+        assertThat(node.frames()).usingRecursiveComparison().isEqualTo(SampleFrames.ofClient());
+        assertThat(client.frames()).usingRecursiveComparison().isEqualTo(SampleFrames.ofNode());
+    }
+
+    /** Clients and nodes of different versions meet, so these bytes may only get more fields at the end of a frame. */
+    @Test
+    void theFormatIsKept() {
+        assertThat(checksum(WebSocket.encode(SampleFrames.ofClient(), NO_MASK))).isEqualTo(2596728905L);
+        assertThat(checksum(WebSocket.encode(SampleFrames.ofNode(), NO_MASK))).isEqualTo(3796329279L);
+    }
+
+    @Test
+    void everyAdminReplyArrives() throws ProtocolException {
+        List<Frame> answers = SampleFrames.adminReplies().stream()
+                .<Frame>map(reply -> new Frame.Answered(-1, reply))
+                .toList();
+
+        client.read(WebSocket.encode(answers, NO_MASK), 100);
+
+        assertThat(client.frames()).usingRecursiveComparison().isEqualTo(answers);
+        assertThat(SampleFrames.adminReplies()).hasSameSizeAs(AdminReply.class.getPermittedSubclasses());
+    }
+
+    @Test
+    void aFrameThatIsNotAdmittedIsSkippedAcrossMessages() throws ProtocolException {
+        byte[][] large = {new byte[1_500_000]};
+        byte[][] fitting = {new byte[100_001]};
+        new Random(1).nextBytes(fitting[0]);
+        Frame second = new Frame.Relay(2, 1, new Request.Submit(1, 2, 1, fitting));
+
+        node.read(
+                WebSocket.encode(List.of(new Frame.Relay(1, 1, new Request.Submit(1, 1, 1, large)), second), MASK),
+                4099);
+
+        assertThat(node.frames()).usingRecursiveComparison().isEqualTo(List.of(second));
+    }
+
+    /** The values are those of RFC 6455, §1.3 and §5.7. */
+    @Test
+    void keysMasksAndPingsAreThoseOfTheStandard() throws ProtocolException {
+        byte[] hello = "Hello".getBytes(US_ASCII);
+
+        assertThat(WebSocket.accept("dGhlIHNhbXBsZSBub25jZQ==")).isEqualTo("s3pPLMBiTxaQ9kYGzzhZRbK+xOo=");
+        assertThat(WebSocket.pong(hello, MASK)).isEqualTo(bytes("8a8537fa213d7f9f4d5158"));
+        client.read(bytes("890548656c6c6f"), 1);
+        assertThat(client.pings()).containsExactly(hello);
+    }
+
+    @Test
+    void aProxyMayCutMessagesAndPingBetweenThem() throws ProtocolException {
+        String ping = "00000009 01 0000000000000000";
+        String cut = "0284 00000000 00000009" + "8980 00000000" + "80ff 0000000000000009 00000000 01 0000000000000000";
+
+        node.read(bytes(cut + "828d 00000000" + ping), 1);
+
+        assertThat(node.frames()).containsExactly(new Frame.Ping(0), new Frame.Ping(0));
+        assertThat(node.pings()).hasSize(1);
+        assertThat(node.read(WebSocket.close(MASK), 1)).isFalse();
+    }
+
+    @Test
+    void laterVersionsMayAddTypesAndFields() throws ProtocolException {
+        node.read(bytes("829c 00000000" + "0000000a 3f 0000000000000007 ff" + "0000000a 09 0000000000000008 ff"), 5);
+
+        assertThat(node.frames()).containsExactly(new Frame.Unknown(7), new Frame.Unsubscribe(8));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "8200", // no mask
+                "8180 00000000", // text
+                "c280 00000000", // compressed
+                "89fe 0100 00000000", // a long ping
+                "82ff 8000000000000000 00000000", // a negative length
+                "828d 00000000 ffffffff 01 0000000000000000", // a negative length of a frame
+                "828d 00000000 00000009 02 0000000000000001", // no fields
+                "82b1 00000000 0000002d 02 0000000000000001 0000000000000001 0000000000000001 0000000000000001"
+                        + " 0000000000000001 7fffffff" // more commands than bytes
+            })
+    void malformedBytesEndTheTunnel(String hex) {
+        assertThatThrownBy(() -> node.read(bytes(hex), 100)).isInstanceOf(ProtocolException.class);
+    }
+
+    private static byte[] bytes(String hex) {
+        return HexFormat.of().parseHex(hex.replace(" ", ""));
+    }
+
+    private static long checksum(byte[] bytes) {
+        CRC32C checksum = new CRC32C();
+        checksum.update(bytes);
+        return checksum.getValue();
+    }
+}

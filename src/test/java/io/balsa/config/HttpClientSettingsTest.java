@@ -1,0 +1,108 @@
+package io.balsa.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class HttpClientSettingsTest {
+    private static final Config ENDPOINT = ConfigFactory.parseString("raft.client.endpoints = [\"https://h:1\"]");
+
+    @TempDir
+    private Path folder;
+
+    @Test
+    void theDefaultsAreThoseOfReferenceConf() {
+        Config reference = ClassPath.defaults();
+
+        assertThat(HttpClientSettings.DEFAULTS.entrySet())
+                .allSatisfy(entry -> assertThat(reference.getAnyRef(entry.getKey()))
+                        .isEqualTo(entry.getValue().unwrapped()));
+        assertThat(HttpClientSettings.DEFAULTS.getObject("raft.client").keySet())
+                .isEqualTo(reference.getObject("raft.client").keySet());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "http://db:8051, http://db:8051",
+        "HTTPS://db/, https://db:443",
+        "http://[::1]:8051/api/v1/, http://[::1]:8051",
+        "http://my_service/balsa/, http://my_service:80/balsa"
+    })
+    void anAddressMayBeWrittenInSeveralWays(String written, String meant) {
+        assertThat(HttpEndpoint.parse(written)).hasToString(meant);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "db:8051",
+                "http://",
+                "http:db",
+                "http://db:0",
+                "http://db:70000",
+                "http://db/a b",
+                "http://db?x",
+                "http://u:secret@db"
+            })
+    void aWrongAddressIsNamed(String address) {
+        assertThatThrownBy(() -> HttpEndpoint.parse(address))
+                .hasMessageContaining("http://HOST:PORT")
+                .message()
+                .doesNotContain("secret");
+    }
+
+    @Test
+    void aVariableHasEndpointsWithCommas() {
+        Config config = ClientConfig.of(Map.of("RAFT_CLIENT_ENDPOINTS", "http://a:1, http://b:2"))
+                .config();
+
+        assertThat(HttpClientSettings.of(config).endpoints()).hasToString("[http://a:1, http://b:2]");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "raft.client.endpoints = [\"db:7051\"] | is not an address of the form http://",
+                "raft.client.endpoints = \"http://a,https://b\" | use one of them for all",
+                "raft.client.tokn = x | unknown key. Known here: endpoints",
+                "raft.client.timeout = soon | must be a duration",
+                "raft.client.token = \"Bearer secret\" | must be the token alone",
+                "raft.client { token = secret, token-file = f } | remove one of them",
+                "raft.client.token-file = missing | is not there",
+                "raft.tls.trust-store = missing | is not there",
+                "raft.tls.key-store = k | raft.tls.password-file = \"\" must name a file",
+                "raft.client = 5 | raft.client"
+            })
+    void aWrongSettingIsNamedAndNoSecretIs(String line, String advice) {
+        assertThatThrownBy(() ->
+                        HttpClientSettings.of(ConfigFactory.parseString(line).withFallback(ENDPOINT)))
+                .isInstanceOf(BadConfigException.class)
+                .hasMessageContaining(advice)
+                .message()
+                .doesNotContain("secret");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"abc", "abc\n", "\uFEFFabc\r\n\r\n", "  abc \r"})
+    void aTokenFileIsReadAsPeopleSaveIt(String text) throws IOException {
+        Path file = Files.writeString(folder.resolve("token"), text);
+        Config config = ConfigFactory.parseMap(Map.of("raft.client.token-file", file.toString()));
+
+        assertThat(HttpClientSettings.of(config.withFallback(ENDPOINT))
+                        .credentials()
+                        .token())
+                .contains("abc");
+    }
+}

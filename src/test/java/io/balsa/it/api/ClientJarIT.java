@@ -1,0 +1,98 @@
+package io.balsa.it.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.typesafe.config.ConfigFactory;
+import io.balsa.Raft;
+import io.balsa.it.fixture.Ports;
+import io.balsa.it.fixture.Shell;
+import io.balsa.kv.KeyValueMachine;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A program is compiled and run with the five jars of {@code balsa-client} alone. */
+@Tag("long")
+final class ClientJarIT {
+    /** What needs the copied modules of Jackson, the copied class of the core, or the log without SLF4J. */
+    private static final String MORE = """
+            record Visit(java.time.Instant at, java.util.Optional<String> by) {}
+            var visits = shared.map("visits").as(Visit.class);
+            visits.put("last", new Visit(java.time.Instant.EPOCH, java.util.Optional.of("ann")));
+            System.out.println(visits.get("last").orElseThrow());
+            System.out.println(cluster.admin().status().toCompletableFuture().join().leader());
+            cluster.admin().promote("node-1").toCompletableFuture().join();
+            Connection.class.getDeclaredMethods();
+            io.balsa.client.KeptSession.open(cluster, Duration.ofDays(9)).toCompletableFuture().join().close();
+            try {
+                Connection.open("127.0.0.1:1");
+            } catch (IllegalArgumentException refused) {
+                System.out.println(refused.getMessage());
+            }
+            """;
+
+    @TempDir
+    private Path folder;
+
+    @Test
+    void theProgramOfTheManualRunsWithFiveJars() throws Exception {
+        int port = Ports.free();
+        String program = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL)
+                .matcher(Files.readString(Path.of("src/site/markdown/client.md")))
+                .results()
+                .findFirst()
+                .orElseThrow()
+                .group(1)
+                .replace("8051", Integer.toString(port))
+                .replace("System.out", MORE + "System.out");
+        Path source = Files.writeString(folder.resolve("Invoice.java"), program);
+
+        try (Raft raft = start(port)) {
+            raft.admin().promote("node-1").toCompletableFuture().join();
+            String java = ProcessHandle.current().info().command().orElseThrow();
+            Shell.Result result = Shell.run(java, "-XX:TieredStopAtLevel=1", "-cp", fiveJars(), source.toString());
+
+            assertThat(result.text())
+                    .as(result.err())
+                    .contains("Visit[at=1970-01-01T00:00:00Z, by=Optional[ann]]", "Optional[node-1]")
+                    .contains("depend on balsa-core", "locked with fence");
+            assertThat(result.err()).contains("has shortened a session's time to live from PT216H");
+        }
+    }
+
+    private Raft start(int port) {
+        return Raft.start(
+                ConfigFactory.parseMap(Map.of(
+                        "raft.cluster-id", "jar",
+                        "raft.node-id", "node-1",
+                        "raft.peers.node-1", "127.0.0.1:" + Ports.free(),
+                        "raft.data-dir", folder.resolve("data").toString(),
+                        "raft.client.timeout", "1 m",
+                        "raft.warmup", "off",
+                        "raft.http.embedded", "on",
+                        "raft.http.port", port)),
+                new KeyValueMachine());
+    }
+
+    private static String fiveJars() throws IOException {
+        String version = Shell.HOME.getFileName().toString().substring("balsa-".length());
+        Path client = Shell.HOME.resolveSibling("client").resolve("balsa-client-" + version + ".jar");
+        try (Stream<Path> all = Files.list(Shell.HOME.resolve("lib"))) {
+            Stream<Path> libraries = all.filter(jar ->
+                    jar.getFileName().toString().matches("(config|jackson-(core|annotations|databind))-[0-9].*"));
+            List<String> jars = Stream.concat(Stream.of(client), libraries)
+                    .map(Path::toString)
+                    .toList();
+            assertThat(jars).hasSize(5);
+            return String.join(File.pathSeparator, jars);
+        }
+    }
+}

@@ -1,0 +1,319 @@
+package io.balsa.it.http;
+
+import static io.balsa.it.fixture.Waiting.join;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.typesafe.config.ConfigFactory;
+import io.balsa.client.Connection;
+import io.balsa.client.LogSubscription;
+import io.balsa.client.RefusedException;
+import io.balsa.client.UnavailableException;
+import io.balsa.client.delivery.Outcome.Refusal;
+import io.balsa.coordination.Coordination;
+import io.balsa.coordination.CoordinationMachines;
+import io.balsa.coordination.Held;
+import io.balsa.it.fixture.HttpNodes;
+import io.balsa.it.fixture.Waiting;
+import io.balsa.kv.KvCommand;
+import io.balsa.lock.LockCommand;
+import io.balsa.model.LogEntry;
+import io.balsa.model.Payload;
+import io.balsa.protocol.SessionList;
+import io.balsa.tls.CertificateAuthority;
+import java.io.ByteArrayOutputStream;
+import java.net.URI;
+import java.net.http.WebSocket;
+import java.net.http.WebSocketHandshakeException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.KeyStore;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.apache.pekko.actor.testkit.typed.javadsl.LoggingTestKit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The tunnels of a real node: who may use them for what, and their limits. */
+@Tag("long")
+final class TunnelIT {
+    private static final String ADMIN = "admin-token-0123456789";
+    private static final String WRITER = "writer-token-0123456789";
+    private static final String READER = "reader-token-0123456789";
+
+    @TempDir
+    private Path folder;
+
+    private final Map<String, Object> settings = new HashMap<>();
+    private final List<Connection> clients = new ArrayList<>();
+    private HttpNodes nodes;
+
+    @AfterEach
+    void stop() {
+        clients.forEach(Connection::close);
+        nodes.close();
+    }
+
+    @Test
+    void eachRoleMayDoWhatItMayOnTheOtherRoutes() throws Exception {
+        startWithTokens();
+        Connection anybody = open("http", Map.of());
+        byte[] sessions = new SessionList.Query(0, new byte[0]).encode();
+
+        assertThat(refusalOf(anybody.submit(put(1)))).isEqualTo(Refusal.DENIED);
+        assertThat(refusalOf(as(READER).submit(put(1)))).isEqualTo(Refusal.DENIED);
+        assertThat(refusalOf(as("not-one-of-them-0123").admin().status())).isEqualTo(Refusal.DENIED);
+        assertThat(refusalOf(as(WRITER).admin().snapshot("node-1"))).isEqualTo(Refusal.DENIED);
+        assertThat(refusalOf(as(WRITER).admin().nodes().backup(nodes.address(1), 1, 0)))
+                .isEqualTo(Refusal.DENIED);
+        assertThat(refusalOf(as(WRITER).read(sessions))).isEqualTo(Refusal.DENIED);
+        assertThat(join(anybody.admin().status()).leader()).contains("node-1");
+        assertThat(join(as(WRITER).submit(put(1))).index()).isPositive();
+        assertThat(SessionList.decode(join(as(ADMIN).read(sessions)).reply())).isPresent();
+        LoggingTestKit.info("admin alice: tunnel TAKE_SNAPSHOT")
+                .expect(nodes.system(1), () -> join(as(ADMIN).admin().snapshot("node-1")));
+    }
+
+    @Test
+    void onlyAnAdministratorSeesTheIdsOfSessions() throws Exception {
+        startWithTokens();
+        Connection writer = as(WRITER);
+        long session = join(writer.openSession());
+        long index = join(writer.submit(session, 1, put(1))).index();
+        join(writer.machine(CoordinationMachines.LOCKS)
+                .submit(new LockCommand.ReleaseFor("l", session, 1, true).encode()));
+        join(writer.closeSession(session));
+        byte[] secret = ByteBuffer.allocate(Long.BYTES).putLong(session).array();
+
+        for (Connection client : List.of(writer, as(ADMIN))) {
+            List<LogEntry> page = join(client.admin().nodes().log(nodes.address(1), 1, 1000))
+                    .entries()
+                    .toList();
+            try (LogSubscription log = client.subscribe(index)) {
+                Payload.Command command =
+                        (Payload.Command) join(log.next(Waiting.LIMIT)).get(0).payload();
+                assertThat(command.session() == session).isEqualTo(client != writer);
+            }
+            assertThat(page.toString().contains(Long.toString(session))).isEqualTo(client != writer);
+            assertThat(page.stream().anyMatch(entry -> quotes(entry, secret))).isEqualTo(client != writer);
+        }
+    }
+
+    private static boolean quotes(LogEntry entry, byte[] secret) {
+        return entry.payload() instanceof Payload.Command sent
+                && HexFormat.of()
+                        .formatHex(sent.command())
+                        .contains(HexFormat.of().formatHex(secret));
+    }
+
+    @Test
+    void aRevokedTokenLosesItsTunnel() throws Exception {
+        startWithTokens();
+        Connection writer = as(WRITER);
+        join(writer.submit(put(1)));
+
+        Files.writeString(folder.resolve("tokens"), "admin alice " + ADMIN + "\n");
+
+        Waiting.await("the tunnel ends", () -> tunnels() == 0);
+        assertThat(refusalOf(writer.submit(put(1)))).isEqualTo(Refusal.DENIED);
+    }
+
+    @Test
+    void httpsNeedsATrustedNodeAndTakesACertificate() throws Exception {
+        CertificateAuthority ours = new CertificateAuthority("ours");
+        Map<String, Object> trust = Map.of(
+                "raft.tls.trust-store", ours.trust(folder.resolve("trust")).toString(),
+                "raft.tls.password-file",
+                        CertificateAuthority.password(folder.resolve("password"))
+                                .toString());
+        settings.putAll(trust);
+        settings.put("raft.http.tls", "on");
+        settings.put(
+                "raft.tls.key-store",
+                ours.issue(folder.resolve("node"), "urn:balsa:node:node-1").toString());
+        nodes = new HttpNodes(folder.resolve("data"), 1, settings);
+        nodes.start(1);
+        Map<String, Object> writer = new HashMap<>(trust);
+        writer.put(
+                "raft.tls.key-store",
+                ours.issue(folder.resolve("bob"), "urn:balsa:write:bob").toString());
+        Connection reader = open(
+                "https",
+                Map.of("raft.tls.trust-store", pemOf(folder.resolve("trust")).toString()));
+
+        assertThat(join(open("https", writer).submit(put(300_000))).index()).isPositive();
+        assertThat(join(reader.admin().status()).leader()).contains("node-1");
+        assertThat(refusalOf(reader.submit(put(1)))).isEqualTo(Refusal.DENIED);
+        assertThatThrownBy(() -> join(open("https", Map.of()).admin().status()))
+                .hasMessageContaining("set raft.tls.trust-store");
+    }
+
+    private Path pemOf(Path trust) throws Exception {
+        KeyStore store = KeyStore.getInstance(trust.toFile(), CertificateAuthority.PASSWORD.toCharArray());
+        String text = Base64.getMimeEncoder()
+                .encodeToString(
+                        store.getCertificate(store.aliases().nextElement()).getEncoded());
+        return Files.writeString(
+                folder.resolve("authority.pem"),
+                "\uFEFF-----BEGIN CERTIFICATE-----\r\n" + text + "\r\n-----END CERTIFICATE-----");
+    }
+
+    @Test
+    void aThousandWatchesShareOneTunnel() throws Exception {
+        start();
+        CountDownLatch changed = new CountDownLatch(1000);
+        try (Coordination shared = Coordination.of(open("http", Map.of()))) {
+            IntStream.range(0, 1000)
+                    .mapToObj(n -> shared.map("m").watchAsync("k", change -> changed.countDown()))
+                    .toList()
+                    .forEach(Waiting::join);
+            shared.map("m").put("k", "v");
+
+            assertThat(changed.await(Waiting.LIMIT.toSeconds(), TimeUnit.SECONDS))
+                    .isTrue();
+            assertThat(tunnels()).isEqualTo(1);
+        }
+    }
+
+    @Test
+    void aFloodWaitsForItsTurnAndCostsNoLock() throws Exception {
+        settings.putAll(Map.of("raft.client.max-pending", "64 KiB", "raft.max-command-size", "32 KiB"));
+        start();
+        Connection flood = open("http", Map.of());
+        try (Coordination shared = Coordination.of(open("http", Map.of()));
+                Held lock = shared.lock("l").acquire(Waiting.LIMIT)) {
+            List<Long> indexes = IntStream.range(0, 100).mapToObj(n -> flood.submit(put(30_000))).toList().stream()
+                    .map(stage -> join(stage).index())
+                    .toList();
+
+            assertThat(indexes).doesNotHaveDuplicates();
+            assertThat(refusalOf(flood.submit(put(500_000)))).isEqualTo(Refusal.TOO_LARGE);
+            assertThat(refusalOf(flood.submit(put(50_000)))).isEqualTo(Refusal.TOO_LARGE);
+            assertThat(lock.isHeld()).isTrue();
+        }
+    }
+
+    @Test
+    void aNodeAsksOnlyMembers() throws Exception {
+        start();
+
+        assertThatThrownBy(() -> join(open("http", Map.of()).admin().nodes().status(nodes.address(2))))
+                .hasCauseInstanceOf(UnavailableException.class)
+                .hasMessageContaining("asks only the members");
+    }
+
+    /** The JDK's client is another implementation of the standard. */
+    @Test
+    void itIsAWebSocketThatNoPageMayOpenAndThatNonsenseEnds() throws Exception {
+        start();
+        URI uri = URI.create("ws://127.0.0.1:" + nodes.port(1) + "/api/v1/tunnel");
+        Listener listener = new Listener();
+        WebSocket socket = join(
+                nodes.client().newWebSocketBuilder().subprotocols("balsa.1").buildAsync(uri, listener));
+
+        join(socket.sendPing(ByteBuffer.wrap(new byte[] {7})));
+        assertThat(join(listener.pong)).isEqualTo((byte) 7);
+        join(socket.sendText("nonsense", true));
+        assertThat(join(listener.closed)).contains(nodes.address(1));
+        Waiting.await("its place is free", () -> nodes.waitingRequests(1) == 0);
+        assertThatThrownBy(() -> join(nodes.client()
+                        .newWebSocketBuilder()
+                        .subprotocols("balsa.1")
+                        .header("Origin", "http://elsewhere.example")
+                        .buildAsync(uri, new Listener())))
+                .cause()
+                .isInstanceOfSatisfying(WebSocketHandshakeException.class, refused -> assertThat(
+                                refused.getResponse().statusCode())
+                        .isEqualTo(403));
+        assertThat(nodes.get(1, "/api/v1/tunnel").text()).contains("Upgrade and Connection");
+    }
+
+    private static final class Listener implements WebSocket.Listener {
+        private final ByteArrayOutputStream received = new ByteArrayOutputStream();
+        private final CompletableFuture<Byte> pong = new CompletableFuture<>();
+        private final CompletableFuture<String> closed = new CompletableFuture<>();
+
+        @Override
+        public CompletionStage<?> onBinary(WebSocket socket, ByteBuffer data, boolean last) {
+            while (data.hasRemaining()) {
+                received.write(data.get());
+            }
+            return WebSocket.Listener.super.onBinary(socket, data, last);
+        }
+
+        @Override
+        public CompletionStage<?> onPong(WebSocket socket, ByteBuffer message) {
+            pong.complete(message.get());
+            return WebSocket.Listener.super.onPong(socket, message);
+        }
+
+        @Override
+        public CompletionStage<?> onClose(WebSocket socket, int status, String reason) {
+            closed.complete(received.toString(UTF_8));
+            return closed;
+        }
+    }
+
+    private void startWithTokens() throws Exception {
+        Path file = Files.writeString(
+                folder.resolve("tokens"),
+                "admin alice " + ADMIN + "\nwrite bob " + WRITER + "\nread eve " + READER + "\n");
+        settings.put("raft.http.token-file", file.toString());
+        settings.put("raft.http.token-reload-interval", "100 ms");
+        start();
+    }
+
+    private void start() throws Exception {
+        nodes = new HttpNodes(folder.resolve("data"), 1, settings);
+        nodes.start(1);
+        nodes.awaitReady(1);
+        nodes.awaitNewestFormats();
+    }
+
+    private Connection as(String token) {
+        return open("http", Map.of("raft.client.token", token));
+    }
+
+    private Connection open(String scheme, Map<String, Object> more) {
+        Map<String, Object> own = new HashMap<>(more);
+        own.put("raft.client.endpoints", List.of(scheme + "://127.0.0.1:" + nodes.port(1)));
+        own.put("raft.client.timeout", "1 m");
+        clients.add(Connection.open(ConfigFactory.parseMap(own)));
+        return clients.get(clients.size() - 1);
+    }
+
+    private int tunnels() throws Exception {
+        String line = nodes.get(1, "/metrics")
+                .text()
+                .lines()
+                .filter(one -> one.startsWith("raft_http_tunnels"))
+                .findFirst()
+                .orElseThrow();
+        return (int) Double.parseDouble(line.substring(line.lastIndexOf(' ')));
+    }
+
+    private static byte[] put(int bytes) {
+        return new KvCommand.Put("k".getBytes(UTF_8), new byte[bytes]).encode();
+    }
+
+    private static Refusal refusalOf(CompletionStage<?> stage) {
+        Throwable failure =
+                join(stage.handle((value, why) -> why instanceof CompletionException ? why.getCause() : why));
+        assertThat(failure).isInstanceOf(RefusedException.class);
+        return ((RefusedException) failure).refusal();
+    }
+}
