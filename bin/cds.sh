@@ -96,10 +96,14 @@ until start "$tries"; do
     [ "$tries" -lt 5 ] && [ "$ended" = 6 ] || failed "the node has not come up"
 done
 printf '%s\n' 'put greeting hello' 'get greeting' status >verbs
-(train client "$home/bin/client.sh" --endpoints "127.0.0.1:$port" --timeout 2m) <verbs >client.out 2>&1 || {
-    mv client.out out
-    failed "the client has failed"
-}
+for way in "actor 127.0.0.1:$port" "http http://127.0.0.1:$((port + 1000))"; do
+    (train "${way% *}" "$home/bin/client.sh" --endpoints "${way#* }" --timeout 2m) <verbs >client.out 2>&1 || {
+        mv client.out out
+        failed "the client has failed"
+    }
+done
+# Newer versions of Java number the classes of each list.
+sed -e '/ source: /d' -e 's/ id: .*//' actor.classes http.classes | awk '!seen[$0]++' >client.classes
 # For the classes of HTTP. The archive works without them too.
 "$java" -cp "$lib/*" io.balsa.launcher.HealthCheck "http://127.0.0.1:$((port + 1000))/api/v1/kv/greeting" >/dev/null 2>&1 || true
 # Waits until the node has warmed up, some seconds after its start. Only then has it used all classes that nodes use.

@@ -38,7 +38,7 @@ built() {
     for archive in "$home"/target/balsa-*.tar.gz; do
         lib=${archive%.tar.gz}/lib
         [ -f "$archive" ] && [ -d "$lib" ] || return 1
-        [ -z "$(find "$home/pom.xml" "$home/src/core" "$home/src/server" -newer "$archive" | head -n 1)" ] || return 1
+        [ -z "$(find "$home/pom.xml" "$home/src/client" "$home/src/core" "$home/src/server" -newer "$archive" | head -n 1)" ] || return 1
     done
 }
 

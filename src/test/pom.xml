@@ -324,6 +324,7 @@
                           <fileset dir="${build.folder}/pekko/classes"/>
                         </classfiles>
                         <sourcefiles encoding="UTF-8">
+                          <fileset dir="${maven.multiModuleProjectDirectory}/src/client/java"/>
                           <fileset dir="${maven.multiModuleProjectDirectory}/src/core/java"/>
                           <fileset dir="${maven.multiModuleProjectDirectory}/src/server/java"/>
                           <fileset dir="${maven.multiModuleProjectDirectory}/src/pekko/java"/>

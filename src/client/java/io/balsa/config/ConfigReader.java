@@ -1,5 +1,6 @@
 package io.balsa.config;
 
+import java.util.Locale;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigObject;
@@ -166,6 +167,14 @@ final class ConfigReader {
     /** Returns where the value at this key was set, even if it is null; empty for a default. */
     Optional<ConfigOrigin> origin(String key) {
         return find(config, key).map(ConfigValue::origin).filter(origin -> !isDefault(origin));
+    }
+
+    /**
+     * Returns the environment variable for a key: {@code RAFT_ELECTION_TIMEOUT_MIN} for {@code
+     * raft.election-timeout.min}.
+     */
+    static String variable(String key) {
+        return key.replace('.', '_').replace('-', '_').toUpperCase(Locale.ROOT);
     }
 
     /** Returns whether a value comes from a {@code reference.conf}. */

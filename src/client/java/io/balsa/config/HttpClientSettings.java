@@ -1,5 +1,7 @@
 package io.balsa.config;
 
+import com.typesafe.config.ConfigValueFactory;
+import java.util.HashMap;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
@@ -102,6 +104,24 @@ public record HttpClientSettings(
      */
     public static HttpClientSettings of(List<String> endpoints, Config config) {
         return read(reader(config), endpoints.stream().map(HttpEndpoint::parse).toList());
+    }
+
+    /**
+     * Returns the configuration from these variables, if a client on HTTP knows all of them. That takes a fraction of
+     * the time in which the defaults of a node and its libraries are read.
+     */
+    static Optional<Config> ofVariables(Map<String, String> environment) {
+        Map<String, String> unread = new HashMap<>(environment);
+        unread.keySet().removeIf(name -> !name.startsWith("RAFT_") || name.equals("RAFT_ENDPOINTS"));
+        Config config = DEFAULTS;
+        for (Map.Entry<String, ConfigValue> setting : DEFAULTS.entrySet()) {
+            String name = ConfigReader.variable(setting.getKey());
+            if (unread.containsKey(name)) {
+                config = config.withValue(setting.getKey(), ConfigValueFactory.fromAnyRef(unread.remove(name), "environment variable " + name));
+            }
+        }
+        boolean hasProperties = System.getProperties().stringPropertyNames().stream().anyMatch(name -> name.startsWith("raft.") || name.startsWith("pekko."));
+        return unread.isEmpty() && !hasProperties ? Optional.of(config) : Optional.empty();
     }
 
     static ConfigReader reader(Config config) {

@@ -80,6 +80,13 @@ public record ClientConfig(
         return new ClientConfig(clusterId, group, new TreeMap<>(), settings, configReader.config());
     }
 
+    /** Does {@link #of} for a client on HTTP. The result may lack the defaults that this client does not need. */
+    public static ClientConfig ofHttp(Map<String, String> environment) {
+        return HttpClientSettings.ofVariables(environment)
+                .map(config -> new ClientConfig("", "", new TreeMap<>(), ClientSettings.of(config), config))
+                .orElseGet(() -> of(environment));
+    }
+
     /**
      * Reads the settings of an actor client.
      *

@@ -103,14 +103,6 @@ final class ConfigFiles {
         return new ConfigReader(config, ClassPath.defaults(), source);
     }
 
-    /**
-     * Returns the environment variable for a key: {@code RAFT_ELECTION_TIMEOUT_MIN} for {@code
-     * raft.election-timeout.min}.
-     */
-    static String variable(String key) {
-        return key.replace('.', '_').replace('-', '_').toUpperCase(Locale.ROOT);
-    }
-
     private static Config overrides(Map<String, String> environment) {
         return RenamedSettings.KNOWN.replace(
                 environmentLayer(environment).withFallback(ConfigFactory.defaultOverrides()));
@@ -120,7 +112,7 @@ final class ConfigFiles {
         Config layer = ConfigFactory.empty();
         for (String key : RenamedSettings.KNOWN.with(
                 UnknownKeys.names(ClassPath.unresolvedDefaults().getObject("raft")))) {
-            String name = variable(key);
+            String name = ConfigReader.variable(key);
             String value = environment.get(name);
             if (value != null && ServiceLinks.isOne(name, value)) {
                 LOG.warn(SERVICE_LINK, name, value);

@@ -40,7 +40,7 @@ final class UnknownKeys {
         Set<String> variables = new TreeSet<>(Set.of(ENDPOINTS));
         RenamedSettings.KNOWN
                 .with(names(configReader.known()))
-                .forEach(key -> variables.add(ConfigFiles.variable(key)));
+                .forEach(key -> variables.add(ConfigReader.variable(key)));
         for (String name : new TreeSet<>(environment.keySet())) {
             boolean link = ServiceLinks.isOne(name, environment.get(name));
             if (name.startsWith("RAFT_") && !variables.contains(name) && !link) {

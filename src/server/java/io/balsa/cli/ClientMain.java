@@ -1,5 +1,6 @@
 package io.balsa.cli;
 
+import io.balsa.config.HttpEndpoint;
 import io.balsa.cli.offline.BackupSource;
 import io.balsa.config.ClientConfig;
 import io.balsa.config.InstalledFile;
@@ -121,15 +122,26 @@ public final class ClientMain implements Callable<Integer>, Console, BackupSourc
     }
 
     public static void main(String... args) {
-        Preloading.start();
         NameCache.keepShort();
-        // Before any other thread logs: otherwise SLF4J holds its lines back and prints a warning on standard error.
-        LoggerFactory.getILoggerFactory();
+        if (!seemsHttp(args)) {
+            Preloading.start();
+            // Before any other thread logs: otherwise SLF4J holds its lines back and prints a warning on standard error.
+            LoggerFactory.getILoggerFactory();
+        }
         ClientMain client = ClientMain.of(TerminalContext.ofProcess());
         int code = Verbs.execute(client, args);
         client.close();
         // All work is done. halt skips the shutdown hooks, which would only wait for connections to close.
         Runtime.getRuntime().halt(code);
+    }
+
+    /** Guesses whether the client needs neither Pekko nor, as a rule, a log. A wrong guess only costs time. */
+    private static boolean seemsHttp(String... args) {
+        String line = String.join(" ", args);
+        String variable = endpointsIn(System.getenv());
+        return line.contains("--endpoints") || line.contains("--config")
+                ? line.contains("--endpoints http") || line.contains("--endpoints=http")
+                : variable != null && HttpEndpoint.isMeant(variable);
     }
 
     @Override
@@ -238,9 +250,11 @@ public final class ClientMain implements Callable<Integer>, Console, BackupSourc
         Map<String, String> environment = terminalContext.environment();
         String endpointList = endpoints != null || config != null ? endpoints : endpointsIn(environment);
         if (endpointList != null && !endpointList.isBlank()) {
-            return ClusterAddresses.parse(
-                    endpointList,
-                    config == null ? ClientConfig.of(environment) : ClientConfig.load(resolve(config), environment));
+            if (config != null) {
+                return ClusterAddresses.parse(endpointList, ClientConfig.load(resolve(config), environment));
+            }
+            boolean http = HttpEndpoint.isMeant(endpointList);
+            return ClusterAddresses.parse(endpointList, http ? ClientConfig.ofHttp(environment) : ClientConfig.of(environment));
         }
         return config == null
                 ? ExampleCluster.orDevelopmentNode(

@@ -1,5 +1,6 @@
 package io.balsa.cli;
 
+import io.balsa.config.ClassPath;
 import io.balsa.Consistency;
 import io.balsa.client.delivery.Freshness;
 import io.balsa.config.host.NetworkSettings;
@@ -99,7 +100,7 @@ final class ElectVerb extends Verb {
 
     private static String address(ClientMain client) {
         ClusterAddresses known = client.addresses();
-        return NetworkSettings.returnAddress(known.config().config(), known.routes())
+        return NetworkSettings.returnAddress(ClassPath.withDefaults(known.config().config()), known.routes())
                 .host();
     }
 
