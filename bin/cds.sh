@@ -103,7 +103,7 @@ for way in "actor 127.0.0.1:$port" "http http://127.0.0.1:$((port + 1000))"; do
     }
 done
 # Newer versions of Java number the classes of each list.
-sed -e '/ source: /d' -e 's/ id: .*//' actor.classes http.classes | awk '!seen[$0]++' >client.classes
+sed -e '/ source: /d' -e 's/ id: .*//' actor.classes http.classes >client.classes
 # For the classes of HTTP. The archive works without them too.
 "$java" -cp "$lib/*" io.balsa.launcher.HealthCheck "http://127.0.0.1:$((port + 1000))/api/v1/kv/greeting" >/dev/null 2>&1 || true
 # Waits until the node has warmed up, some seconds after its start. Only then has it used all classes that nodes use.
