@@ -125,6 +125,13 @@
                     <include>META-INF/NOTICE</include>
                   </includes>
                 </filter>
+                <!-- Both modules have the same two files. -->
+                <filter>
+                  <artifact>com.fasterxml.jackson.datatype:jackson-datatype-jdk8</artifact>
+                  <excludes>
+                    <exclude>META-INF/**</exclude>
+                  </excludes>
+                </filter>
               </filters>
               <relocations>
                 <relocation>
