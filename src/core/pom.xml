@@ -43,6 +43,12 @@
       <artifactId>shedlock-core</artifactId>
       <optional>true</optional>
     </dependency>
+    <!-- For io.balsa.monitor. The server has it, and so has a Spring application with metrics. -->
+    <dependency>
+      <groupId>io.micrometer</groupId>
+      <artifactId>micrometer-registry-prometheus</artifactId>
+      <optional>true</optional>
+    </dependency>
   </dependencies>
 
   <build>

@@ -7,18 +7,23 @@ import io.balsa.client.delivery.InFlightRequests;
 import io.balsa.client.link.LocalFirstDialer;
 import io.balsa.config.NodeConfig;
 import io.balsa.config.host.ActorSystemStarter;
+import io.balsa.node.EventSubscriber;
 import io.balsa.node.Guardian;
 import io.balsa.node.NodeInternals;
 import io.balsa.protocol.RaftMessage;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.AdminReply;
+import io.balsa.role.NodeView;
 import io.balsa.threads.Waits;
+import io.balsa.trace.RaftEvent;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.ChildFailed;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -39,6 +44,7 @@ final class EmbeddedNode implements Guardian.Owner {
 
     private final NodeConfig config;
     private final RequestQueue requestQueue;
+    private final Optional<Consumer<RaftEvent>> listener;
     private final CompletableFuture<ActorRef<RaftClient.Command>> client = new CompletableFuture<>();
     private final CompletableFuture<ActorRef<RaftClient.Command>> recovered = new CompletableFuture<>();
     private final CompletableFuture<Throwable> failed = new CompletableFuture<>();
@@ -49,8 +55,10 @@ final class EmbeddedNode implements Guardian.Owner {
      *
      * @param requestQueue from which the node's client takes commands
      * @param network the configuration of the actor system
+     * @param listener of the events of the server
      */
-    EmbeddedNode(Guardian.Setup setup, RequestQueue requestQueue, Config network) {
+    EmbeddedNode(Guardian.Setup setup, RequestQueue requestQueue, Config network, Optional<Consumer<RaftEvent>> listener) {
+        this.listener = listener;
         this.config = setup.config();
         this.requestQueue = requestQueue;
         this.system = ActorSystemStarter.start(
@@ -66,8 +74,8 @@ final class EmbeddedNode implements Guardian.Owner {
         return system;
     }
 
-    NodeInternals internals() {
-        return new NodeInternals(system, failed);
+    NodeInternals internals(NodeView view) {
+        return new NodeInternals(system, failed, view);
     }
 
     /** Completes with the client when the server has recovered, exceptionally when it cannot. */
@@ -110,6 +118,12 @@ final class EmbeddedNode implements Guardian.Owner {
     private void awaitUnlessEnded(CompletionStage<?> step, Duration limit) {
         CompletableFuture<?> ended = ActorSystemStarter.whenEnded(system).toCompletableFuture();
         Waits.uninterruptibly(CompletableFuture.anyOf(step.toCompletableFuture(), ended), limit);
+    }
+
+    @Override
+    public Behavior<RaftMessage> beforeSpawn(ActorContext<?> guardian, Behavior<RaftMessage> server) {
+        listener.ifPresent(hear -> EventSubscriber.spawn(guardian, "listener", hear));
+        return server;
     }
 
     @Override

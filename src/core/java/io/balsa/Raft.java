@@ -21,12 +21,14 @@ import io.balsa.role.Environment;
 import io.balsa.role.NodeView;
 import io.balsa.role.RaftNode;
 import io.balsa.threads.OwnThreads;
+import io.balsa.trace.RaftEvent;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
+import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.annotation.InternalApi;
 
@@ -79,7 +81,16 @@ public final class Raft implements BalsaClient, AutoCloseable {
      *     another process, or is damaged
      */
     public static Raft start(Config config, StateMachine machine) {
-        NodeConfig node = NodeConfig.of(config);
+        return start(NodeConfig.of(config), machine, Optional.empty());
+    }
+
+    /**
+     * Starts a server for a framework that shows its health and its metrics.
+     *
+     * @param listener gets every event of the server from its start, and must not block
+     */
+    @InternalApi
+    public static Raft start(NodeConfig node, StateMachine machine, Optional<Consumer<RaftEvent>> listener) {
         node.requireKeys();
         Optional<HttpProvider> http = http(node);
         Config network = NetworkSettings.ofNode(node, http.isPresent(), ListeningAddress.TIMEOUT);
@@ -90,7 +101,7 @@ public final class Raft implements BalsaClient, AutoCloseable {
                 RaftNode.create(environment),
                 environment.view(),
                 http.map(provider -> provider.prepare(node, environment)));
-        EmbeddedNode started = new EmbeddedNode(setup, requestQueue, network);
+        EmbeddedNode started = new EmbeddedNode(setup, requestQueue, network, listener);
         Raft raft = new Raft(started, environment.view(), connect(started.whenRecovered(), requestQueue));
         if (node.actorSystemConfig().getBoolean(BY_HOOK)) {
             raft.hook.register();
@@ -200,10 +211,10 @@ public final class Raft implements BalsaClient, AutoCloseable {
         }
     }
 
-    /** Returns what the test kit needs to inject faults into this server. */
+    /** Returns what the test kit needs to inject faults into this server, and the Spring starter to watch it. */
     @InternalApi
     public NodeInternals internals() {
-        return node.internals();
+        return node.internals(view);
     }
 
     private void onEnded() {

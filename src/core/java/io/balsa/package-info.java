@@ -125,7 +125,7 @@
  *   a peer's message is refused                 role.PeerAdmission: other cluster, other data folder, or forged sender
  *   an HTTP request finds its route             http.RouteTable; http.Authenticator checks tokens
  *   diagnose finds a problem                    show.diagnosis.Diagnosis
- *   a node is ready, or healthy                 http.Health, http.WriteCheck
+ *   a node is ready, or healthy                 monitor.Health, http.WriteCheck
  *   an operator verifies, refills or skips      client.ReplicaAdmin, for client.Admin, the verbs and the routes
  *   a test simulates a user's machine           testkit.Simulation, sim.MachineRun, sim.replay.ReplayChecks
  *   a test crashes or cuts off a real node      testkit.TestCluster, testkit.TestNode, testkit.MessageFilter
@@ -133,7 +133,7 @@
  * Changes; src/site/markdown/contributing.md has the steps
  *   add a verb to the command line              cli.Verbs has the list; cli.KeyValueVerbs is an example
  *   add a key-value operation                   kv.KvCommand
- *   add a metric                                http.NodeMeters; measure.Measures if the core must measure it
+ *   add a metric                                monitor.RaftMeters; measure.Measures if the core must measure it
  *   the wire format, or a new message           the package-info of protocol; balsa-pekko.conf binds Jackson's CBOR
  *   add a field to a message                    the records in protocol; protocol.GrowingMessagesTest has the rules
  *   add a kind of entry                         model.Payload, model.EntryCodec, model.FormatLevel

@@ -84,10 +84,7 @@ final class LockAdapter implements Lock {
 
     @Override
     public void unlock() {
-        Hold hold = holds.get(holder());
-        if (hold == null) {
-            throw new IllegalMonitorStateException("this thread does not hold " + wanted.name());
-        }
+        Hold hold = ownHold();
         boolean lost = !hold.held.isHeld();
         if (--hold.count == 0) {
             holds.remove(holder());
@@ -102,6 +99,18 @@ final class LockAdapter implements Lock {
     @Override
     public Condition newCondition() {
         throw new UnsupportedOperationException("a shared lock has no conditions; watch a key of a shared map instead");
+    }
+
+    long fence() {
+        return ownHold().held.fence();
+    }
+
+    private Hold ownHold() {
+        Hold hold = holds.get(holder());
+        if (hold == null) {
+            throw new IllegalMonitorStateException("this thread does not hold " + wanted.name());
+        }
+        return hold;
     }
 
     private Operation<Optional<Held>> within(Duration time) {

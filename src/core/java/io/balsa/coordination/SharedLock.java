@@ -9,7 +9,7 @@ import java.util.concurrent.locks.Lock;
 /** A lock that one holder at a time can have in the cluster. The others get it in the order in which they asked. */
 public final class SharedLock {
     private final SharedSemaphore onePermit;
-    private final Lock adapter;
+    private final LockAdapter adapter;
 
     SharedLock(Context context, String name, LockAdapter.Holds holds) {
         this.onePermit = new SharedSemaphore(context, name, 1);
@@ -65,5 +65,15 @@ public final class SharedLock {
      */
     public Lock asLock() {
         return adapter;
+    }
+
+    /**
+     * Returns the {@linkplain Held#fence fence} with which this thread has locked {@link #asLock}. After a loss it is
+     * still that of the lost grant, which a storage then refuses.
+     *
+     * @throws IllegalMonitorStateException when this thread has not locked it
+     */
+    public long fence() {
+        return adapter.fence();
     }
 }

@@ -1,14 +1,16 @@
 package io.balsa.node;
 
+import io.balsa.role.NodeView;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * The parts of a node in a program that the test kit uses.
+ * The parts of a node in a program that the test kit and the Spring starter use.
  *
  * @param system the actor system of the node
  * @param failure completes with the cause when the node fails, before its actor system ends
+ * @param view what the server is doing
  */
 @InternalApi
-public record NodeInternals(ActorSystem<?> system, CompletionStage<Throwable> failure) {}
+public record NodeInternals(ActorSystem<?> system, CompletionStage<Throwable> failure, NodeView view) {}

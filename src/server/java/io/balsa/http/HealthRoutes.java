@@ -1,5 +1,6 @@
 package io.balsa.http;
 
+import io.balsa.monitor.Health;
 import io.balsa.protocol.reply.AdminReply.Status;
 import io.balsa.protocol.reply.Alarm;
 import io.balsa.role.NodeView;
@@ -103,8 +104,7 @@ final class HealthRoutes {
     }
 
     private List<Health.Check> checks(Status status) {
-        Stream<Health.Check> refusal = view.refusal().stream().map(why -> new Health.Check("admitted", false, why));
-        return Stream.concat(health.checks(status).stream(), refusal).toList();
+        return health.checks(status, view.refusal());
     }
 
     private static int status(List<Health.Check> checks) {

@@ -1,6 +1,7 @@
 package io.balsa.http;
 
 import io.balsa.client.NodeAdmin;
+import io.balsa.monitor.Health;
 import io.balsa.protocol.reply.AdminReply.Peer;
 import io.balsa.protocol.reply.AdminReply.Status;
 import io.balsa.protocol.reply.Alarm;

@@ -10,16 +10,11 @@
  * {@code Authenticator} and {@code AuditLog} control access.
  * {@code Page} serves the dashboard, and {@code CrossOriginPolicy} decides which pages may
  * read a response. {@link io.balsa.http.EventListener} passes the events of the node to {@code EventRing} (the event
- * stream), {@code Health} (readiness) and {@code NodeMeters} (metrics).
+ * stream), {@code monitor.Health} (readiness) and {@code NodeMeters} (metrics).
  *
  * <p>To add a route: write a handler in the {@code *Routes} class of its subject, name it in {@code routes()} there
  * with the parameters, headers and body that it reads, and describe it in {@code openapi.json}. {@code RouteInputs}
  * refuses everything else. {@code OpenApiTest} and {@code HttpInputsIT} compare the routes with their description.
- *
- * <p>To add a metric: {@code NodeMeters} has three ways, one for each source. Use {@code statusGauge} for a
- * value of the node's status, {@code counter} for an event, and {@code io.balsa.measure.Measures} for what happens to
- * every command. Then describe the metric in {@code metrics.md}. {@code MetricsTest} and {@code MonitoringTest} compare
- * them.
  */
 @InternalApi
 package io.balsa.http;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.client.ScriptedMembers;
 import io.balsa.model.EntryId;
 import io.balsa.model.NodeId;
+import io.balsa.monitor.Health;
 import io.balsa.protocol.reply.AdminReply.Peer;
 import io.balsa.protocol.reply.AdminReply.Status;
 import io.balsa.protocol.reply.Alarm;

@@ -1,4 +1,4 @@
-package io.balsa.http;
+package io.balsa.monitor;
 
 import io.balsa.measure.Histogram;
 import io.balsa.measure.Measures;
@@ -12,18 +12,18 @@ import java.time.Duration;
 import java.util.Arrays;
 
 /** Exports the histograms of a node to Prometheus. Reads them only when Prometheus asks. */
-final class HistogramExporter {
+public final class HistogramExporter {
     private static final double SECOND = Duration.ofSeconds(1).toNanos();
 
     private final Labels labels;
     private final PrometheusRegistry registry;
 
-    HistogramExporter(Target node, PrometheusRegistry registry) {
+    public HistogramExporter(Target node, PrometheusRegistry registry) {
         this.labels = Labels.of("cluster", node.cluster(), "group", node.group());
         this.registry = registry;
     }
 
-    void register(Measures measures) {
+    public void register(Measures measures) {
         register("raft_sync_seconds", "How long syncs of the log took", measures.syncs(), SECOND);
         register("raft_sync_entries", "How many entries one sync made durable", measures.batches(), 1);
         register(

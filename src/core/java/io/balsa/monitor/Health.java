@@ -1,5 +1,6 @@
-package io.balsa.http;
+package io.balsa.monitor;
 
+import io.balsa.config.NodeConfig;
 import io.balsa.protocol.reply.AdminReply.Peer;
 import io.balsa.protocol.reply.AdminReply.Replica;
 import io.balsa.protocol.reply.AdminReply.Status;
@@ -9,9 +10,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Decides whether a node is ready, and whether all is well with it, from its status and its events. */
-final class Health {
+public final class Health {
     /**
      * The alarms with which a node answers no reads. The others reach all nodes at once while reads and deletes still
      * work, so they must not make a load balancer drop the node.
@@ -33,9 +35,14 @@ final class Health {
      * @param maxSilence how long a leader may be silent before it counts as lost
      * @param maxLag how many committed entries may be waiting to be applied
      */
-    Health(Duration maxSilence, long maxLag) {
+    public Health(Duration maxSilence, long maxLag) {
         this.maxSilence = maxSilence;
         this.maxLag = maxLag;
+    }
+
+    /** Returns the checks for a node with this configuration. */
+    public static Health of(NodeConfig config) {
+        return new Health(config.settings().timing().electionMax().multipliedBy(2), config.http().readyMaxLag());
     }
 
     /**
@@ -44,27 +51,37 @@ final class Health {
      * @param name leader, applied, storage, replica or admitted for readiness; alarms, progress or cluster
      * @param detail the reason for the result
      */
-    record Check(String name, boolean ok, String detail) {}
+    public record Check(String name, boolean ok, String detail) {}
 
     /** Remembers whether the disk is full, which the node reports only when it changes. */
-    void hear(RaftEvent event) {
+    public void hear(RaftEvent event) {
         if (event instanceof RaftEvent.StorageFull storage) {
             full = storage.full();
         }
     }
 
     /** Returns true if the disk has no room for more of the log. */
-    boolean isFull() {
+    public boolean isFull() {
         return full;
     }
 
     /** Returns the result of each condition for readiness. */
-    List<Check> checks(Status status) {
+    public List<Check> checks(Status status) {
         return List.of(leader(status), applied(status), storage(), replica(status));
     }
 
+    /**
+     * Returns the result of each condition for readiness.
+     *
+     * @param refusal why the other members refuse this node, if they do
+     */
+    public List<Check> checks(Status status, Optional<String> refusal) {
+        return Stream.concat(checks(status).stream(), refusal.stream().map(why -> new Check("admitted", false, why)))
+                .toList();
+    }
+
     /** Returns the check that fails with any critical alarm, although the node may be ready. */
-    static Check alarms(Status status) {
+    public static Check alarms(Status status) {
         List<String> critical = status.alarms().stream()
                 .filter(Alarm::critical)
                 .map(Alarm::name)
@@ -81,7 +98,7 @@ final class Health {
      *
      * @param now ns
      */
-    synchronized Check progress(Status status, long now) {
+    public synchronized Check progress(Status status, long now) {
         boolean waiting = status.last().index() > status.applied();
         if (!waiting || status.applied() != waitingAt) {
             waitingAt = waiting ? status.applied() : -1;
@@ -95,7 +112,7 @@ final class Health {
     }
 
     /** Returns the alarms for readers without a token. The exception of a state machine may quote a command. */
-    static List<Alarm> forAnybody(Status status) {
+    public static List<Alarm> forAnybody(Status status) {
         String held = "the state machine fails at index "
                 + status.replica().map(Replica::poisonIndex).orElse(0L) + "; client.sh diagnose shows the exception";
         return status.alarms().stream()

@@ -1,16 +1,17 @@
-package io.balsa.http;
+package io.balsa.monitor;
 
 import io.balsa.measure.Measures;
 import io.balsa.protocol.Rpc;
 import io.balsa.protocol.reply.ClientReply.Reason;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tags;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 
 /**
- * Exports the counters of a node that have a label, for example for the kind of RPC, to Prometheus. All values of the
+ * Exports the counters of a node that have a label, for example for the kind of RPC, to Micrometer. All values of the
  * label are there from the start, at 0.
  */
 final class CounterExporter {
@@ -29,28 +30,28 @@ final class CounterExporter {
 
     private CounterExporter() {}
 
-    static void register(Measures measures, MeterRegistry registry) {
+    static void register(Measures measures, MeterRegistry registry, Tags tags) {
         for (Class<?> rpc : RPCS) {
             FunctionCounter.builder("raft.rpcs.sent", measures.sent(), sent -> (double) sent.of(rpc))
                     .description("RPC requests and responses to other nodes, arrived or not")
                     .tag("rpc", nameOf(rpc))
-                    .register(registry);
+                    .tags(tags).register(registry);
             FunctionCounter.builder("raft.rpcs.received", measures.received(), received -> (double) received.of(rpc))
                     .description("RPC requests and responses from other nodes, refused or not")
                     .tag("rpc", nameOf(rpc))
-                    .register(registry);
+                    .tags(tags).register(registry);
         }
         for (String reason : REASONS) {
             FunctionCounter.builder("raft.requests.refused", measures.refused(), all -> (double) all.of(reason))
                     .description(
                             "Client requests that the raft actor refused, and messages of nodes that it does not admit")
                     .tag("reason", reason.toLowerCase(Locale.ROOT))
-                    .register(registry);
+                    .tags(tags).register(registry);
         }
         FunctionCounter.builder("raft.entries.committed", measures, all -> (double) all.committedEntries())
                 .description(
                         "Entries that this node committed as a leader; only one node of the cluster counts an entry")
-                .register(registry);
+                .tags(tags).register(registry);
     }
 
     /** Returns the label of an RPC, such as {@code append_entries_request}. */
