@@ -34,7 +34,9 @@
     <module>src/core</module>
     <module>src/server</module>
     <module>src/pekko</module>
+    <module>src/spring</module>
     <module>src/testkit</module>
+    <module>src/spring/test</module>
     <module>src/test</module>
   </modules>
 
@@ -62,6 +64,8 @@
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <micrometer.version>1.17.2</micrometer.version>
     <shedlock.version>7.10.1</shedlock.version>
+    <spring-boot-3.version>3.5.16</spring-boot-3.version>
+    <spring-boot-4.version>4.2.0</spring-boot-4.version>
 
     <junit.version>5.13.4</junit.version>
     <assertj.version>3.27.6</assertj.version>
@@ -326,6 +330,7 @@
           <java>
             <includes>
               <include>src/*/java/**/*.java</include>
+              <include>src/spring/test/java/**/*.java</include>
             </includes>
             <palantirJavaFormat>
               <version>${palantir-java-format.version}</version>

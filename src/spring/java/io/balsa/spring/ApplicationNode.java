@@ -1,0 +1,169 @@
+package io.balsa.spring;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigValueFactory;
+import io.balsa.Raft;
+import io.balsa.config.NodeConfig;
+import io.balsa.machine.StateMachine;
+import io.balsa.measure.Measures;
+import io.balsa.monitor.EventCounts;
+import io.balsa.monitor.Health;
+import io.balsa.protocol.Target;
+import io.balsa.protocol.reply.AdminReply.Status;
+import io.balsa.trace.RaftEvent;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
+import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.LivenessState;
+import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.core.env.ConfigurableEnvironment;
+
+/**
+ * The node of an application, with its health. It starts with its bean and ends with it. It is no {@code Lifecycle},
+ * because beans may use it in their constructors and their destroy methods, and a stopped node cannot start again.
+ */
+final class ApplicationNode implements HealthReport.Source, AutoCloseable {
+    /** Spring ends the node after the beans that use it. A hook of the node's own would run beside that. */
+    private static final String BY_HOOK = "pekko.coordinated-shutdown.run-by-jvm-shutdown-hook";
+
+    private final NodeConfig config;
+    private final Optional<DevelopmentCluster> development;
+    private final EventCounts events = new EventCounts();
+    private final Health health;
+    private final Raft raft;
+    private final CompletableFuture<Throwable> failure;
+
+    private ApplicationNode(NodeConfig config, Optional<DevelopmentCluster> development, StateMachine machine) {
+        this.config = config;
+        this.development = development;
+        this.health = Health.of(config);
+        Consumer<RaftEvent> listener = events::hear;
+        this.raft = Raft.start(config, machine, Optional.of(listener.andThen(health::hear)));
+        this.failure = raft.internals().failure().toCompletableFuture();
+    }
+
+    /**
+     * Returns when the node has read its disk. It does not wait for a leader, because the other members may start only
+     * after this one.
+     *
+     * @param application is told when the node fails
+     * @throws StartFailure when a setting is wrong, or the node cannot use its port or its data folder
+     */
+    static ApplicationNode start(
+            ConfigurableEnvironment environment, StateMachine machine, ApplicationEventPublisher application) {
+        BalsaProperties properties = BalsaProperties.of(environment);
+        Config settings = properties.config().withValue(BY_HOOK, ConfigValueFactory.fromAnyRef("off"));
+        Optional<DevelopmentCluster> development =
+                properties.mode() == Mode.DEVELOPMENT ? Optional.of(new DevelopmentCluster()) : Optional.empty();
+        try {
+            NodeConfig config = development
+                    .map(alone -> NodeConfig.of(alone.settings(settings)))
+                    .orElseGet(() -> NodeConfig.of(settings, variables(environment)));
+            ApplicationNode node = new ApplicationNode(config, development, machine);
+            development.ifPresent(DevelopmentCluster::announce);
+            node.reportFailureTo(application);
+            return node;
+        } catch (RuntimeException failure) {
+            development.ifPresent(DevelopmentCluster::deleteData);
+            throw new StartFailure("its node", failure);
+        }
+    }
+
+    /** The node reports variables that look like a misspelt {@code RAFT_NODE_ID}. */
+    private static Map<String, String> variables(ConfigurableEnvironment environment) {
+        Map<String, String> variables = new HashMap<>();
+        environment.getSystemEnvironment().forEach((name, value) -> variables.put(name, value.toString()));
+        return variables;
+    }
+
+    private void reportFailureTo(ApplicationEventPublisher application) {
+        raft.whenStopped().thenRun(() -> failure()
+                .ifPresent(cause -> AvailabilityChangeEvent.publish(application, cause, LivenessState.BROKEN)));
+    }
+
+    Raft raft() {
+        return raft;
+    }
+
+    Target target() {
+        return new Target(config.settings().clusterId(), config.settings().group());
+    }
+
+    EventCounts events() {
+        return events;
+    }
+
+    Measures measures() {
+        return raft.internals().view().measures();
+    }
+
+    boolean isDiskFull() {
+        return health.isFull();
+    }
+
+    /** Returns why the node has stopped for good; empty unless it has failed. */
+    Optional<Throwable> failure() {
+        return Optional.ofNullable(failure.getNow(null));
+    }
+
+    /** Asks this node, without the network. Empty when it has stopped, or is silent for {@code raft.client.timeout}. */
+    Optional<Status> status() {
+        try {
+            return Optional.of(raft.connection()
+                    .direct()
+                    .admin()
+                    .nodes()
+                    .status(config.settings().address())
+                    .toCompletableFuture()
+                    .join());
+        } catch (CompletionException silent) {
+            return Optional.empty();
+        }
+    }
+
+    /** Returns what {@code /ready} of a node's own HTTP server says. */
+    boolean isReady() {
+        return status().filter(now -> readiness(now).stream().allMatch(Health.Check::ok)).isPresent();
+    }
+
+    private List<Health.Check> readiness(Status now) {
+        return health.checks(now, raft.internals().view().refusal());
+    }
+
+    /** Names only the class of a failure: the exception of a state machine may quote a command. */
+    @Override
+    public HealthReport report() {
+        return failure()
+                .map(cause -> HealthReport.down("the node has failed with " + cause.getClass().getName()
+                        + ", which the log shows: mend the cause, and restart the application"))
+                .or(() -> status().map(this::report))
+                .orElseGet(() -> HealthReport.down("the node does not answer"));
+    }
+
+    private HealthReport report(Status now) {
+        List<Health.Check> checks = new ArrayList<>(readiness(now));
+        checks.add(Health.alarms(now));
+        checks.add(health.progress(now, System.nanoTime()));
+        List<String> problems = checks.stream().filter(check -> !check.ok()).map(Health.Check::detail).toList();
+        Map<String, Object> details = new LinkedHashMap<>();
+        details.put("node", now.node());
+        details.put("role", now.role());
+        details.put("term", now.term());
+        now.leader().ifPresent(leader -> details.put("leader", leader));
+        details.put("problems", problems);
+        return new HealthReport(problems.isEmpty(), details);
+    }
+
+    @Override
+    public void close() {
+        raft.close();
+        development.ifPresent(DevelopmentCluster::deleteData);
+    }
+}

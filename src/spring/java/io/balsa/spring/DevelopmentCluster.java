@@ -1,0 +1,61 @@
+package io.balsa.spring;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.UUID;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.util.FileSystemUtils;
+
+/**
+ * A cluster of one node, on a free port and in a new folder. So any number of them can run at the same time, as the
+ * cached contexts of tests do, and a changed state machine never meets the log of the one before it.
+ */
+final class DevelopmentCluster {
+    private static final Logger LOG = LoggerFactory.getLogger(BalsaAutoConfiguration.class);
+    private static final String HOST = "127.0.0.1";
+
+    private final Path folder = Path.of(System.getProperty("java.io.tmpdir"), "balsa-dev-" + UUID.randomUUID());
+    private final String address = HOST + ":" + freePort();
+
+    private static int freePort() {
+        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getByName(HOST))) {
+            return socket.getLocalPort();
+        } catch (IOException none) {
+            throw new UncheckedIOException("no port of " + HOST + " is free for Balsa's development node", none);
+        }
+    }
+
+    /** Returns the settings of the application, without those that belong to its real cluster. */
+    Config settings(Config ofApplication) {
+        Config rest = ofApplication.withoutPath("raft.tls").withoutPath("raft.client.endpoints").withoutPath("pekko.remote");
+        for (String path : BalsaProperties.IDENTITY) {
+            rest = rest.withoutPath(path);
+        }
+        Map<String, String> own = Map.of(
+                "raft.cluster-id", "dev",
+                "raft.node-id", "dev",
+                "raft.peers.dev", address,
+                "raft.data-dir", folder.toString(),
+                "raft.warmup", "off");
+        return rest.withFallback(ConfigFactory.parseMap(own, "the development node"));
+    }
+
+    void announce() {
+        LOG.warn(
+                "Balsa runs a single node for development at {}. Its locks and elections exclude no other process, and"
+                        + " its data ends with this application. For a cluster, set balsa.cluster-id with balsa.peers"
+                        + " or balsa.discovery, or set balsa.client.endpoints",
+                address);
+    }
+
+    void deleteData() {
+        FileSystemUtils.deleteRecursively(folder.toFile());
+    }
+}

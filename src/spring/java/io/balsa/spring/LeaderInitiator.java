@@ -1,0 +1,50 @@
+package io.balsa.spring;
+
+import io.balsa.coordination.Coordination;
+import java.util.List;
+import org.springframework.context.SmartLifecycle;
+import org.springframework.integration.leader.Candidate;
+import org.springframework.integration.leader.event.LeaderEventPublisher;
+
+/**
+ * Lets each {@link Candidate} of the application take part in the election of its role, while the context runs.
+ *
+ * <p>Spring Integration's {@code LockRegistryLeaderInitiator} works with the registry too. But it looks at its lock only
+ * twice a second, and not while {@code onGranted} runs, so it may revoke a leader after the next one has begun.
+ */
+final class LeaderInitiator implements SmartLifecycle {
+    /** That of Spring Integration's own initiators: late at the start, and early at the end. */
+    private static final int PHASE = Integer.MAX_VALUE - 1000;
+
+    private final List<RoleCandidacy> candidacies;
+    private volatile boolean running;
+
+    LeaderInitiator(Coordination shared, List<Candidate> candidates, LeaderEventPublisher events) {
+        this.candidacies = candidates.stream()
+                .map(candidate -> new RoleCandidacy(shared.election(candidate.getRole()), candidate, events))
+                .toList();
+    }
+
+    @Override
+    public void start() {
+        running = true;
+        candidacies.forEach(RoleCandidacy::join);
+    }
+
+    /** Returns when the leaders have been revoked, or after five seconds for each. */
+    @Override
+    public void stop() {
+        running = false;
+        candidacies.forEach(RoleCandidacy::leave);
+    }
+
+    @Override
+    public boolean isRunning() {
+        return running;
+    }
+
+    @Override
+    public int getPhase() {
+        return PHASE;
+    }
+}

@@ -1,0 +1,127 @@
+package io.balsa.spring;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigList;
+import com.typesafe.config.ConfigObject;
+import com.typesafe.config.ConfigUtil;
+import com.typesafe.config.ConfigValue;
+import com.typesafe.config.ConfigValueFactory;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.bind.PlaceholdersResolver;
+import org.springframework.boot.context.properties.source.ConfigurationProperty;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName.Form;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
+import org.springframework.boot.context.properties.source.IterableConfigurationPropertySource;
+import org.springframework.core.env.SystemEnvironmentPropertySource;
+
+/**
+ * Reads Balsa's settings from one of Spring's property sources. It asks the source for each known setting, so Spring's
+ * relaxed rules apply: {@code balsa.node-id}, {@code balsa.nodeId}, {@code BALSA_NODEID} and {@code BALSA_NODE_ID}. The
+ * prefix {@code raft} works too, for {@code RAFT_NODE_ID}; where one source has both, {@code balsa} wins.
+ */
+final class SourceReader {
+    private static final ConfigurationPropertyName BALSA = ConfigurationPropertyName.of("balsa");
+    private static final ConfigurationPropertyName RAFT = ConfigurationPropertyName.of("raft");
+
+    /** Kubernetes sets {@code BALSA_HTTP_PORT} to such an address when a Service has the name {@code balsa-http}. */
+    private static final Pattern SERVICE_LINK = Pattern.compile("(tcp|udp|sctp)://.*");
+
+    private final ConfigurationPropertySource source;
+    private final PlaceholdersResolver placeholders;
+    private final boolean variables;
+    private Config config = ConfigFactory.empty();
+
+    SourceReader(ConfigurationPropertySource source, PlaceholdersResolver placeholders) {
+        this.source = source;
+        this.placeholders = placeholders;
+        this.variables = source.getUnderlyingSource() instanceof SystemEnvironmentPropertySource;
+    }
+
+    /** @param known the section {@code raft} with its defaults */
+    Config read(ConfigObject known) {
+        section(RAFT, "raft", known);
+        section(BALSA, "raft", known);
+        return config;
+    }
+
+    private void section(ConfigurationPropertyName name, String path, ConfigObject known) {
+        List<ConfigurationPropertyName> children = new ArrayList<>();
+        known.forEach((key, value) -> {
+            children.add(name.append(key));
+            setting(name.append(key), path + "." + key, value);
+        });
+        // The application may use other names below raft, and its machine other variables such as BALSA_HOME.
+        if (known.isEmpty() || (!variables && !RAFT.equals(name))) {
+            descendants(name)
+                    .filter(other -> children.stream().noneMatch(child -> child.equals(other) || child.isAncestorOf(other)))
+                    .forEach(other -> other(other, path, name.getNumberOfElements()));
+        }
+    }
+
+    private void setting(ConfigurationPropertyName name, String path, ConfigValue known) {
+        if (known instanceof ConfigList) {
+            list(name, path);
+        } else if (known instanceof ConfigObject section) {
+            // A value in the place of a section is an error. But an empty section of YAML is an empty text.
+            property(name).filter(own -> !text(own).isEmpty()).ifPresent(own -> set(path, text(own), own));
+            section(name, path, section);
+        } else {
+            property(name).ifPresent(own -> set(path, text(own), own));
+            if (!variables) {
+                descendants(name).forEach(other -> other(other, path, name.getNumberOfElements()));
+            }
+        }
+    }
+
+    private void list(ConfigurationPropertyName name, String path) {
+        property(name).or(() -> property(name.append("[0]"))).ifPresent(first -> {
+            Binder binder = new Binder(List.of(source), placeholders);
+            set(path, binder.bind(name, Bindable.listOf(String.class)).orElse(List.of()), first);
+        });
+    }
+
+    /**
+     * Passes a name on that no default has: a member, a setting of Pekko, or a mistake, which Balsa then reports. The
+     * name of a member is one key, whatever dots it has; in a variable, its underscores stand for hyphens.
+     */
+    private void other(ConfigurationPropertyName name, String path, int from) {
+        List<String> elements = IntStream.range(from, name.getNumberOfElements())
+                .mapToObj(index -> name.getElement(index, Form.ORIGINAL))
+                .toList();
+        List<String> keys = path.endsWith(".peers") ? List.of(String.join(variables ? "-" : ".", elements)) : elements;
+        property(name).ifPresent(own -> set(path + "." + ConfigUtil.joinPath(keys), text(own), own));
+    }
+
+    private Stream<ConfigurationPropertyName> descendants(ConfigurationPropertyName name) {
+        return source instanceof IterableConfigurationPropertySource all
+                ? all.stream().filter(name::isAncestorOf)
+                : Stream.empty();
+    }
+
+    private Optional<ConfigurationProperty> property(ConfigurationPropertyName name) {
+        return Optional.ofNullable(source.getConfigurationProperty(name))
+                .filter(own -> !variables || !SERVICE_LINK.matcher(text(own)).matches());
+    }
+
+    /** YAML has turned {@code off} into false, but some settings take {@code off} beside a size or a name. */
+    private String text(ConfigurationProperty property) {
+        if (property.getValue() instanceof Boolean on) {
+            return on ? "on" : "off";
+        }
+        return String.valueOf(placeholders.resolvePlaceholders(property.getValue()));
+    }
+
+    private void set(String path, Object value, ConfigurationProperty property) {
+        String origin = property.getOrigin() == null ? "property " + property.getName() : property.getOrigin().toString();
+        config = config.withValue(path, ConfigValueFactory.fromAnyRef(value, origin));
+    }
+}

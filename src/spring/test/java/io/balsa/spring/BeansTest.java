@@ -1,0 +1,97 @@
+package io.balsa.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.Raft;
+import io.balsa.client.BalsaClient;
+import io.balsa.client.Connection;
+import io.balsa.coordination.Coordination;
+import io.balsa.kv.KeyValueMachine;
+import io.balsa.testkit.TestCluster;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import java.util.Optional;
+import java.util.concurrent.locks.Lock;
+import net.javacrumbs.shedlock.core.LockProvider;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.springframework.boot.test.context.FilteredClassLoader;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.core.ResolvableType;
+import org.springframework.integration.support.leader.LockRegistryLeaderInitiator;
+import org.springframework.integration.support.locks.DefaultLockRegistry;
+import org.springframework.integration.support.locks.LockRegistry;
+
+/** The starter creates a bean only where its library is present, and the application has none. */
+@ExtendWith(OutputCaptureExtension.class)
+final class BeansTest {
+    @Test
+    void withoutSettingsASingleNodeServesAllBeansAndSaysSo(CapturedOutput output) {
+        Apps.starter().run(context -> {
+            assertThat(context)
+                    .hasSingleBean(Raft.class)
+                    .hasSingleBean(BalsaClient.class)
+                    .hasSingleBean(LockProvider.class)
+                    .hasSingleBean(LockRegistry.class)
+                    .hasSingleBean(MeterBinder.class)
+                    .hasBean("balsaHealthIndicator");
+            assertThat(context.getBean(Coordination.class).counter("orders").increment()).isEqualTo(1);
+            assertThat(output).contains("single node for development");
+        });
+    }
+
+    @Test
+    void offCreatesNothing() {
+        Apps.starter().withPropertyValues("balsa.mode=off").run(context -> assertThat(context.getBeanDefinitionNames())
+                .noneMatch(name -> name.contains("balsa")));
+    }
+
+    @Test
+    @Tag("long")
+    void aMissingLibraryHasNoBean() {
+        FilteredClassLoader without = new FilteredClassLoader(
+                "net.javacrumbs",
+                "io.micrometer",
+                "io.prometheus",
+                "org.springframework.integration",
+                "org.springframework.boot.actuate",
+                "org.springframework.boot.health");
+
+        Apps.starter().withClassLoader(without).run(context -> assertThat(context.getBeanDefinitionNames())
+                .filteredOn(name -> name.startsWith("balsa"))
+                .containsExactlyInAnyOrder("balsa", "balsaNode", "balsaCoordination", "balsaShutdownOrder"));
+    }
+
+    @Test
+    @Tag("long")
+    void theBeansOfTheApplicationReplaceThoseOfTheStarter() {
+        try (TestCluster cluster = TestCluster.start(KeyValueMachine::new)) {
+            DefaultLockRegistry registry = new DefaultLockRegistry();
+            Apps.starter()
+                    .withBean("own", Connection.class, cluster::newClient)
+                    .withBean(Coordination.class, () -> Coordination.of(cluster.client()))
+                    .withBean(LockProvider.class, () -> wanted -> Optional.empty())
+                    .withBean(DefaultLockRegistry.class, () -> registry)
+                    .withBean(LockRegistryLeaderInitiator.class, () -> new LockRegistryLeaderInitiator(registry))
+                    .withPropertyValues("management.health.balsa.enabled=false")
+                    .run(context -> assertThat(context.getBeanDefinitionNames())
+                            .filteredOn(name -> name.startsWith("balsa"))
+                            .containsExactlyInAnyOrder("balsaShutdownOrder", "balsaLockRegistryType"));
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void theRegistryIsInjectedOnlyAsOneOfPlainLocks() {
+        Apps.starter().run(context -> {
+            boolean generic = LockRegistry.class.getTypeParameters().length > 0;
+            ResolvableType declared = context.getBeanFactory()
+                    .getMergedBeanDefinition("balsaLockRegistry")
+                    .getResolvableType();
+
+            assertThat(declared.as(LockRegistry.class).resolveGenerics())
+                    .containsExactly(generic ? new Class<?>[] {Lock.class} : new Class<?>[0]);
+        });
+    }
+}

@@ -1,0 +1,165 @@
+package io.balsa.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.balsa.Raft;
+import io.balsa.coordination.Coordination;
+import io.balsa.kv.KeyValueMachine;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import net.javacrumbs.shedlock.core.DefaultLockingTaskExecutor;
+import net.javacrumbs.shedlock.core.LockConfiguration;
+import net.javacrumbs.shedlock.core.LockProvider;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
+
+/** The node is there before the beans that need it, and ends after them. */
+@Tag("long")
+@Timeout(180)
+@ExtendWith(OutputCaptureExtension.class)
+final class LifeCycleIT {
+    @TempDir
+    private Path data;
+
+    /** Uses the cluster in its constructor and in its destroy method. */
+    static final class User implements DisposableBean {
+        private final Coordination shared;
+
+        User(Coordination shared) {
+            this.shared = shared;
+            shared.counter("uses").increment();
+        }
+
+        @Override
+        public void destroy() {
+            shared.lock("last").acquire(Apps.LIMIT).close();
+            shared.counter("uses").increment();
+        }
+    }
+
+    @Test
+    void aBeanUsesTheNodeFromItsConstructorToItsEndAndTheNextContextFindsTheData() {
+        ApplicationContextRunner runner = Apps.starter().withPropertyValues(Apps.onlyNode(data));
+
+        runner.withBean(User.class).run(context -> assertThat(context).hasNotFailed());
+
+        runner.run(context -> assertThat(context.getBean(Coordination.class).counter("uses").get()).isEqualTo(2));
+    }
+
+    /** Waits for its task only when it is destroyed. It is created before the node, so Spring would end it later. */
+    private static final class LateScheduler extends ThreadPoolTaskScheduler {
+        private final transient CountDownLatch destroyed = new CountDownLatch(1);
+
+        LateScheduler() {
+            setWaitForTasksToCompleteOnShutdown(true);
+            setAwaitTerminationMillis(Apps.LIMIT.toMillis());
+        }
+
+        @Override
+        public void destroy() {
+            destroyed.countDown();
+            super.destroy();
+        }
+
+        void awaitDestruction() {
+            try {
+                destroyed.await(Apps.LIMIT.toSeconds(), TimeUnit.SECONDS);
+            } catch (InterruptedException interrupted) {
+                throw new IllegalStateException(interrupted);
+            }
+        }
+    }
+
+    @Test
+    void aTaskThatOutlastsTheStopOfTheContextReleasesItsLock() {
+        ApplicationContextRunner runner = Apps.starter().withPropertyValues(Apps.onlyNode(data));
+        LockConfiguration job = new LockConfiguration(Instant.now(), "job", Duration.ofHours(1), Duration.ZERO);
+        LateScheduler scheduler = new LateScheduler();
+        CompletableFuture<Void> begun = new CompletableFuture<>();
+        Runnable work = () -> {
+            begun.complete(null);
+            scheduler.awaitDestruction();
+        };
+
+        runner.withBean(LateScheduler.class, () -> scheduler).run(context -> {
+            LockProvider locks = context.getBean(LockProvider.class);
+            scheduler.execute(() -> new DefaultLockingTaskExecutor(locks).executeWithLock(work, job));
+            begun.get();
+        });
+
+        runner.run(context -> assertThat(context.getBean(LockProvider.class).lock(job)).isPresent());
+    }
+
+    @Test
+    void developmentNodesRunSideBySideWhateverClusterIsConfiguredAndLeaveNoData() {
+        ApplicationContextRunner runner =
+                Apps.starter().withPropertyValues(Apps.onlyNode(data)).withPropertyValues("balsa.mode=development");
+        CompletableFuture<Path> folder = new CompletableFuture<>();
+
+        runner.run(first -> runner.run(second -> {
+            assertThat(first.getBean(Coordination.class).counter("own").increment()).isEqualTo(1);
+            assertThat(second.getBean(Coordination.class).counter("own").increment()).isEqualTo(1);
+            folder.complete(Path.of(first.getBean(Raft.class).internals().system().settings().config().getString("raft.data-dir")));
+            assertThat(folder.get()).isNotEmptyDirectory();
+        }));
+
+        assertThat(folder.join()).doesNotExist();
+        assertThat(data).isEmptyDirectory();
+    }
+
+    @Test
+    void theNodeStartsAlthoughBeansAreLazy() {
+        SpringApplicationBuilder lazy = Apps.application().lazyInitialization(true).properties(Apps.onlyNode(data));
+
+        try (ConfigurableApplicationContext context = lazy.run()) {
+            assertThat(context.getBeanFactory().containsSingleton("balsaNode")).isTrue();
+        }
+    }
+
+    @Test
+    void wrongSettingsGetAReportWithTheirPlacesAndSpringsNames(CapturedOutput output) {
+        SpringApplicationBuilder wrong = Apps.application().properties(Apps.onlyNode(data));
+
+        assertThatThrownBy(() -> wrong.run("--balsa.client.timout=1s", "--balsa.priority=high"))
+                .hasStackTraceContaining("StartFailure");
+
+        assertThat(output)
+                .contains("APPLICATION FAILED TO START", "commandLineArgs", "Did you mean balsa.client.timeout?")
+                .contains("balsa.priority = \"high\" must be a whole number")
+                .doesNotContain("\tat ");
+    }
+
+    @Test
+    void aSecondNodeOnTheSamePortGetsAReport(CapturedOutput output) {
+        String[] node = Apps.onlyNode(data);
+
+        Apps.starter().withPropertyValues(node).run(first -> assertThatThrownBy(
+                        () -> Apps.application().properties(node).run())
+                .hasStackTraceContaining("StartFailure"));
+
+        assertThat(output).contains("APPLICATION FAILED TO START", "Balsa cannot start its node");
+    }
+
+    @Test
+    void twoStateMachinesAreAnErrorAndNoSilentChoice() {
+        Apps.starter()
+                .withBean("one", KeyValueMachine.class, KeyValueMachine::new)
+                .withBean("other", KeyValueMachine.class, KeyValueMachine::new)
+                .run(context -> assertThat(context).getFailure().hasMessageContaining("one,other"));
+    }
+}
