@@ -12,4 +12,4 @@
 @InternalApi
 package io.balsa.monitor;
 
-import org.apache.pekko.annotation.InternalApi;
+import io.balsa.InternalApi;

@@ -1,9 +1,9 @@
 package io.balsa.node;
 
+import io.balsa.InternalApi;
 import io.balsa.role.NodeView;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.annotation.InternalApi;
 
 /**
  * The parts of a node in a program that the test kit and the Spring starter use.
