@@ -6,15 +6,20 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.client.OutcomeUnknownException;
 import io.balsa.coordination.shedlock.BalsaLockProvider;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
-import net.javacrumbs.shedlock.core.ClockProvider;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.SimpleLock;
 import net.javacrumbs.shedlock.support.LockException;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** What the provider for ShedLock leaves behind when it does not learn whether it has got a lock. */
+/** What the provider for ShedLock does with a late request, and when it does not learn whether it has got a lock. */
 final class ShedLockTest extends TwoPrograms {
+    private static final Instant TICK = Instant.parse("2025-01-01T00:00:00Z");
+    private static final Duration LEAST = Duration.ofSeconds(30);
+
     @Test
     void aLockThatWasGrantedIsRemoved() throws InterruptedException {
         lockWithoutAnAnswer(one);
@@ -31,6 +36,15 @@ final class ShedLockTest extends TwoPrograms {
         assertThat(lock(one)).isEmpty();
     }
 
+    @ParameterizedTest
+    @CsvSource({"-30000, true", "-14999, false", "-1, false", "0, false", "14999, false", "30000, true"})
+    void aLateRequestOfTheSameTickIsRefusedAfterTheLockHasEnded(long millisAfterTick, boolean granted) {
+        assertThat(lock(one, TICK)).isPresent();
+        assertThat(one.map("shedlock").remove("report")).isTrue();
+
+        assertThat(lock(other, TICK.plusMillis(millisAfterTick)).isPresent()).isEqualTo(granted);
+    }
+
     private void lockWithoutAnAnswer(Coordination program) throws InterruptedException {
         cluster.forgetApplied();
         cluster.loseNextAnswer();
@@ -41,7 +55,10 @@ final class ShedLockTest extends TwoPrograms {
     }
 
     private static Optional<SimpleLock> lock(Coordination program) {
-        return new BalsaLockProvider(program)
-                .lock(new LockConfiguration(ClockProvider.now(), "report", Duration.ofHours(1), Duration.ZERO));
+        return lock(program, TICK);
+    }
+
+    private static Optional<SimpleLock> lock(Coordination program, Instant askedAt) {
+        return new BalsaLockProvider(program).lock(new LockConfiguration(askedAt, "report", Duration.ofHours(1), LEAST));
     }
 }

@@ -28,11 +28,20 @@ import net.javacrumbs.shedlock.support.Utils;
  * the lock stays for {@code lockAtMostFor}. A lock never ends early, whatever the clocks of the machines say. It may
  * end late, because its time stands still while the cluster has no leader.
  *
+ * <p>A request may reach the cluster late, for example during a change of its leader, when the lock of the same tick
+ * has ended. Its task would then run that tick a second time. So the cluster remembers for a minute when a granted
+ * request was made, and refuses every other one that was made within half of {@code lockAtLeastFor} of it. Only this
+ * refusal depends on the clocks of the programs.
+ *
  * <p>The lock {@code report} is the key {@code report} of the map {@code shedlock}. Its value names the machine that
  * holds it. An operator who is sure that the task does not run may remove the key.
  */
 public final class BalsaLockProvider implements ExtensibleLockProvider {
     private static final String MAP = "shedlock/";
+    private static final String REQUESTS = "shedlock-requests/";
+
+    /** Several times what a request may take. A longer {@code lockAtLeastFor} refuses late requests by itself. */
+    private static final Duration REMEMBERED = Duration.ofMinutes(1);
 
     private final Coordination shared;
 
@@ -53,16 +62,36 @@ public final class BalsaLockProvider implements ExtensibleLockProvider {
     @Override
     public Optional<SimpleLock> lock(LockConfiguration wanted) {
         Grant grant = new Grant(wanted, Utils.getHostname() + " " + UUID.randomUUID());
+        Transaction ifFree = shared.transaction().ifAbsent(grant.key);
+        Transaction undo = grant.ifHeld().remove(grant.key);
+        oncePerTick(wanted, ifFree).ifPresent(undo::remove);
         try {
-            return grant.store(shared.transaction().ifAbsent(grant.key), wanted.getLockAtMostFor())
-                    ? Optional.of(grant)
-                    : Optional.empty();
+            return grant.store(ifFree, wanted.getLockAtMostFor()) ? Optional.of(grant) : Optional.empty();
         } catch (LockException failure) {
             if (failure.getCause() instanceof OutcomeUnknownException) {
-                grant.ifHeld().remove(grant.key).commitAsync();
+                undo.commitAsync();
             }
             throw failure;
         }
+    }
+
+    /**
+     * Adds the refusal of late requests to a transaction. Time is cut into slots of half of {@code lockAtLeastFor}. A
+     * grant marks the slot of its request, and needs that slot and its two neighbours unmarked.
+     *
+     * @return the key of the mark, if the lock needs one
+     */
+    private static Optional<String> oncePerTick(LockConfiguration wanted, Transaction grant) {
+        Duration least = wanted.getLockAtLeastFor();
+        if (least.compareTo(REMEMBERED) >= 0 || least.toMillis() < 2) {
+            return Optional.empty();
+        }
+        long width = least.toMillis() / 2;
+        long slot = wanted.getLockAtLeastUntil().minus(least).toEpochMilli() / width;
+        String prefix = REQUESTS + wanted.getName() + "/" + width + "/";
+        grant.ifAbsent(prefix + (slot - 1)).ifAbsent(prefix + slot).ifAbsent(prefix + (slot + 1));
+        grant.put(prefix + slot, "", REMEMBERED);
+        return Optional.of(prefix + slot);
     }
 
     /** A lock that was granted. Its owner is unique, so it changes nothing when another task has the lock by now. */
