@@ -38,6 +38,7 @@
     <module>src/spring</module>
     <module>src/testkit</module>
     <module>src/spring/test</module>
+    <!-- The last one: .ci/run and bin/tests.sh keep the class path of the module that is built last. -->
     <module>src/test</module>
   </modules>
 

@@ -23,6 +23,7 @@
   <properties>
     <spring-boot.version>${spring-boot-4.version}</spring-boot.version>
     <excludedGroups>long</excludedGroups>
+    <test.jvm>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Djava.net.preferIPv4Stack=true</test.jvm>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>
@@ -50,6 +51,14 @@
     <dependency>
       <groupId>io.balsa</groupId>
       <artifactId>balsa-testkit</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <!-- Only so that its jar is built first. -->
+    <dependency>
+      <groupId>io.balsa</groupId>
+      <artifactId>balsa-client</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
       <scope>test</scope>
     </dependency>
     <!-- The HTTP server of the nodes that a client connects to. -->
@@ -127,12 +136,9 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <configuration>
             <workingDirectory>${maven.multiModuleProjectDirectory}</workingDirectory>
-            <argLine>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Djava.net.preferIPv4Stack=true</argLine>
-            <includes>
-              <include>**/*Test.java</include>
-              <include>**/*IT.java</include>
-            </includes>
+            <argLine>${test.jvm}</argLine>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
+            <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
           </configuration>
         </plugin>
       </plugins>
@@ -170,6 +176,36 @@
       <properties>
         <excludedGroups/>
       </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <configuration>
+              <workingDirectory>${maven.multiModuleProjectDirectory}</workingDirectory>
+              <argLine>${test.jvm}</argLine>
+              <systemPropertyVariables>
+                <!-- Not on the class path, where balsa-core has the same classes. -->
+                <balsa.client.jar>${build.folder}/client/balsa-client-${project.version}.jar</balsa.client.jar>
+              </systemPropertyVariables>
+              <redirectTestOutputToFile>true</redirectTestOutputToFile>
+              <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
+              <!-- ScheduledJobIT mostly waits for ticks, and the other tests run meanwhile. -->
+              <forkCount>2</forkCount>
+              <runOrder>reversealphabetical</runOrder>
+            </configuration>
+            <executions>
+              <execution>
+                <id>processes</id>
+                <goals>
+                  <goal>integration-test</goal>
+                  <goal>verify</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
   </profiles>
 </project>

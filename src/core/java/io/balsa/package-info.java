@@ -11,14 +11,15 @@
  *
  * <pre>
  * src/core      consensus, log, host of the state machine, client, and {@link io.balsa.Raft}; packages model, protocol,
- *               role, journal, storage, machine, client, config, tls, transport, threads, trace, measure, warmup,
- *               node; typed (machines of records); and the machines kv and lock, with their client coordination
+ *               role, journal, storage, machine, client, config, tls, transport, threads, trace, measure, monitor,
+ *               warmup, node; typed (machines of records); the machines kv and lock, and their client coordination
  * src/server    the programs: command line (cli), HTTP, metrics and dashboard (http), node process (launcher), and what
  *               the command line and HTTP both show (show)
  * src/pekko     for Pekko applications (pekko): the extension, Pekko's Lease, streams, and examples
+ * src/spring    the starter for Spring Boot (spring), with its tests; no other module knows Spring
  * src/testkit   for the tests of programs (testkit): real nodes in one JVM, and the public face of the simulator (sim),
  *               which runs whole clusters in one thread and virtual time, repeated from a seed
- * src/test      the tests of all modules; paper has one class for each section of the paper
+ * src/test      the tests of all other modules; paper has one class for each section of the paper
  * </pre>
  *
  * <p>From "In Search of an Understandable Consensus Algorithm (Extended Version)" (the paper) and Ongaro's dissertation

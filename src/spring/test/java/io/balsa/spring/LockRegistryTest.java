@@ -11,7 +11,9 @@ import io.balsa.testkit.TestNode;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.ConcurrentModificationException;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -149,6 +151,21 @@ final class LockRegistryTest {
         assertThat(ofOther.lock(key).fence()).isGreaterThan(first);
         assertThatThrownBy(() -> registry.executeLocked(key, Duration.ofMillis(50), () -> "done"))
                 .isInstanceOf(TimeoutException.class);
+    }
+
+    @Test
+    void theExampleOfThePageWritesWithItsFence() throws Throwable {
+        Map<Integer, Long> fences = new HashMap<>();
+
+        // begin registry
+        registry.executeLocked("invoice-42", () -> {
+            long fence = shared.lock("invoice-42").fence();
+            fences.put(42, fence); // stands for a write to your store
+        });
+        // end registry
+
+        assertThat(fences.get(42)).isPositive();
+        assertThatThrownBy(shared.lock("invoice-42")::fence).isInstanceOf(IllegalMonitorStateException.class);
     }
 
     @Test

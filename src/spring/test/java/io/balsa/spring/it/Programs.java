@@ -12,6 +12,7 @@ import java.util.jar.Attributes;
 import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.springframework.boot.loader.tools.Library;
 import org.springframework.boot.loader.tools.LibraryScope;
@@ -21,7 +22,7 @@ import org.springframework.boot.loader.tools.Repackager;
 final class Programs implements AutoCloseable {
     /** The parts of the class path that no application has. */
     private static final String OF_TESTS = "junit|opentest4j|assertj|byte-buddy|surefire|spring-test|spring-boot-test"
-            + "|loader-tools|testkit|target/server/|pekko-http|jline|picocli";
+            + "|loader-tools|testkit|^server/|^\\d[^/]*/balsa-\\d|pekko-http|jline|picocli";
 
     private final Path folder;
     private final List<Process> processes = new CopyOnWriteArrayList<>();
@@ -30,12 +31,13 @@ final class Programs implements AutoCloseable {
         this.folder = folder;
     }
 
-    /** Returns the libraries of an application, without those whose path has a match of the pattern. */
+    /** Returns the libraries of an application, without those whose folder and name have a match of the pattern. */
     static List<Path> libraries(String without) {
+        Pattern unwanted = Pattern.compile(OF_TESTS + "|" + without);
         return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
-                .filter(entry -> !entry.isEmpty() && !entry.matches(".*(" + OF_TESTS + "|" + without + ").*"))
                 .map(Path::of)
-                .filter(entry -> !entry.equals(testClasses()))
+                .filter(entry -> entry.getNameCount() > 1 && !entry.equals(testClasses()))
+                .filter(entry -> !unwanted.matcher(entry.getParent().getFileName() + "/" + entry.getFileName()).find())
                 .toList();
     }
 
