@@ -57,7 +57,8 @@ final class EmbeddedNode implements Guardian.Owner {
      * @param network the configuration of the actor system
      * @param listener of the events of the server
      */
-    EmbeddedNode(Guardian.Setup setup, RequestQueue requestQueue, Config network, Optional<Consumer<RaftEvent>> listener) {
+    EmbeddedNode(
+            Guardian.Setup setup, RequestQueue requestQueue, Config network, Optional<Consumer<RaftEvent>> listener) {
         this.listener = listener;
         this.config = setup.config();
         this.requestQueue = requestQueue;

@@ -35,23 +35,27 @@ final class CounterExporter {
             FunctionCounter.builder("raft.rpcs.sent", measures.sent(), sent -> (double) sent.of(rpc))
                     .description("RPC requests and responses to other nodes, arrived or not")
                     .tag("rpc", nameOf(rpc))
-                    .tags(tags).register(registry);
+                    .tags(tags)
+                    .register(registry);
             FunctionCounter.builder("raft.rpcs.received", measures.received(), received -> (double) received.of(rpc))
                     .description("RPC requests and responses from other nodes, refused or not")
                     .tag("rpc", nameOf(rpc))
-                    .tags(tags).register(registry);
+                    .tags(tags)
+                    .register(registry);
         }
         for (String reason : REASONS) {
             FunctionCounter.builder("raft.requests.refused", measures.refused(), all -> (double) all.of(reason))
                     .description(
                             "Client requests that the raft actor refused, and messages of nodes that it does not admit")
                     .tag("reason", reason.toLowerCase(Locale.ROOT))
-                    .tags(tags).register(registry);
+                    .tags(tags)
+                    .register(registry);
         }
         FunctionCounter.builder("raft.entries.committed", measures, all -> (double) all.committedEntries())
                 .description(
                         "Entries that this node committed as a leader; only one node of the cluster counts an entry")
-                .tags(tags).register(registry);
+                .tags(tags)
+                .register(registry);
     }
 
     /** Returns the label of an RPC, such as {@code append_entries_request}. */

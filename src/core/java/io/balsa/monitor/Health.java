@@ -42,7 +42,9 @@ public final class Health {
 
     /** Returns the checks for a node with this configuration. */
     public static Health of(NodeConfig config) {
-        return new Health(config.settings().timing().electionMax().multipliedBy(2), config.http().readyMaxLag());
+        return new Health(
+                config.settings().timing().electionMax().multipliedBy(2),
+                config.http().readyMaxLag());
     }
 
     /**

@@ -32,8 +32,7 @@ final class PeerMeters {
         this.next = new PeerGauge("raft.peer.next.index", "The next entry that a leader will send to the peer");
         this.match =
                 new PeerGauge("raft.peer.match.index", "The last entry on the peer's disk, as far as a leader knows");
-        this.lag =
-                new PeerGauge("raft.peer.lag.entries", "Entries of a leader's log that are not on the peer's disk");
+        this.lag = new PeerGauge("raft.peer.lag.entries", "Entries of a leader's log that are not on the peer's disk");
         this.inFlight = new PeerGauge("raft.peer.in.flight.bytes", "Bytes of entries on their way to the peer");
     }
 
@@ -73,7 +72,8 @@ final class PeerMeters {
         void read(List<Peer> peers, ToDoubleFunction<Peer> value) {
             values = peers.stream().collect(Collectors.toMap(Peer::node, value::applyAsDouble));
             gauge.register(values.keySet().stream()
-                    .<MultiGauge.Row<?>>map(peer -> MultiGauge.Row.of(Tags.of("peer", peer), () -> values.getOrDefault(peer, Double.NaN)))
+                    .<MultiGauge.Row<?>>map(peer ->
+                            MultiGauge.Row.of(Tags.of("peer", peer), () -> values.getOrDefault(peer, Double.NaN)))
                     .toList());
         }
     }

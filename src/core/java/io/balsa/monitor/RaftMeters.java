@@ -117,7 +117,8 @@ public final class RaftMeters {
             Gauge.builder("raft.role", () -> read(now -> now.role().equals(role) ? 1 : 0))
                     .description("1 for the current role of the node")
                     .tag("role", role.toLowerCase(Locale.ROOT))
-                    .tags(tags).register(registry);
+                    .tags(tags)
+                    .register(registry);
         }
     }
 
@@ -133,7 +134,8 @@ public final class RaftMeters {
             Gauge.builder("raft.alarm", () -> read(now -> isRaised(name, now) ? 1 : 0))
                     .description("1 while the node raises this alarm")
                     .tag("alarm", name)
-                    .tags(tags).register(registry);
+                    .tags(tags)
+                    .register(registry);
         }
     }
 
@@ -173,7 +175,10 @@ public final class RaftMeters {
     }
 
     private void counter(Class<? extends RaftEvent> event, String name, String what, String... labels) {
-        FunctionCounter.builder(name, events, all -> (double) all.of(event)).description(what).tags(tags.and(labels)).register(registry);
+        FunctionCounter.builder(name, events, all -> (double) all.of(event))
+                .description(what)
+                .tags(tags.and(labels))
+                .register(registry);
     }
 
     private void gauge(String name, String what, Supplier<Number> value) {

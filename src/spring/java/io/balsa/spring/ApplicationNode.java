@@ -130,7 +130,8 @@ final class ApplicationNode implements HealthReport.Source, AutoCloseable {
 
     /** Returns what {@code /ready} of a node's own HTTP server says. */
     boolean isReady() {
-        return status().filter(now -> readiness(now).stream().allMatch(Health.Check::ok)).isPresent();
+        return status().filter(now -> readiness(now).stream().allMatch(Health.Check::ok))
+                .isPresent();
     }
 
     private List<Health.Check> readiness(Status now) {
@@ -141,8 +142,9 @@ final class ApplicationNode implements HealthReport.Source, AutoCloseable {
     @Override
     public HealthReport report() {
         return failure()
-                .map(cause -> HealthReport.down("the node has failed with " + cause.getClass().getName()
-                        + ", which the log shows: mend the cause, and restart the application"))
+                .map(cause -> HealthReport.down(
+                        "the node has failed with " + cause.getClass().getName()
+                                + ", which the log shows: mend the cause, and restart the application"))
                 .or(() -> status().map(this::report))
                 .orElseGet(() -> HealthReport.down("the node does not answer"));
     }
@@ -151,7 +153,10 @@ final class ApplicationNode implements HealthReport.Source, AutoCloseable {
         List<Health.Check> checks = new ArrayList<>(readiness(now));
         checks.add(Health.alarms(now));
         checks.add(health.progress(now, System.nanoTime()));
-        List<String> problems = checks.stream().filter(check -> !check.ok()).map(Health.Check::detail).toList();
+        List<String> problems = checks.stream()
+                .filter(check -> !check.ok())
+                .map(Health.Check::detail)
+                .toList();
         Map<String, Object> details = new LinkedHashMap<>();
         details.put("node", now.node());
         details.put("role", now.role());

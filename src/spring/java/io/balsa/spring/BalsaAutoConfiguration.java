@@ -20,7 +20,13 @@ import org.springframework.context.annotation.Lazy;
  */
 @AutoConfiguration(before = ApplicationAvailabilityAutoConfiguration.class)
 @InMode({Mode.NODE, Mode.DEVELOPMENT, Mode.CLIENT})
-@Import({NodeConfiguration.class, ClientConfiguration.class, MetricsConfiguration.class, HealthConfiguration.class, IntegrationConfiguration.class})
+@Import({
+    NodeConfiguration.class,
+    ClientConfiguration.class,
+    MetricsConfiguration.class,
+    HealthConfiguration.class,
+    IntegrationConfiguration.class
+})
 public final class BalsaAutoConfiguration {
     BalsaAutoConfiguration() {}
 

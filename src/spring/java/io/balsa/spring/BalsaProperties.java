@@ -57,8 +57,9 @@ record BalsaProperties(Mode mode, Config config) {
             return Stream.of(Mode.values())
                     .filter(mode -> mode.name().equals(name.toUpperCase(Locale.ROOT)))
                     .findFirst()
-                    .orElseThrow(() -> new StartFailure(all.getValue(MODE).origin().description() + " balsa.mode = \""
-                            + name + "\" must be auto, node, client, development or off"));
+                    .orElseThrow(
+                            () -> new StartFailure(all.getValue(MODE).origin().description() + " balsa.mode = \"" + name
+                                    + "\" must be auto, node, client, development or off"));
         }
         if (all.hasPath(ENDPOINTS) && !all.getValue(ENDPOINTS).unwrapped().equals(List.of())) {
             return Mode.CLIENT;

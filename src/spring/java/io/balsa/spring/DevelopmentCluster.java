@@ -34,7 +34,10 @@ final class DevelopmentCluster {
 
     /** Returns the settings of the application, without those that belong to its real cluster. */
     Config settings(Config ofApplication) {
-        Config rest = ofApplication.withoutPath("raft.tls").withoutPath("raft.client.endpoints").withoutPath("pekko.remote");
+        Config rest = ofApplication
+                .withoutPath("raft.tls")
+                .withoutPath("raft.client.endpoints")
+                .withoutPath("pekko.remote");
         for (String path : BalsaProperties.IDENTITY) {
             rest = rest.withoutPath(path);
         }

@@ -16,7 +16,8 @@ final class HealthConfiguration {
     private static final String NAME = "balsaHealthIndicator";
 
     /** The rule of {@code ConditionalOnEnabledHealthIndicator}, which has moved too. */
-    private static final String ENABLED = "${management.health.balsa.enabled:${management.health.defaults.enabled:true}}";
+    private static final String ENABLED =
+            "${management.health.balsa.enabled:${management.health.defaults.enabled:true}}";
 
     private static HealthReport.Source source(ObjectProvider<HealthReport.Source> node, BalsaClient client) {
         return node.getIfAvailable(() -> () -> HealthReport.of(client));
@@ -32,7 +33,9 @@ final class HealthConfiguration {
             HealthReport.Source source = source(node, balsa);
             return () -> {
                 HealthReport report = source.report();
-                return (report.up() ? Health.up() : Health.down()).withDetails(report.details()).build();
+                return (report.up() ? Health.up() : Health.down())
+                        .withDetails(report.details())
+                        .build();
             };
         }
     }

@@ -27,7 +27,8 @@ final class NodeMeterBinder implements MeterBinder, AutoCloseable {
 
     @Override
     public void bindTo(MeterRegistry registry) {
-        Tags tags = Tags.of("cluster", node.target().cluster(), "group", node.target().group());
+        Tags tags = Tags.of(
+                "cluster", node.target().cluster(), "group", node.target().group());
         RaftMeters meters = new RaftMeters(registry, tags, node.events(), node::isDiskFull);
         meters.measures(node.measures());
         update(meters);

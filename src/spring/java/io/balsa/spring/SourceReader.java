@@ -62,7 +62,8 @@ final class SourceReader {
         // The application may use other names below raft, and its machine other variables such as BALSA_HOME.
         if (known.isEmpty() || (!variables && !RAFT.equals(name))) {
             descendants(name)
-                    .filter(other -> children.stream().noneMatch(child -> child.equals(other) || child.isAncestorOf(other)))
+                    .filter(other ->
+                            children.stream().noneMatch(child -> child.equals(other) || child.isAncestorOf(other)))
                     .forEach(other -> other(other, path, name.getNumberOfElements()));
         }
     }
@@ -121,7 +122,9 @@ final class SourceReader {
     }
 
     private void set(String path, Object value, ConfigurationProperty property) {
-        String origin = property.getOrigin() == null ? "property " + property.getName() : property.getOrigin().toString();
+        String origin = property.getOrigin() == null
+                ? "property " + property.getName()
+                : property.getOrigin().toString();
         config = config.withValue(path, ConfigValueFactory.fromAnyRef(value, origin));
     }
 }

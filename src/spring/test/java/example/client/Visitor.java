@@ -15,7 +15,8 @@ public class Visitor {
 
     @Bean
     ApplicationRunner visit(Coordination shared) {
-        return arguments -> System.out.println("visit " + shared.counter("visits").increment() + " by "
-                + Visitor.class.getClassLoader().getClass().getSimpleName());
+        return arguments ->
+                System.out.println("visit " + shared.counter("visits").increment() + " by "
+                        + Visitor.class.getClassLoader().getClass().getSimpleName());
     }
 }

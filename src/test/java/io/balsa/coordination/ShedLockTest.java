@@ -59,6 +59,7 @@ final class ShedLockTest extends TwoPrograms {
     }
 
     private static Optional<SimpleLock> lock(Coordination program, Instant askedAt) {
-        return new BalsaLockProvider(program).lock(new LockConfiguration(askedAt, "report", Duration.ofHours(1), LEAST));
+        return new BalsaLockProvider(program)
+                .lock(new LockConfiguration(askedAt, "report", Duration.ofHours(1), LEAST));
     }
 }

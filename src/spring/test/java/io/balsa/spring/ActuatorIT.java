@@ -67,7 +67,8 @@ final class ActuatorIT {
                 }
             });
             BalsaClient client = context.getBean(BalsaClient.class);
-            assertThat(client.submit(new byte[] {7}).toCompletableFuture().get().reply()).containsExactly(7);
+            assertThat(client.submit(new byte[] {7}).toCompletableFuture().get().reply())
+                    .containsExactly(7);
             assertThat(probe.isUp("health/liveness")).isTrue();
 
             client.submit(new byte[] {0});
@@ -76,7 +77,9 @@ final class ActuatorIT {
             AvailabilityChangeEvent.publish(context, LivenessState.CORRECT); // as Boot does at the end of a start
             assertThat(probe.isUp("health/liveness")).isFalse();
             assertThat(probe.isUp("health/readiness")).isFalse();
-            assertThat(probe.body("health/balsa")).contains("DOWN", "has failed").doesNotContain("secret");
+            assertThat(probe.body("health/balsa"))
+                    .contains("DOWN", "has failed")
+                    .doesNotContain("secret");
             Apps.await("no stale gauge", () -> probe.body("prometheus").matches("(?s).*\nraft_leader\\{[^}]*} NaN.*"));
         }
     }
@@ -84,19 +87,27 @@ final class ActuatorIT {
     @Test
     void readinessWaitsForTheFirstLeaderAndOnlyHealthShowsALaterOutage() throws Exception {
         String[] cluster = {
-            "balsa.cluster-id=test", "balsa.peers.a=" + Apps.address(), "balsa.peers.b=" + Apps.address(), "balsa.data-dir=" + data
+            "balsa.cluster-id=test",
+            "balsa.peers.a=" + Apps.address(),
+            "balsa.peers.b=" + Apps.address(),
+            "balsa.data-dir=" + data
         };
-        try (ConfigurableApplicationContext context = web().properties(cluster).run("--balsa.node-id=a", "--balsa.priority=2")) {
+        try (ConfigurableApplicationContext context =
+                web().properties(cluster).run("--balsa.node-id=a", "--balsa.priority=2")) {
             assertThat(probe.isUp("health/liveness")).isTrue();
             assertThat(probe.isUp("health/readiness")).isFalse();
             assertThat(probe.body("health/balsa")).contains("DOWN", "no leader is known");
 
-            Apps.starter().withPropertyValues(cluster).withPropertyValues("balsa.node-id=b").run(other -> {
-                Apps.await("ready", () -> probe.isUp("health/readiness") && probe.isUp("health"));
-                Apps.await("a leads", context.getBean(Raft.class)::isLeader);
-                Apps.await("metrics of b", () -> probe.body("prometheus").contains("raft_peer_lag_entries{"));
-                assertAllMetrics();
-            });
+            Apps.starter()
+                    .withPropertyValues(cluster)
+                    .withPropertyValues("balsa.node-id=b")
+                    .run(other -> {
+                        Apps.await("ready", () -> probe.isUp("health/readiness") && probe.isUp("health"));
+                        Apps.await("a leads", context.getBean(Raft.class)::isLeader);
+                        Apps.await(
+                                "metrics of b", () -> probe.body("prometheus").contains("raft_peer_lag_entries{"));
+                        assertAllMetrics();
+                    });
 
             Apps.await("not healthy", () -> !probe.isUp("health"));
             assertThat(probe.isUp("health/readiness")).isTrue();

@@ -66,7 +66,8 @@ final class BalsaPropertiesTest {
                         || REFERENCE.getValue("raft." + key).valueType() != ConfigValueType.OBJECT)
                 .toList();
         variables(plain.stream()
-                .collect(Collectors.toMap(key -> prefix + key.replaceAll("[.-]", "_").toUpperCase(Locale.ROOT), key -> key)));
+                .collect(Collectors.toMap(
+                        key -> prefix + key.replaceAll("[.-]", "_").toUpperCase(Locale.ROOT), key -> key)));
 
         Config config = config();
 
@@ -85,7 +86,8 @@ final class BalsaPropertiesTest {
 
         assertThat(described).containsOnlyKeys(expected);
         assertThat(described.get("balsa.node-id").getString("description")).contains("one of balsa.peers");
-        assertThat(described.get("balsa.storage.sync").getValue("defaultValue").unwrapped()).isEqualTo(true);
+        assertThat(described.get("balsa.storage.sync").getValue("defaultValue").unwrapped())
+                .isEqualTo(true);
     }
 
     @ParameterizedTest

@@ -36,7 +36,8 @@ final class BeansTest {
                     .hasSingleBean(LockRegistry.class)
                     .hasSingleBean(MeterBinder.class)
                     .hasBean("balsaHealthIndicator");
-            assertThat(context.getBean(Coordination.class).counter("orders").increment()).isEqualTo(1);
+            assertThat(context.getBean(Coordination.class).counter("orders").increment())
+                    .isEqualTo(1);
             assertThat(output).contains("single node for development");
         });
     }

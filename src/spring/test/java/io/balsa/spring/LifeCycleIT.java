@@ -58,7 +58,9 @@ final class LifeCycleIT {
 
         runner.withBean(User.class).run(context -> assertThat(context).hasNotFailed());
 
-        runner.run(context -> assertThat(context.getBean(Coordination.class).counter("uses").get()).isEqualTo(2));
+        runner.run(context -> assertThat(
+                        context.getBean(Coordination.class).counter("uses").get())
+                .isEqualTo(2));
     }
 
     /** Waits for its task only when it is destroyed. It is created before the node, so Spring would end it later. */
@@ -102,7 +104,8 @@ final class LifeCycleIT {
             begun.get();
         });
 
-        runner.run(context -> assertThat(context.getBean(LockProvider.class).lock(job)).isPresent());
+        runner.run(context ->
+                assertThat(context.getBean(LockProvider.class).lock(job)).isPresent());
     }
 
     @Test
@@ -112,9 +115,16 @@ final class LifeCycleIT {
         CompletableFuture<Path> folder = new CompletableFuture<>();
 
         runner.run(first -> runner.run(second -> {
-            assertThat(first.getBean(Coordination.class).counter("own").increment()).isEqualTo(1);
-            assertThat(second.getBean(Coordination.class).counter("own").increment()).isEqualTo(1);
-            folder.complete(Path.of(first.getBean(Raft.class).internals().system().settings().config().getString("raft.data-dir")));
+            assertThat(first.getBean(Coordination.class).counter("own").increment())
+                    .isEqualTo(1);
+            assertThat(second.getBean(Coordination.class).counter("own").increment())
+                    .isEqualTo(1);
+            folder.complete(Path.of(first.getBean(Raft.class)
+                    .internals()
+                    .system()
+                    .settings()
+                    .config()
+                    .getString("raft.data-dir")));
             assertThat(folder.get()).isNotEmptyDirectory();
         }));
 
@@ -124,7 +134,8 @@ final class LifeCycleIT {
 
     @Test
     void theNodeStartsAlthoughBeansAreLazy() {
-        SpringApplicationBuilder lazy = Apps.application().lazyInitialization(true).properties(Apps.onlyNode(data));
+        SpringApplicationBuilder lazy =
+                Apps.application().lazyInitialization(true).properties(Apps.onlyNode(data));
 
         try (ConfigurableApplicationContext context = lazy.run()) {
             assertThat(context.getBeanFactory().containsSingleton("balsaNode")).isTrue();

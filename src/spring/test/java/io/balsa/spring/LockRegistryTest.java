@@ -179,7 +179,8 @@ final class LockRegistryTest {
     @Test
     void unlockReportsALossAndTheLockCanBeTakenAgain() throws Exception {
         CompletableFuture<String> lost = new CompletableFuture<>();
-        try (Coordination brief = Coordination.of(cluster.client(), Duration.ofSeconds(2)).onLost(lost::complete)) {
+        try (Coordination brief =
+                Coordination.of(cluster.client(), Duration.ofSeconds(2)).onLost(lost::complete)) {
             Lock lock = new BalsaLockRegistry(brief).obtain(key);
             lock.lock();
             TestNode node = cluster.nodes().get(0);
@@ -214,7 +215,8 @@ final class LockRegistryTest {
         assertThat(groups).hasSize(10).allMatch(group -> ((Collection<?>) group.getPayload()).size() == 6);
     }
 
-    private static AggregatingMessageHandler aggregator(LockRegistry locks, SimpleMessageStore store, QueueChannel out) {
+    private static AggregatingMessageHandler aggregator(
+            LockRegistry locks, SimpleMessageStore store, QueueChannel out) {
         AggregatingMessageHandler handler =
                 new AggregatingMessageHandler(new DefaultAggregatingMessageGroupProcessor(), store);
         handler.setLockRegistry(locks);
@@ -236,7 +238,9 @@ final class LockRegistryTest {
 
             ofOther.close();
 
-            Apps.await("the first leads again", () -> first.getContext().isLeader() && !second.getContext().isLeader());
+            Apps.await(
+                    "the first leads again",
+                    () -> first.getContext().isLeader() && !second.getContext().isLeader());
         } finally {
             first.stop();
             second.stop();

@@ -34,15 +34,20 @@ final class ClientWithoutPekkoIT {
                         .setting("raft.http.embedded", "on")
                         .setting("raft.http.port", http)
                         .start()) {
-            List<String> launch = List.of("-jar", programs.executableJar(Visitor.class, libraries).toString());
+            List<String> launch = List.of(
+                    "-jar", programs.executableJar(Visitor.class, libraries).toString());
             Map<String, String> variables = Map.of("BALSA_CLIENT_ENDPOINTS", "http://127.0.0.1:" + http);
             Process client = programs.start("client", variables, launch, probe.properties());
 
-            Apps.await("a visit", () -> !client.isAlive() || programs.output("client").contains("visit 1"));
+            Apps.await(
+                    "a visit",
+                    () -> !client.isAlive() || programs.output("client").contains("visit 1"));
 
             assertThat(programs.output("client")).contains("visit 1").doesNotContain("development", "Error");
-            assertThat(Coordination.of(cluster.client()).counter("visits").get()).isEqualTo(1);
-            assertThat(probe.body("health/balsa")).contains("UP", cluster.leader().id());
+            assertThat(Coordination.of(cluster.client()).counter("visits").get())
+                    .isEqualTo(1);
+            assertThat(probe.body("health/balsa"))
+                    .contains("UP", cluster.leader().id());
             cluster.leader().stop();
             assertThat(probe.body("health/balsa")).contains("DOWN");
             assertThat(probe.isUp("health/liveness")).isTrue();

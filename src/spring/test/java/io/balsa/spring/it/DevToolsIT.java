@@ -23,20 +23,27 @@ final class DevToolsIT {
             + "|micrometer-(core|registry|metrics|jakarta)|prometheus";
 
     @Test
-    void aRestartFindsThePortFreeAndTheDataKept(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path folder) throws Exception {
+    void aRestartFindsThePortFreeAndTheDataKept(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path folder)
+            throws Exception {
         Path watched = Files.createDirectory(folder.resolve("classes"));
         String libraries = Programs.libraries(OPTIONAL).stream()
                 .map(Path::toString)
                 .collect(Collectors.joining(File.pathSeparator));
-        String classPath = String.join(File.pathSeparator, watched.toString(), Programs.testClasses().toString(), libraries);
-        List<String> launch = List.of("-Dspring.devtools.livereload.enabled=false", "-cp", classPath, Visitor.class.getName());
+        String classPath = String.join(
+                File.pathSeparator, watched.toString(), Programs.testClasses().toString(), libraries);
+        List<String> launch =
+                List.of("-Dspring.devtools.livereload.enabled=false", "-cp", classPath, Visitor.class.getName());
         try (Programs programs = new Programs(folder)) {
             Process process = programs.start("visitor", Map.of(), launch, Apps.onlyNode(folder.resolve("data")));
-            Apps.await("the first visit", () -> !process.isAlive() || programs.output("visitor").contains("visit 1"));
+            Apps.await(
+                    "the first visit",
+                    () -> !process.isAlive() || programs.output("visitor").contains("visit 1"));
 
             Files.writeString(watched.resolve("changed.txt"), "new");
 
-            Apps.await("the second visit", () -> !process.isAlive() || programs.output("visitor").contains("visit 2"));
+            Apps.await(
+                    "the second visit",
+                    () -> !process.isAlive() || programs.output("visitor").contains("visit 2"));
             assertThat(programs.output("visitor")).contains("visit 2 by RestartClassLoader");
         }
     }

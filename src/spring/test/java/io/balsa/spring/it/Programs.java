@@ -37,12 +37,17 @@ final class Programs implements AutoCloseable {
         return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
                 .map(Path::of)
                 .filter(entry -> entry.getNameCount() > 1 && !entry.equals(testClasses()))
-                .filter(entry -> !unwanted.matcher(entry.getParent().getFileName() + "/" + entry.getFileName()).find())
+                .filter(entry -> !unwanted.matcher(entry.getParent().getFileName() + "/" + entry.getFileName())
+                        .find())
                 .toList();
     }
 
     static Path testClasses() {
-        return Path.of(Programs.class.getProtectionDomain().getCodeSource().getLocation().getPath());
+        return Path.of(Programs.class
+                .getProtectionDomain()
+                .getCodeSource()
+                .getLocation()
+                .getPath());
     }
 
     /** Packs the package of a main class with these libraries, as Boot's Maven plugin does. */
@@ -95,7 +100,8 @@ final class Programs implements AutoCloseable {
         ProcessBuilder builder = new ProcessBuilder(command)
                 .directory(folder.toFile())
                 .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(folder.resolve(name + ".log").toFile()));
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(
+                        folder.resolve(name + ".log").toFile()));
         builder.environment().putAll(variables);
         Process process = builder.start();
         processes.add(process);

@@ -83,8 +83,12 @@ final class ScheduledJobIT {
             assertThat(ticks("begin", job)).as(job + " in " + folder).doesNotHaveDuplicates();
             assertThat(ended)
                     .as(job + " in " + folder)
-                    .containsAll(LongStream.rangeClosed(first, lastOfSigterms).boxed().toList());
-            long missed = LongStream.rangeClosed(lastOfSigterms + 1, last).filter(tick -> !ended.contains(tick)).count();
+                    .containsAll(LongStream.rangeClosed(first, lastOfSigterms)
+                            .boxed()
+                            .toList());
+            long missed = LongStream.rangeClosed(lastOfSigterms + 1, last)
+                    .filter(tick -> !ended.contains(tick))
+                    .count();
             System.out.println(job + ": " + (lastOfSigterms - first + 1) + " ticks with " + SIGTERMS + " SIGTERMs; "
                     + (last - lastOfSigterms) + " ticks with " + KILLS + " kills, of which " + missed + " did not end");
         }
@@ -98,7 +102,9 @@ final class ScheduledJobIT {
         } else {
             process.destroy();
         }
-        assertThat(process.waitFor(Apps.LIMIT.toSeconds(), SECONDS)).as(node + " ends").isTrue();
+        assertThat(process.waitFor(Apps.LIMIT.toSeconds(), SECONDS))
+                .as(node + " ends")
+                .isTrue();
         start(node);
         awaitReady(node);
     }
@@ -132,12 +138,20 @@ final class ScheduledJobIT {
 
     private void start(String node) throws IOException {
         List<String> launch = List.of("-Dspring.task.scheduling.pool.size=2", "-jar", jar.toString());
-        running.put(node, programs.start(node, Map.of("RAFT_NODE_ID", node), launch, probes.get(node).properties()));
+        running.put(
+                node,
+                programs.start(
+                        node,
+                        Map.of("RAFT_NODE_ID", node),
+                        launch,
+                        probes.get(node).properties()));
     }
 
     private void awaitReady(String node) throws Exception {
         Apps.await(node + " is ready; see " + folder, () -> {
-            assertThat(running.get(node).isAlive()).as(node + " runs; see " + folder).isTrue();
+            assertThat(running.get(node).isAlive())
+                    .as(node + " runs; see " + folder)
+                    .isTrue();
             return probes.get(node).isUp("health/readiness");
         });
     }
@@ -150,8 +164,8 @@ final class ScheduledJobIT {
         Path runs = folder.resolve("runs.txt");
         return (Files.exists(runs) ? Files.readAllLines(runs) : List.<String>of())
                 .stream()
-                .filter(line -> line.startsWith(step + " " + job + " "))
-                .map(line -> line.split(" "))
-                .toList();
+                        .filter(line -> line.startsWith(step + " " + job + " "))
+                        .map(line -> line.split(" "))
+                        .toList();
     }
 }
