@@ -43,7 +43,7 @@
       <artifactId>shedlock-core</artifactId>
       <optional>true</optional>
     </dependency>
-    <!-- For io.balsa.monitor. The server has it, and so has a Spring application with metrics. -->
+    <!-- For io.balsa.monitor. The server has it, and so has an application with metrics. -->
     <dependency>
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-registry-prometheus</artifactId>

@@ -144,7 +144,7 @@
       </plugins>
     </pluginManagement>
     <plugins>
-      <!-- One source for two versions: a type that is generic in one is raw in the other, so warnings are no errors. -->
+      <!-- One source for two versions: a type that is generic in one is raw in the other, so no linter runs. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>

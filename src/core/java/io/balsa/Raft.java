@@ -212,7 +212,7 @@ public final class Raft implements BalsaClient, AutoCloseable {
         }
     }
 
-    /** Returns what the test kit needs to inject faults into this server, and the Spring starter to watch it. */
+    /** Returns what the test kit needs to inject faults into this server, and a framework to watch it. */
     @InternalApi
     public NodeInternals internals() {
         return node.internals(view);

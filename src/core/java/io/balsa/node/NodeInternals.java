@@ -6,7 +6,7 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
- * The parts of a node in a program that the test kit and the Spring starter use.
+ * The parts of a node in a program that the test kit and frameworks use.
  *
  * @param system the actor system of the node
  * @param failure completes with the cause when the node fails, before its actor system ends

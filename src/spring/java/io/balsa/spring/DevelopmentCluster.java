@@ -25,7 +25,7 @@ final class DevelopmentCluster {
     private final String address = HOST + ":" + freePort();
 
     private static int freePort() {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getByName(HOST))) {
+        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             return socket.getLocalPort();
         } catch (IOException none) {
             throw new UncheckedIOException("no port of " + HOST + " is free for Balsa's development node", none);

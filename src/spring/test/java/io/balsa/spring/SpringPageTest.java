@@ -16,8 +16,8 @@ final class SpringPageTest {
         "example/shop/Shop, application",
         "example/shop/ReportJob, claim",
         "example/shop/CleanupJob, shedlock",
-        "io/balsa/spring/LockRegistryTest, registry",
-        "io/balsa/spring/LeaderElectionTest, fence"
+        "io/balsa/spring/LockRegistryIT, registry",
+        "io/balsa/spring/LeaderElectionIT, fence"
     })
     void showsTheCodeThatRuns(String file, String part) throws IOException {
         List<String> source = Files.readAllLines(Path.of("src/spring/test/java", file + ".java"));

@@ -32,7 +32,7 @@ import org.springframework.integration.leader.event.OnGrantedEvent;
 
 /** A candidate that is a bean takes part in the election, and Spring Integration acts on the events. */
 @Tag("long")
-final class LeaderElectionTest {
+final class LeaderElectionIT {
     private static TestCluster cluster;
 
     private final String role = UUID.randomUUID().toString();

@@ -43,7 +43,7 @@ import org.springframework.messaging.Message;
 /** The registry keeps what Spring Integration's own registries promise, and works for their callers. */
 @Tag("long")
 @Timeout(120)
-final class LockRegistryTest {
+final class LockRegistryIT {
     private static TestCluster cluster;
 
     private final String key = UUID.randomUUID().toString();
