@@ -18,15 +18,11 @@ import org.junit.jupiter.api.io.TempDir;
 /** DevTools closes the context and starts another in the same JVM, which needs the node's port and folder again. */
 @Tag("long")
 final class DevToolsIT {
-    /** Without these libraries, the test also shows that the starter needs none of them. */
-    private static final String OPTIONAL = "spring-integration|shedlock|tomcat|spring-web|actuator|spring-boot-health"
-            + "|micrometer-(core|registry|metrics|jakarta)|prometheus";
-
     @Test
     void aRestartFindsThePortFreeAndTheDataKept(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path folder)
             throws Exception {
         Path watched = Files.createDirectory(folder.resolve("classes"));
-        String libraries = Programs.libraries(OPTIONAL).stream()
+        String libraries = Programs.libraries("shedlock|" + Programs.OPTIONAL).stream()
                 .map(Path::toString)
                 .collect(Collectors.joining(File.pathSeparator));
         String classPath = String.join(

@@ -24,6 +24,10 @@ final class Programs implements AutoCloseable {
     private static final String OF_TESTS = "junit|opentest4j|assertj|byte-buddy|surefire|spring-test|spring-boot-test"
             + "|loader-tools|testkit|^server/|^\\d[^/]*/balsa-\\d|pekko-http|jline|picocli";
 
+    /** Libraries that the starter uses only if they are there. */
+    static final String OPTIONAL = "spring-integration|reactor|tomcat|spring-web|spring-boot-(web|servlet|http|health)|actuator"
+            + "|micrometer-(core|registry|metrics|jakarta)|spring-boot-micrometer|prometheus|jackson-(databind|core)-3|spring-boot-jackson";
+
     private final Path folder;
     private final List<Process> processes = new CopyOnWriteArrayList<>();
 

@@ -8,6 +8,7 @@ import io.balsa.spring.Apps;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +35,6 @@ final class ScheduledJobIT {
     private static final List<String> JOBS = List.of("report", "cleanup");
     private static final List<String> NODES = List.of("node-1", "node-2", "node-3");
 
-    private final Map<String, Probe> probes = new HashMap<>();
     private final Map<String, Process> running = new HashMap<>();
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
@@ -46,11 +46,10 @@ final class ScheduledJobIT {
     @BeforeEach
     void startThree() throws Exception {
         programs = new Programs(folder);
-        jar = programs.executableJar(Shop.class, Programs.libraries("devtools|spring-integration|prometheus"));
+        jar = programs.executableJar(Shop.class, Programs.libraries("devtools|" + Programs.OPTIONAL));
         StringBuilder yaml = new StringBuilder("balsa:\n  cluster-id: shop\n  peers:\n");
         for (String node : NODES) {
             yaml.append("    " + node + ": " + Apps.address() + "\n");
-            probes.put(node, new Probe(Apps.port()));
         }
         Files.writeString(folder.resolve("application.yml"), yaml);
         for (String node : NODES) {
@@ -116,11 +115,17 @@ final class ScheduledJobIT {
     }
 
     private String leaderBeforeATick() throws Exception {
-        Probe any = probes.get(NODES.get(0));
-        Apps.await("a leader", () -> any.isUp("health/balsa"));
-        String leader = any.body("health/balsa").replaceFirst(".*\"leader\":\"([^\"]*)\".*", "$1");
+        List<String> leaders = new ArrayList<>();
+        Apps.await("a leader", () -> {
+            for (String node : NODES) {
+                if (status(node).contains("leader")) {
+                    leaders.add(node);
+                }
+            }
+            return !leaders.isEmpty();
+        });
         Thread.sleep(Math.max(0, (tick() + 1) * TICK_MILLIS - 20 - System.currentTimeMillis()));
-        return leader;
+        return leaders.get(0);
     }
 
     /** Returns a tick that has begun after this call, and for which both jobs have ended. */
@@ -137,14 +142,13 @@ final class ScheduledJobIT {
     }
 
     private void start(String node) throws IOException {
-        List<String> launch = List.of("-Dspring.task.scheduling.pool.size=2", "-jar", jar.toString());
-        running.put(
-                node,
-                programs.start(
-                        node,
-                        Map.of("RAFT_NODE_ID", node),
-                        launch,
-                        probes.get(node).properties()));
+        List<String> launch = List.of("-jar", jar.toString());
+        running.put(node, programs.start(node, Map.of("RAFT_NODE_ID", node), launch, "spring.task.scheduling.pool.size=3"));
+    }
+
+    private String status(String node) throws IOException {
+        Path file = folder.resolve(running.get(node).pid() + ".status");
+        return Files.exists(file) ? Files.readString(file) : "";
     }
 
     private void awaitReady(String node) throws Exception {
@@ -152,7 +156,7 @@ final class ScheduledJobIT {
             assertThat(running.get(node).isAlive())
                     .as(node + " runs; see " + folder)
                     .isTrue();
-            return probes.get(node).isUp("health/readiness");
+            return status(node).contains("ACCEPTING_TRAFFIC");
         });
     }
 
