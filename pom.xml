@@ -4,42 +4,29 @@
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
 
-  <groupId>io.balsa</groupId>
+  <!-- The BOM is above this file, so that it inherits none of the versions of libraries here. -->
+  <parent>
+    <groupId>io.balsa</groupId>
+    <artifactId>balsa-bom</artifactId>
+    <version>0.2.0-SNAPSHOT</version>
+    <relativePath>src/bom/pom.xml</relativePath>
+  </parent>
   <artifactId>balsa-parent</artifactId>
-  <version>0.2.0-SNAPSHOT</version>
   <packaging>pom</packaging>
 
   <name>Balsa</name>
   <description>Raft for Apache Pekko</description>
-  <!-- Placeholders made from the group id. Set the real addresses before the first publication. -->
-  <url>https://balsa.io</url>
-  <licenses>
-    <license>
-      <name>Apache-2.0</name>
-      <url>https://www.apache.org/licenses/LICENSE-2.0.txt</url>
-    </license>
-  </licenses>
-  <developers>
-    <developer>
-      <name>The Balsa maintainers</name>
-      <url>https://balsa.io</url>
-    </developer>
-  </developers>
-  <scm>
-    <connection>scm:git:https://balsa.io/balsa.git</connection>
-    <url>https://balsa.io/balsa.git</url>
-  </scm>
 
+  <!-- The modules that are published. Those with tests are in the profile checks. -->
   <modules>
+    <module>src/bom</module>
     <module>src/core</module>
     <module>src/client</module>
     <module>src/server</module>
     <module>src/pekko</module>
+    <module>src/pekko/scala3</module>
     <module>src/spring</module>
     <module>src/testkit</module>
-    <module>src/spring/test</module>
-    <!-- The last one: .ci/run and bin/tests.sh keep the class path of the module that is built last. -->
-    <module>src/test</module>
   </modules>
 
   <properties>
@@ -57,6 +44,8 @@
     <pekko.version>1.7.1</pekko.version>
     <!-- Pekko's BOM and test kit of 1.7.1 do not resolve everywhere. So the artifacts are listed one by one below. -->
     <pekko-testkit.version>1.7.0</pekko-testkit.version>
+    <!-- The newest Pekko whose artifacts for Scala 3 all resolve everywhere. -->
+    <pekko-scala3.version>1.1.3</pekko-scala3.version>
     <pekko-http.version>1.3.0</pekko-http.version>
     <scala.version>2.13.18</scala.version>
     <config.version>1.4.9</config.version>
@@ -82,9 +71,8 @@
     <palantir-java-format.version>2.80.0</palantir-java-format.version>
     <checkstyle.version>11.1.0</checkstyle.version>
     <jacoco.version>0.8.14</jacoco.version>
-    <!-- One argument: javac takes a plugin together with its options. InlineMe would be one more dependency. -->
-    <linter>-Xplugin:ErrorProne -Xep:ArrayRecordComponent:OFF -Xep:ByteBufferBackingArray:OFF -Xep:InlineMeSuggester:OFF -Xep:MissingSummary:OFF -Xep:DefaultLocale:WARN</linter>
-
+    <!-- The profile checks puts Error Prone here. -->
+    <linter>-Xdiags:compact</linter>
   </properties>
 
   <dependencyManagement>
@@ -151,31 +139,6 @@
         <scope>import</scope>
       </dependency>
       <dependency>
-        <groupId>io.balsa</groupId>
-        <artifactId>balsa-core</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.balsa</groupId>
-        <artifactId>balsa-client</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.balsa</groupId>
-        <artifactId>balsa</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.balsa</groupId>
-        <artifactId>balsa-pekko</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.balsa</groupId>
-        <artifactId>balsa-testkit</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
         <groupId>info.picocli</groupId>
         <artifactId>picocli</artifactId>
         <version>${picocli.version}</version>
@@ -212,6 +175,7 @@
   </dependencyManagement>
 
   <build>
+    <directory>${build.folder}</directory>
     <pluginManagement>
       <plugins>
         <plugin>
@@ -221,28 +185,8 @@
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
-          <artifactId>maven-clean-plugin</artifactId>
-          <version>3.5.0</version>
-        </plugin>
-        <plugin>
-          <groupId>org.apache.maven.plugins</groupId>
-          <artifactId>maven-deploy-plugin</artifactId>
-          <version>3.1.4</version>
-        </plugin>
-        <plugin>
-          <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>3.5.4</version>
-        </plugin>
-        <plugin>
-          <groupId>org.apache.maven.plugins</groupId>
-          <artifactId>maven-gpg-plugin</artifactId>
-          <version>3.2.8</version>
-        </plugin>
-        <plugin>
-          <groupId>org.apache.maven.plugins</groupId>
-          <artifactId>maven-install-plugin</artifactId>
-          <version>3.1.4</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -300,92 +244,6 @@
       </plugins>
     </pluginManagement>
     <plugins>
-      <!-- In the order of the lifecycle. Nothing here edits a source file; mvn spotless:apply is the only fixer. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.6.2</version>
-        <executions>
-          <execution>
-            <id>requirements</id>
-            <goals>
-              <goal>enforce</goal>
-            </goals>
-            <configuration>
-              <rules>
-                <requireJavaVersion>
-                  <version>[17,)</version>
-                </requireJavaVersion>
-                <requireMavenVersion>
-                  <version>[3.8,)</version>
-                </requireMavenVersion>
-                <requirePluginVersions/>
-                <banDuplicatePomDependencyVersions/>
-                <dependencyConvergence/>
-              </rules>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <!-- Format and limits come first, for all modules at once. -->
-      <plugin>
-        <groupId>com.diffplug.spotless</groupId>
-        <artifactId>spotless-maven-plugin</artifactId>
-        <version>2.46.1</version>
-        <inherited>false</inherited>
-        <configuration>
-          <java>
-            <includes>
-              <include>src/*/java/**/*.java</include>
-              <include>src/spring/test/java/**/*.java</include>
-            </includes>
-            <palantirJavaFormat>
-              <version>${palantir-java-format.version}</version>
-              <formatJavadoc>false</formatJavadoc>
-            </palantirJavaFormat>
-          </java>
-        </configuration>
-        <executions>
-          <execution>
-            <id>format</id>
-            <phase>validate</phase>
-            <goals>
-              <goal>check</goal>
-            </goals>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-checkstyle-plugin</artifactId>
-        <version>3.6.0</version>
-        <inherited>false</inherited>
-        <dependencies>
-          <dependency>
-            <groupId>com.puppycrawl.tools</groupId>
-            <artifactId>checkstyle</artifactId>
-            <version>${checkstyle.version}</version>
-          </dependency>
-        </dependencies>
-        <configuration>
-          <configLocation>${project.basedir}/src/build/checkstyle.xml</configLocation>
-          <sourceDirectories>
-            <sourceDirectory>${project.basedir}/src</sourceDirectory>
-          </sourceDirectories>
-          <includeResources>false</includeResources>
-          <includeTestResources>false</includeTestResources>
-          <consoleOutput>true</consoleOutput>
-        </configuration>
-        <executions>
-          <execution>
-            <id>limits</id>
-            <phase>validate</phase>
-            <goals>
-              <goal>check</goal>
-            </goals>
-          </execution>
-        </executions>
-      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-resources-plugin</artifactId>
@@ -415,13 +273,6 @@
             -->
             <arg>${linter}</arg>
           </compilerArgs>
-          <annotationProcessorPaths>
-            <path>
-              <groupId>com.google.errorprone</groupId>
-              <artifactId>error_prone_core</artifactId>
-              <version>${error-prone.version}</version>
-            </path>
-          </annotationProcessorPaths>
         </configuration>
       </plugin>
       <plugin>
@@ -444,6 +295,128 @@
   </build>
 
   <profiles>
+    <!-- Tests and linters. With -Dmaven.test.skip, Maven neither runs nor downloads them. -->
+    <profile>
+      <id>checks</id>
+      <activation>
+        <property>
+          <name>maven.test.skip</name>
+          <value>!true</value>
+        </property>
+      </activation>
+      <modules>
+        <module>src/spring/test</module>
+        <!-- The last one: .ci/run and bin/tests.sh keep the class path of the module that is built last. -->
+        <module>src/test</module>
+      </modules>
+      <properties>
+        <!-- One argument: javac takes a plugin together with its options. InlineMe would be one more dependency. -->
+        <linter>-Xplugin:ErrorProne -Xep:ArrayRecordComponent:OFF -Xep:ByteBufferBackingArray:OFF -Xep:InlineMeSuggester:OFF -Xep:MissingSummary:OFF -Xep:DefaultLocale:WARN</linter>
+      </properties>
+      <build>
+        <plugins>
+          <!-- In the order of the lifecycle. Nothing here edits a source file; mvn spotless:apply is the only fixer. -->
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-enforcer-plugin</artifactId>
+            <version>3.6.2</version>
+            <executions>
+              <execution>
+                <id>requirements</id>
+                <goals>
+                  <goal>enforce</goal>
+                </goals>
+                <configuration>
+                  <rules>
+                    <requireJavaVersion>
+                      <version>[17,)</version>
+                    </requireJavaVersion>
+                    <requireMavenVersion>
+                      <version>[3.8,)</version>
+                    </requireMavenVersion>
+                    <requirePluginVersions/>
+                    <banDuplicatePomDependencyVersions/>
+                    <dependencyConvergence/>
+                  </rules>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <!-- Format and limits come first, for all modules at once. -->
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <version>2.46.1</version>
+            <inherited>false</inherited>
+            <configuration>
+              <java>
+                <includes>
+                  <include>src/*/java/**/*.java</include>
+                  <include>src/spring/test/java/**/*.java</include>
+                </includes>
+                <palantirJavaFormat>
+                  <version>${palantir-java-format.version}</version>
+                  <formatJavadoc>false</formatJavadoc>
+                </palantirJavaFormat>
+              </java>
+            </configuration>
+            <executions>
+              <execution>
+                <id>format</id>
+                <phase>validate</phase>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-checkstyle-plugin</artifactId>
+            <version>3.6.0</version>
+            <inherited>false</inherited>
+            <dependencies>
+              <dependency>
+                <groupId>com.puppycrawl.tools</groupId>
+                <artifactId>checkstyle</artifactId>
+                <version>${checkstyle.version}</version>
+              </dependency>
+            </dependencies>
+            <configuration>
+              <configLocation>${project.basedir}/src/build/checkstyle.xml</configLocation>
+              <sourceDirectories>
+                <sourceDirectory>${project.basedir}/src</sourceDirectory>
+              </sourceDirectories>
+              <includeResources>false</includeResources>
+              <includeTestResources>false</includeTestResources>
+              <consoleOutput>true</consoleOutput>
+            </configuration>
+            <executions>
+              <execution>
+                <id>limits</id>
+                <phase>validate</phase>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <annotationProcessorPaths>
+                <path>
+                  <groupId>com.google.errorprone</groupId>
+                  <artifactId>error_prone_core</artifactId>
+                  <version>${error-prone.version}</version>
+                </path>
+              </annotationProcessorPaths>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- mvn test -Pquick: without Error Prone, the checks of format and limits, and longer tests (see src/test/pom.xml). -->
     <profile>
       <id>quick</id>
@@ -453,7 +426,7 @@
         <linter>-Xdiags:compact</linter>
       </properties>
     </profile>
-    <!-- mvn -Prelease deploy: also signs, and attaches sources and Javadoc. -->
+    <!-- For bin/release.sh: attaches sources and Javadoc. The profile of this name in the BOM signs. -->
     <profile>
       <id>release</id>
       <build>
@@ -478,18 +451,6 @@
                 <id>javadoc</id>
                 <goals>
                   <goal>jar</goal>
-                </goals>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-gpg-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>signatures</id>
-                <goals>
-                  <goal>sign</goal>
                 </goals>
               </execution>
             </executions>

@@ -38,7 +38,8 @@ built() {
     for archive in "$home"/target/balsa-*.tar.gz; do
         lib=${archive%.tar.gz}/lib
         [ -f "$archive" ] && [ -d "$lib" ] || return 1
-        [ -z "$(find "$home/pom.xml" "$home/src/client" "$home/src/core" "$home/src/server" -newer "$archive" | head -n 1)" ] || return 1
+        [ -z "$(find "$home/pom.xml" "$home/src/bom" "$home/src/client" "$home/src/core" "$home/src/server" \
+            -newer "$archive" | head -n 1)" ] || return 1
     done
 }
 
@@ -96,7 +97,8 @@ build() {
     trap 'exit 2' HUP INT TERM
     if ! built; then
         echo "building $home, once; the first time takes a minute or two" >&2
-        maven -Dmaven.test.skip -pl src/server -am package || fail "the build has failed" "run it by itself: mvn -DskipTests package"
+        maven -Dmaven.test.skip -Pdistribution -pl src/server -am package ||
+            fail "the build has failed" "run it by itself: mvn -DskipTests package"
         new=true
     fi
     rm -f "$lock"

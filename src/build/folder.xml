@@ -15,6 +15,7 @@
       <excludes>
         <exclude>bench.sh</exclude>
         <exclude>fuzz.sh</exclude>
+        <exclude>release.sh</exclude>
         <exclude>sim.sh</exclude>
         <exclude>tests.sh</exclude>
       </excludes>

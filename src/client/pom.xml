@@ -125,7 +125,7 @@
                     <include>META-INF/NOTICE</include>
                   </includes>
                 </filter>
-                <!-- Both modules have the same two files. -->
+                <!-- Both modules have the same licence and notice. -->
                 <filter>
                   <artifact>com.fasterxml.jackson.datatype:jackson-datatype-jdk8</artifact>
                   <excludes>

@@ -62,46 +62,6 @@
       </resource>
     </resources>
     <plugins>
-      <!-- The manual for the distribution, which has no sources: links to them become plain text. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-antrun-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>manual</id>
-            <phase>prepare-package</phase>
-            <goals>
-              <goal>run</goal>
-            </goals>
-            <configuration>
-              <target>
-                <copy todir="${project.build.directory}/docs" overwrite="true" encoding="UTF-8">
-                  <fileset dir="${maven.multiModuleProjectDirectory}" includes="README.md"/>
-                  <filterchain>
-                    <tokenfilter>
-                      <filetokenizer/>
-                      <replaceregex pattern="!\[[^]]*\]\(src/[^)]*\)\n\n" replace="" flags="g"/>
-                      <replaceregex pattern="target/balsa-[^/]*/lib" replace="lib" flags="g"/>
-                      <replaceregex pattern="\]\(src/site/markdown/" replace="](manual/" flags="g"/>
-                      <replaceregex pattern="\[([^]]+)\]\(src/[^)]*\)" replace="\1" flags="g"/>
-                    </tokenfilter>
-                  </filterchain>
-                </copy>
-                <copy todir="${project.build.directory}/docs/manual" overwrite="true" encoding="UTF-8">
-                  <fileset dir="${maven.multiModuleProjectDirectory}/src/site/markdown"/>
-                  <filterchain>
-                    <tokenfilter>
-                      <filetokenizer/>
-                      <replaceregex pattern="\]\(\.\./\.\./\.\./" replace="](../" flags="g"/>
-                      <replaceregex pattern="\[([^]]+)\]\(\.\./\.\./[^)]*\)" replace="\1" flags="g"/>
-                    </tokenfilter>
-                  </filterchain>
-                </copy>
-              </target>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
       <!-- The API of nodes and clients is documented with balsa-core. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -113,66 +73,137 @@
           </sourceFileIncludes>
         </configuration>
       </plugin>
-      <!-- mvn package leaves target/balsa-VERSION/ with bin, conf, lib and the manual, and the same as an archive. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-assembly-plugin</artifactId>
-        <configuration>
-          <outputDirectory>${build.folder}</outputDirectory>
-          <appendAssemblyId>false</appendAssemblyId>
-          <tarLongFileMode>posix</tarLongFileMode>
-        </configuration>
-        <executions>
-          <execution>
-            <id>folder</id>
-            <phase>package</phase>
-            <goals>
-              <goal>single</goal>
-            </goals>
-            <configuration>
-              <attach>false</attach>
-              <descriptors>
-                <descriptor>../build/folder.xml</descriptor>
-              </descriptors>
-            </configuration>
-          </execution>
-          <execution>
-            <id>archive</id>
-            <phase>package</phase>
-            <goals>
-              <goal>single</goal>
-            </goals>
-            <configuration>
-              <descriptors>
-                <descriptor>../build/archive.xml</descriptor>
-              </descriptors>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <!--
-        The archives of classes, for the tests that start some hundred nodes and clients. They are made in the background,
-        while the tests are compiled. src/test/pom.xml makes sure that they exist.
-      -->
-      <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>exec-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>classes</id>
-            <phase>pre-integration-test</phase>
-            <goals>
-              <goal>exec</goal>
-            </goals>
-            <configuration>
-              <skip>${skipTests}</skip>
-              <async>true</async>
-              <executable>${distribution}/bin/cds.sh</executable>
-              <commandlineArgs>--if-missing</commandlineArgs>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- A library user needs no distribution: with -Dmaven.test.skip, only -Pdistribution builds it. -->
+    <profile>
+      <id>distribution</id>
+      <activation>
+        <property>
+          <name>maven.test.skip</name>
+          <value>!true</value>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <!-- The manual for the distribution, which has no sources: links to them become plain text. -->
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-antrun-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>manual</id>
+                <phase>prepare-package</phase>
+                <goals>
+                  <goal>run</goal>
+                </goals>
+                <configuration>
+                  <target>
+                    <copy todir="${project.build.directory}/docs" overwrite="true" encoding="UTF-8">
+                      <fileset dir="${maven.multiModuleProjectDirectory}" includes="README.md"/>
+                      <filterchain>
+                        <tokenfilter>
+                          <filetokenizer/>
+                          <replaceregex pattern="!\[[^]]*\]\(src/[^)]*\)\n\n" replace="" flags="g"/>
+                          <replaceregex pattern="target/balsa-[^/]*/lib" replace="lib" flags="g"/>
+                          <replaceregex pattern="\]\(src/site/markdown/" replace="](manual/" flags="g"/>
+                          <replaceregex pattern="\[([^]]+)\]\(src/[^)]*\)" replace="\1" flags="g"/>
+                        </tokenfilter>
+                      </filterchain>
+                    </copy>
+                    <copy todir="${project.build.directory}/docs/manual" overwrite="true" encoding="UTF-8">
+                      <fileset dir="${maven.multiModuleProjectDirectory}/src/site/markdown"/>
+                      <filterchain>
+                        <tokenfilter>
+                          <filetokenizer/>
+                          <replaceregex pattern="\]\(\.\./\.\./\.\./" replace="](../" flags="g"/>
+                          <replaceregex pattern="\[([^]]+)\]\(\.\./\.\./[^)]*\)" replace="\1" flags="g"/>
+                        </tokenfilter>
+                      </filterchain>
+                    </copy>
+                  </target>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <!-- mvn package leaves target/balsa-VERSION/ with bin, conf, lib and the manual, and the same as an archive. -->
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-assembly-plugin</artifactId>
+            <configuration>
+              <outputDirectory>${build.folder}</outputDirectory>
+              <appendAssemblyId>false</appendAssemblyId>
+              <tarLongFileMode>posix</tarLongFileMode>
+            </configuration>
+            <executions>
+              <execution>
+                <id>folder</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>single</goal>
+                </goals>
+                <configuration>
+                  <attach>false</attach>
+                  <descriptors>
+                    <descriptor>../build/folder.xml</descriptor>
+                  </descriptors>
+                </configuration>
+              </execution>
+              <execution>
+                <id>archive</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>single</goal>
+                </goals>
+                <configuration>
+                  <descriptors>
+                    <descriptor>../build/archive.xml</descriptor>
+                  </descriptors>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- As in the parent. -->
+    <profile>
+      <id>checks</id>
+      <activation>
+        <property>
+          <name>maven.test.skip</name>
+          <value>!true</value>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <!--
+            The archives of classes, for the tests that start some hundred nodes and clients. They are made in the background,
+            while the tests are compiled. src/test/pom.xml makes sure that they exist.
+          -->
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>exec-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>classes</id>
+                <phase>pre-integration-test</phase>
+                <goals>
+                  <goal>exec</goal>
+                </goals>
+                <configuration>
+                  <skip>${skipTests}</skip>
+                  <async>true</async>
+                  <executable>${distribution}/bin/cds.sh</executable>
+                  <commandlineArgs>--if-missing</commandlineArgs>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -1,0 +1,51 @@
+#!/usr/bin/env bash
+# Publishes the last commit as a release: the BOM, each artifact with its sources and Javadoc, and the distribution.
+#
+#   bin/release.sh VERSION REPOSITORY [OPTION OF MAVEN]...
+#
+# REPOSITORY is a folder, or ID::URL, where ID names a server in Maven's settings.xml. All files are signed with the
+# default key of gpg; -Dgpg.keyname=KEY takes another, and -Dgpg.skip none. No test runs: see .ci/run.
+set -euo pipefail
+home=$(cd "$(dirname "$0")/.." && pwd)
+
+fail() {
+    echo "$1" >&2
+    echo "hint: $2" >&2
+    exit 2
+}
+
+[ $# -ge 2 ] && [[ $2 != -* ]] ||
+    fail "usage: bin/release.sh VERSION FOLDER|ID::URL [OPTION OF MAVEN]..." \
+        "try it without a key: bin/release.sh 0.2.0 /tmp/repository -Dgpg.skip"
+version=$1 repository=$2
+shift 2
+
+[[ $version =~ ^[0-9]+\.[0-9]+\.[0-9]+(-[0-9A-Za-z.-]+)?$ && $version != *SNAPSHOT ]] ||
+    fail "$version is not the version of a release" "write it like 0.2.0 or 0.2.0-RC1"
+git -C "$home" rev-parse -q --verify HEAD >/dev/null || fail "$home has no commit" "run this in a clone of the project"
+[ -z "$(git -C "$home" status --porcelain)" ] ||
+    fail "$home has changes that are not committed, and the release would lack them" "commit or stash them"
+case $repository in
+    *::*) ;;
+    *://*) fail "$repository has no id" "write ID::$repository, where ID names a server in Maven's settings.xml" ;;
+    *)
+        [ ! -e "$repository/io/balsa/balsa-bom/$version" ] ||
+            fail "$repository has $version already, and a release never changes" "choose another version"
+        mkdir -p "$repository"
+        repository=folder::file://$(cd "$repository" && pwd)
+        ;;
+esac
+
+# The version is set in a copy, in the POMs and in the manual. So the clone and its target folder stay as they are.
+copy=$(mktemp -d)
+trap 'rm -rf "$copy"' EXIT
+git -C "$home" archive HEAD | tar -x -C "$copy"
+snapshot=$(sed -n 's|^  <version>\(.*\)</version>$|\1|p' "$copy/src/bom/pom.xml")
+git -C "$home" grep -lF -e "$snapshot" -- '*pom.xml' '*.md' conf | while IFS= read -r file; do
+    sed "s/${snapshot//./\\.}/$version/g" "$home/$file" >"$copy/$file"
+done
+
+# Nothing is uploaded until everything is built and signed.
+(cd "$copy" && mvn -ntp -Prelease,distribution -Dmaven.test.skip -Dmaven.install.skip -DdeployAtEnd \
+    -DaltDeploymentRepository="$repository" "$@" deploy)
+echo "published commit $(git -C "$home" rev-parse --short HEAD) as $version in ${repository#*::}"

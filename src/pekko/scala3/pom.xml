@@ -1,0 +1,123 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+
+  <parent>
+    <groupId>io.balsa</groupId>
+    <artifactId>balsa-parent</artifactId>
+    <version>0.2.0-SNAPSHOT</version>
+    <relativePath>../../../pom.xml</relativePath>
+  </parent>
+  <artifactId>balsa-pekko_3</artifactId>
+
+  <name>Balsa for Pekko applications in Scala 3</name>
+  <description>The classes of balsa-pekko, with Pekko's artifacts for Scala 3</description>
+
+  <properties>
+    <module.name>io.balsa.pekko</module.name>
+    <!-- The same sources are checked as balsa-pekko. -->
+    <linter>-Xdiags:compact</linter>
+  </properties>
+
+  <dependencies>
+    <!-- The one jar of the core links with both builds of Pekko: see Scala3IT. -->
+    <dependency>
+      <groupId>io.balsa</groupId>
+      <artifactId>balsa-core</artifactId>
+      <exclusions>
+        <exclusion>
+          <groupId>org.apache.pekko</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.pekko</groupId>
+      <artifactId>pekko-actor-typed_3</artifactId>
+      <version>${pekko-scala3.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.pekko</groupId>
+      <artifactId>pekko-remote_3</artifactId>
+      <version>${pekko-scala3.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.pekko</groupId>
+      <artifactId>pekko-serialization-jackson_3</artifactId>
+      <version>${pekko-scala3.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.pekko</groupId>
+      <artifactId>pekko-slf4j_3</artifactId>
+      <version>${pekko-scala3.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.pekko</groupId>
+      <artifactId>pekko-coordination_3</artifactId>
+      <version>${pekko-scala3.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.pekko</groupId>
+      <artifactId>pekko-cluster-sharding-typed_3</artifactId>
+      <version>${pekko-scala3.version}</version>
+      <optional>true</optional>
+    </dependency>
+  </dependencies>
+
+  <build>
+    <directory>${build.folder}/pekko_3</directory>
+    <sourceDirectory>../java</sourceDirectory>
+    <resources>
+      <resource>
+        <directory>../resources</directory>
+      </resource>
+    </resources>
+    <plugins>
+      <!-- As in balsa-pekko. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-javadoc-plugin</artifactId>
+        <configuration>
+          <sourceFileIncludes>
+            <sourceFileInclude>io/balsa/pekko/Balsa.java</sourceFileInclude>
+            <sourceFileInclude>io/balsa/pekko/BalsaLease.java</sourceFileInclude>
+            <sourceFileInclude>io/balsa/pekko/BalsaMessages.java</sourceFileInclude>
+            <sourceFileInclude>io/balsa/pekko/BalsaSetup.java</sourceFileInclude>
+            <sourceFileInclude>io/balsa/pekko/BalsaStreams.java</sourceFileInclude>
+            <sourceFileInclude>io/balsa/pekko/package-info.java</sourceFileInclude>
+          </sourceFileIncludes>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
+
+  <profiles>
+    <!-- The libraries of an application, for Scala3IT. -->
+    <profile>
+      <id>all</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <version>3.8.1</version>
+            <executions>
+              <execution>
+                <id>libraries</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>build-classpath</goal>
+                </goals>
+                <configuration>
+                  <outputFile>${project.build.directory}/classpath</outputFile>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
+</project>

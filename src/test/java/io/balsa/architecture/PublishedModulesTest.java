@@ -1,0 +1,68 @@
+package io.balsa.architecture;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.io.StringReader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import javax.xml.xpath.XPathExpressionException;
+import javax.xml.xpath.XPathFactory;
+import javax.xml.xpath.XPathNodes;
+import org.junit.jupiter.api.Test;
+import org.xml.sax.InputSource;
+
+/** What the POMs say of a release. {@code src/test/release/try.sh} makes one, and builds projects with it. */
+final class PublishedModulesTest {
+    private static final String BOM = "src/bom/pom.xml";
+
+    @Test
+    void theBomHasEachPublishedJarAndNothingElse() throws Exception {
+        List<String> jars = new ArrayList<>();
+        for (String module : texts("pom.xml", "/project/modules/module")) {
+            jars.addAll(texts(module + "/pom.xml", "/project[not(packaging)]/artifactId"));
+        }
+
+        assertThat(jars).contains("balsa-core");
+        assertThat(texts(BOM, "//dependency/artifactId")).containsExactlyInAnyOrderElementsOf(jars);
+        assertThat(texts(BOM, "/project/parent"))
+                .as("a parent would add its versions to the BOM")
+                .isEmpty();
+    }
+
+    @Test
+    void noModuleOfTestsIsPublished() throws Exception {
+        List<String> modules = texts("pom.xml", "//profile/modules/module");
+
+        assertThat(modules).contains("src/test");
+        for (String module : modules) {
+            assertThat(texts(module + "/pom.xml", "/project/properties/maven.deploy.skip"))
+                    .as(module)
+                    .containsExactly("true");
+        }
+    }
+
+    @Test
+    void theVariantForScala3HasTheLibrariesAndTheJavadocOfTheOther() throws Exception {
+        String pekko = "/project/dependencies/dependency[groupId='org.apache.pekko']/artifactId";
+        List<String> expected = new ArrayList<>(texts("src/core/pom.xml", pekko));
+        expected.addAll(texts("src/pekko/pom.xml", pekko));
+        expected.replaceAll(name -> name.replace("${scala.binary.version}", "3"));
+
+        assertThat(texts("src/pekko/scala3/pom.xml", pekko)).isNotEmpty().isEqualTo(expected);
+        assertThat(texts("src/pekko/scala3/pom.xml", "//sourceFileInclude"))
+                .isEqualTo(texts("src/pekko/pom.xml", "//sourceFileInclude"));
+    }
+
+    private static List<String> texts(String pom, String path) throws IOException, XPathExpressionException {
+        String plain = Files.readString(Path.of(pom)).replaceFirst(" xmlns=\"[^\"]*\"", "");
+        List<String> texts = new ArrayList<>();
+        XPathFactory.newInstance()
+                .newXPath()
+                .evaluateExpression(path, new InputSource(new StringReader(plain)), XPathNodes.class)
+                .forEach(node -> texts.add(node.getTextContent()));
+        return texts;
+    }
+}
