@@ -21,6 +21,17 @@
     <linter>-Xdiags:compact</linter>
   </properties>
 
+  <dependencyManagement>
+    <dependencies>
+      <!-- Pekko asks for this one; ssl-config and Jackson's module for Scala ask for older ones. -->
+      <dependency>
+        <groupId>org.scala-lang</groupId>
+        <artifactId>scala3-library_3</artifactId>
+        <version>3.3.4</version>
+      </dependency>
+    </dependencies>
+  </dependencyManagement>
+
   <dependencies>
     <!-- The one jar of the core links with both builds of Pekko: see Scala3IT. -->
     <dependency>
