@@ -145,7 +145,7 @@ run_client() {
         kill -0 "$node" || fail "the node has ended: $(cat "$work/node.log")"
         sleep 1
     done
-    run client 'locked with fence' Invoice
+    run client 'locked with fence' -Draft.client.timeout=1m Invoice
 }
 
 run_scala() {
@@ -166,6 +166,6 @@ run core 'visit 1' -Dconfig.file="$here/node.conf" Main
 run pekko 'visit 1' -Dconfig.file="$here/node.conf" Main
 run server 'visit 1' -Dconfig.file="$here/node.conf" -Draft.http.embedded=on -Draft.http.port="$(free_port)" Main
 run testkit 'visit 1' Main
-run spring 'visit 1' Main
+run spring 'visit 1' -Dbalsa.client.timeout=1m Main
 run_scala
 echo "trial: the release is complete, and all projects run"
