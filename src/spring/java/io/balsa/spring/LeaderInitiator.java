@@ -9,8 +9,8 @@ import org.springframework.integration.leader.event.LeaderEventPublisher;
 /**
  * Lets each {@link Candidate} of the application take part in the election of its role, while the context runs.
  *
- * <p>Spring Integration's {@code LockRegistryLeaderInitiator} works with the registry too. But it looks at its lock only
- * twice a second, and not while {@code onGranted} runs, so it may revoke a leader after the next one has begun.
+ * <p>Spring Integration's {@code LockRegistryLeaderInitiator} works with the registry too. But it looks at its lock
+ * only twice a second, and not while {@code onGranted} runs, so it may revoke a leader after the next one has begun.
  */
 final class LeaderInitiator implements SmartLifecycle {
     /** That of Spring Integration's own initiators: late at the start, and early at the end. */

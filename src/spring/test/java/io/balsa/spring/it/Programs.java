@@ -25,8 +25,10 @@ final class Programs implements AutoCloseable {
             + "|loader-tools|testkit|^server/|^\\d[^/]*/balsa-\\d|pekko-http|jline|picocli";
 
     /** Libraries that the starter uses only if they are there. */
-    static final String OPTIONAL = "spring-integration|reactor|tomcat|spring-web|spring-boot-(web|servlet|http|health)|actuator"
-            + "|micrometer-(core|registry|metrics|jakarta)|spring-boot-micrometer|prometheus|jackson-(databind|core)-3|spring-boot-jackson";
+    static final String OPTIONAL =
+            "spring-integration|reactor|tomcat|spring-web|spring-boot-(web|servlet|http|health)|actuator"
+                    + "|micrometer-(core|registry|metrics|jakarta)|spring-boot-micrometer|prometheus"
+                    + "|jackson-(databind|core)-3|spring-boot-jackson";
 
     private final Path folder;
     private final List<Process> processes = new CopyOnWriteArrayList<>();

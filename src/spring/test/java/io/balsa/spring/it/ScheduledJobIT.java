@@ -143,7 +143,8 @@ final class ScheduledJobIT {
 
     private void start(String node) throws IOException {
         List<String> launch = List.of("-jar", jar.toString());
-        running.put(node, programs.start(node, Map.of("RAFT_NODE_ID", node), launch, "spring.task.scheduling.pool.size=3"));
+        running.put(
+                node, programs.start(node, Map.of("RAFT_NODE_ID", node), launch, "spring.task.scheduling.pool.size=3"));
     }
 
     private String status(String node) throws IOException {
