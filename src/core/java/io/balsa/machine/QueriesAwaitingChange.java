@@ -26,7 +26,10 @@ final class QueriesAwaitingChange {
     private static final int CHECKS_PER_TICK = 25_000;
 
     /** Artery drops messages when more than 1024 wait for a connection, and the clients may share one. */
-    private static final int ANSWERS_PER_TICK = 500;
+    private static final int ANSWERS_PER_TICK = 600;
+
+    /** For each {@link Budget}. The rest of {@link #ANSWERS_PER_TICK} is left for the others. */
+    private static final int ANSWERS_PER_BUDGET = 500;
 
     /**
      * For each {@link Budget}, while more than a few wait. One large value could otherwise be copied for all of them at
@@ -37,7 +40,7 @@ final class QueriesAwaitingChange {
     private final UnansweredQueries open;
     private final ToLongFunction<ClientRequest.Query> answer;
     private final Map<Client, Set<Long>> requests = new HashMap<>();
-    private final Map<Budget, Long> spentBytes = new HashMap<>();
+    private final Map<Budget, Spent> spent = new HashMap<>();
     private List<Waiting> waiting = new ArrayList<>();
     private long ticks;
     private int checksLeft = CHECKS_PER_TICK;
@@ -45,17 +48,19 @@ final class QueriesAwaitingChange {
     private boolean changed;
 
     /** A query that waits at most until a tick. */
-    private record Waiting(ClientRequest.Query query, BooleanSupplier ready, long lastTick) {}
+    private record Waiting(ClientRequest.Query query, String machine, BooleanSupplier ready, long lastTick) {}
 
     /**
-     * The answers that share {@link #BYTES_PER_TICK}. So a large value delays neither the grant of a lock, which
-     * another machine gives, nor a query whose time is over without a change.
+     * The answers that share {@link #ANSWERS_PER_BUDGET} and {@link #BYTES_PER_TICK}. So a large value or a crowd of
+     * watchers delays neither the grant of a lock, which another machine gives, nor a query whose time is over without a
+     * change.
      */
-    private record Budget(String machine, boolean ready) {
-        static Budget of(ClientRequest.Query query, boolean ready) {
-            byte[] bytes = query.queries()[0];
-            return new Budget(MachineAddress.isIn(bytes) ? MachineAddress.name(bytes) : "", ready);
-        }
+    private record Budget(String machine, boolean ready) {}
+
+    /** What a {@link Budget} has used in this tick. */
+    private static final class Spent {
+        private int answers;
+        private long bytes;
     }
 
     /**
@@ -81,9 +86,14 @@ final class QueriesAwaitingChange {
         if (wait <= 0 || ready.getAsBoolean() || !open.startWaiting(query)) {
             var unused = answer.applyAsLong(query);
         } else {
-            waiting.add(new Waiting(query, ready, ticks + wait / TICK.toMillis()));
+            waiting.add(new Waiting(query, machineOf(query), ready, ticks + wait / TICK.toMillis()));
             requests.computeIfAbsent(query.client(), first -> new HashSet<>()).add(query.request());
         }
+    }
+
+    private static String machineOf(ClientRequest.Query query) {
+        byte[] bytes = query.queries()[0];
+        return MachineAddress.isIn(bytes) ? MachineAddress.name(bytes) : "";
     }
 
     /** Answers what is ready after commands have been applied, unless that has to wait for the next tick. */
@@ -99,7 +109,7 @@ final class QueriesAwaitingChange {
         ticks++;
         checksLeft = CHECKS_PER_TICK;
         answersLeft = ANSWERS_PER_TICK;
-        spentBytes.clear();
+        spent.clear();
         check();
     }
 
@@ -121,7 +131,7 @@ final class QueriesAwaitingChange {
         for (Waiting one : before) {
             boolean ready = answersLeft > 0 && changed && isReady(one);
             boolean due = ready || (answersLeft > 0 && ticks >= one.lastTick());
-            if (!due || !answerWithin(Budget.of(one.query(), ready), one.query(), many)) {
+            if (!due || !answerWithin(new Budget(one.machine(), ready), one.query(), many)) {
                 waiting.add(one);
                 deferred |= ready;
             }
@@ -131,11 +141,13 @@ final class QueriesAwaitingChange {
 
     /** Returns false if the query has to wait for the next tick. */
     private boolean answerWithin(Budget budget, ClientRequest.Query query, boolean many) {
-        if (many && spentBytes.getOrDefault(budget, 0L) >= BYTES_PER_TICK) {
+        Spent used = spent.computeIfAbsent(budget, first -> new Spent());
+        if (used.answers >= ANSWERS_PER_BUDGET || (many && used.bytes >= BYTES_PER_TICK)) {
             return false;
         }
         answersLeft--;
-        spentBytes.merge(budget, end(query), Long::sum);
+        used.answers++;
+        used.bytes += end(query);
         return true;
     }
 

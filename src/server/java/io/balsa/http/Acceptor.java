@@ -23,6 +23,7 @@ final class Acceptor extends AbstractActor {
     /** The most connections that are set up before the open ones are served again. */
     private static final int AT_ONCE = 64;
 
+    private final ActorRef tcp;
     private final Binding binding;
     private final Function<ActorRef, CompletionStage<Done>> serve;
     private ActorRef listener;
@@ -43,16 +44,18 @@ final class Acceptor extends AbstractActor {
             CompletableFuture<InetSocketAddress> bound,
             CompletableFuture<Done> unbound) {}
 
-    /** Messages of this package. */
+    /** The messages that do not come from Pekko. */
     enum Signal {
         UNBIND,
         CONNECTION_ENDED
     }
 
     /**
+     * @param tcp Pekko's actor that opens sockets
      * @param serve takes the actor of a new connection; its stage completes when the connection has ended
      */
-    Acceptor(Binding binding, int places, Function<ActorRef, CompletionStage<Done>> serve) {
+    Acceptor(ActorRef tcp, Binding binding, int places, Function<ActorRef, CompletionStage<Done>> serve) {
+        this.tcp = tcp;
         this.binding = binding;
         this.freePlaces = places;
         this.serve = serve;
@@ -61,7 +64,7 @@ final class Acceptor extends AbstractActor {
     @Override
     public void preStart() {
         Tcp.Command bind = TcpMessage.bind(getSelf(), binding.address(), binding.backlog(), binding.options(), true);
-        Tcp.get(getContext().getSystem()).manager().tell(bind, getSelf());
+        tcp.tell(bind, getSelf());
     }
 
     @Override

@@ -8,7 +8,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.apache.pekko.http.javadsl.model.ContentType;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
@@ -22,6 +24,9 @@ final class HealthRoutes {
     private final Health health;
     private final NodeMeters meters;
     private final NodeView view;
+
+    /** The question to the node that all requests for {@code /alive} share while it is open. */
+    private CompletableFuture<HttpResponse> aliveAnswer = CompletableFuture.completedFuture(null);
 
     private record Readiness(boolean ready, List<String> reasons) {}
 
@@ -42,16 +47,20 @@ final class HealthRoutes {
         this.view = view;
     }
 
-    /** The routes also take OPTIONS: HAProxy uses it by default, and must not take a node for ready that is not. */
-    List<Route> routes() {
-        return Stream.of(
-                        Route.get("/alive", this::alive),
-                        Route.options("/alive", this::alive),
+    /**
+     * The routes also take OPTIONS: HAProxy uses it by default, and must not take a node for ready that is not.
+     *
+     * @param overrun while it returns true, only {@code /alive} answers. A refusal there would get a healthy node killed
+     */
+    List<Route> routes(BooleanSupplier overrun) {
+        Stream<Route> limited = Stream.of(
                         Route.get("/ready", this::ready),
                         Route.options("/ready", this::ready),
                         Route.get("/health", this::healthOf),
                         Route.options("/health", this::healthOf),
                         Route.get("/metrics", this::metrics))
+                .map(route -> route.unless(overrun));
+        return Stream.concat(Stream.of(Route.get("/alive", this::alive), Route.options("/alive", this::alive)), limited)
                 .map(Route::withoutAuthentication)
                 .map(Route::ignoringParameters)
                 .toList();
@@ -61,8 +70,13 @@ final class HealthRoutes {
      * Returns 200 whenever the node answers, even with a full disk: supervisors restart a process that fails here, and
      * a restart frees no space.
      */
-    private CompletionStage<HttpResponse> alive(RoutedRequest routed) {
-        return gateway.self().thenApply(status -> Responses.json(Map.of("alive", true)));
+    private synchronized CompletionStage<HttpResponse> alive(RoutedRequest routed) {
+        if (aliveAnswer.isDone()) {
+            aliveAnswer = gateway.self()
+                    .thenApply(status -> Responses.json(Map.of("alive", true)))
+                    .toCompletableFuture();
+        }
+        return aliveAnswer;
     }
 
     private CompletionStage<HttpResponse> ready(RoutedRequest routed) {

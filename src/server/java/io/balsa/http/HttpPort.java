@@ -21,6 +21,7 @@ import org.apache.pekko.actor.Props;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.Http;
 import org.apache.pekko.http.javadsl.settings.ServerSettings;
+import org.apache.pekko.io.Tcp;
 import org.apache.pekko.io.TcpMessage;
 import org.apache.pekko.stream.Attributes;
 import org.apache.pekko.stream.TLSClosing;
@@ -69,8 +70,9 @@ final class HttpPort {
                 settings.getSocketOptions(),
                 new CompletableFuture<>(),
                 new CompletableFuture<>());
+        ActorRef tcp = Tcp.get(system).manager();
         Props props = Props.create(
-                        Acceptor.class, () -> new Acceptor(binding, table.places(), socket -> serve(socket, server)))
+                        Acceptor.class, () -> new Acceptor(tcp, binding, table.places(), socket -> serve(socket, server)))
                 .withDispatcher(HttpServer.DISPATCHER);
         ActorRef acceptor =
                 ((ExtendedActorSystem) system.classicSystem()).systemActorOf(props, "http-" + UUID.randomUUID());

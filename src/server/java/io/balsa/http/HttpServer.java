@@ -108,22 +108,29 @@ public final class HttpServer {
             Connection waiting = connect(context, setup.config(), server, waitingQueue, WAITING_CLIENT);
             setup.listener().meters().pendingBytes(requestQueue::pendingBytes);
             Gateway gateway = gateway(context, setup, connection, waiting);
-            HttpAddresses httpAddresses = new HttpAddresses(setup.config(), gateway::members);
             HttpSettings http = setup.config().http();
             ConnectionTable connections = new ConnectionTable(
                     http.limits().connections(),
                     http.limits().open(),
                     setup.config().client().maxPendingBytes());
-            List<Route> routes = routes(setup, gateway, httpAddresses, connections);
-            Router router = new Router(context.getSystem(), setup, routes, httpAddresses::isOwn);
-            ConnectionStage stage = new ConnectionStage(
-                    http.limits().idleTimeout(), new CrossOriginPolicy(httpAddresses).around(router::handle));
-            ServerSettings settings = ServerSettings.create(pekkoConfig(setup.config(), context.getSystem()));
             context.pipeToSelf(
-                    new HttpPort(context.getSystem(), http, connections).listen(settings, stage),
+                    listen(context.getSystem(), setup, gateway, connections),
                     (address, failure) -> failure == null ? new Listening(address) : new Failed(failure));
             return behavior(context, setup, List.of(connection, waiting));
         });
+    }
+
+    /** Serves all routes at the configured address. */
+    static CompletionStage<InetSocketAddress> listen(
+            ActorSystem<?> system, Setup setup, Gateway gateway, ConnectionTable connections) {
+        HttpSettings http = setup.config().http();
+        HttpAddresses httpAddresses = new HttpAddresses(setup.config(), gateway::members);
+        List<Route> routes = routes(setup, gateway, httpAddresses, connections);
+        Router router = new Router(system, setup, routes, httpAddresses::isOwn, connections::isOverrun);
+        ConnectionStage stage = new ConnectionStage(
+                http.limits().idleTimeout(), new CrossOriginPolicy(httpAddresses).around(router::handle));
+        ServerSettings settings = ServerSettings.create(pekkoConfig(setup.config(), system));
+        return new HttpPort(system, http, connections).listen(settings, stage);
     }
 
     private static Behavior<Event> behavior(ActorContext<Event> context, Setup setup, List<Connection> clients) {
@@ -222,8 +229,7 @@ public final class HttpServer {
                 .map(new BodyLimit(2 * config.client().maxPendingBytes())::around)
                 .map(route -> route.unless(connections::isCrowded));
         HealthRoutes health = new HealthRoutes(gateway, setup.listener().health(), meters, setup.view());
-        Stream<Route> probes = health.routes().stream().map(route -> route.unless(connections::isOverrun));
-        return Stream.concat(ordinary, probes).toList();
+        return Stream.concat(ordinary, health.routes(connections::isOverrun).stream()).toList();
     }
 
     private static List<Route> keyValues(Setup setup, Gateway gateway, WaitingRequests waiting) {

@@ -112,11 +112,14 @@ record Route(
         return new Route(method, template, least, inputs, routed -> {
             if (crowded.getAsBoolean()) {
                 routed.discardBody();
-                throw HttpProblem.of(
-                        ProblemType.UNAVAILABLE, "as many requests as raft.http.max-connections are under way");
+                throw crowded();
             }
             return handler.answer(routed);
         });
+    }
+
+    static HttpProblem crowded() {
+        return HttpProblem.of(ProblemType.UNAVAILABLE, "as many requests as raft.http.max-connections are under way");
     }
 
     static HttpProblem otherMachine() {

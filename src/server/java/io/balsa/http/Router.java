@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -39,17 +40,20 @@ final class Router {
     private final Authenticator authenticator;
     private final AuditLog audit = new AuditLog();
     private final Predicate<String> isOwnHost;
+    private final BooleanSupplier overrun;
 
     /**
      * @param isOwnHost returns true if a request with this {@code Host} header is meant for this node
+     * @param overrun returns true while the requests under way have taken all places
      */
-    Router(ActorSystem<?> system, HttpServer.Setup setup, List<Route> routes, Predicate<String> isOwnHost) {
+    Router(ActorSystem<?> system, HttpServer.Setup setup, List<Route> routes, Predicate<String> isOwnHost, BooleanSupplier overrun) {
         this.system = system;
         this.setup = setup;
         this.routes = List.copyOf(routes);
         this.table = new RouteTable(routes);
         this.authenticator = new Authenticator(setup.config().http().access());
         this.isOwnHost = isOwnHost;
+        this.overrun = overrun;
     }
 
     List<Route> routes() {
@@ -102,6 +106,7 @@ final class Router {
             }
             Route route = found.orElseThrow(() -> unanswered("/" + String.join("/", path), ofPath));
             Optional<CertificateIdentity> sender = admit(request, route);
+            requireRoomForBody(request);
             Map<String, String> words = table.words(route, path);
             RoutedRequest routed = new RoutedRequest(
                     request, words, system, setup.config().http().limits());
@@ -131,6 +136,17 @@ final class Router {
         request.discardEntityBytes(system);
         audit.refused(decision.who(), target(request), refusal.type().code());
         throw refusal;
+    }
+
+    /**
+     * Some bodies are read before a route checks its limit. Without this check, each of thousands of connections could
+     * keep a large head in memory by holding back its body.
+     */
+    private void requireRoomForBody(HttpRequest request) {
+        if (!request.entity().isStrict() && overrun.getAsBoolean()) {
+            request.discardEntityBytes(system);
+            throw Route.crowded();
+        }
     }
 
     /**

@@ -32,8 +32,11 @@ final class WaitLimit {
 
     private static final Duration PAUSE_FOR_EACH = Duration.ofMillis(1);
 
-    /** Nobody else can have a lock while its new holder has not heard of the grant. */
-    private static final Duration LONGEST_PAUSE_FOR_GRANT = Duration.ofMillis(300);
+    /** No other client can have a lock while its new holder has not heard of the grant, so these pauses are short. */
+    private static final Duration PAUSE_FOR_GRANT = Duration.ofMillis(300);
+
+    /** For each request without a query at the leader. Together they then ask for at most 5,000 grants a second. */
+    private static final Duration PAUSE_FOR_EACH_GRANT = Duration.ofNanos(200_000);
 
     /** Above so many, queries that wait are sent together: the client looks through all open ones for each sending. */
     private static final int MANY = 256;
@@ -166,7 +169,8 @@ final class WaitLimit {
     Duration longPause() {
         Duration pause = longer(
                 PAUSE, shorter(PAUSE_FOR_EACH.multipliedBy(load.requests().getAsInt()), left()));
-        return forGrant ? shorter(pause, LONGEST_PAUSE_FOR_GRANT) : pause;
+        int pausing = load.requests().getAsInt() - load.queries().get();
+        return forGrant ? shorter(pause, longer(PAUSE_FOR_GRANT, PAUSE_FOR_EACH_GRANT.multipliedBy(pausing))) : pause;
     }
 
     /** Returns how long the next query may wait. */

@@ -6,10 +6,10 @@
  * subject. They reach the cluster through {@code Gateway}, so any node serves any request. A handler that throws
  * {@code HttpProblem} answers with a problem document.
  *
- * <p>{@code HttpPort} accepts connections, and {@code ConnectionTable} limits them.
- * {@code Authenticator} and {@code AuditLog} control access.
- * {@code Page} serves the dashboard, and {@code CrossOriginPolicy} decides which pages may
- * read a response. {@link io.balsa.http.EventListener} passes the events of the node to {@code EventRing} (the event
+ * <p>{@code HttpPort} makes a stream of each connection that {@code Acceptor} takes, and {@code ConnectionTable} limits
+ * them. {@code Authenticator} and {@code AuditLog} control access. {@code Page} serves the dashboard, and
+ * {@code CrossOriginPolicy} decides which pages may read a response.
+ * {@link io.balsa.http.EventListener} passes the events of the node to {@code EventRing} (the event
  * stream), {@code Health} (readiness) and {@code NodeMeters} (metrics).
  *
  * <p>To add a route: write a handler in the {@code *Routes} class of its subject, name it in {@code routes()} there

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
 import io.balsa.config.NodeConfig;
-import io.balsa.role.NodeView;
 import io.balsa.threads.TimerThread;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -167,25 +166,22 @@ final class HttpPortTest {
     }
 
     @Test
-    void probesHaveALimitToo() throws IOException {
-        NodeConfig config = config("1 h");
-        HttpServer.Setup setup = new HttpServer.Setup(config, new NodeView(), EventListener.of(config), true);
-        Gateway unasked = new Gateway(null, null, config, Runnable::run);
-        List<Route> routes = HttpServer.routes(setup, unasked, new HttpAddresses(config, unasked::members), table);
-        RoutedRequest probe = new RoutedRequest(
-                HttpRequest.create("/"), Map.of(), kit.system(), config.http().limits());
-        for (int i = 0; i < 8 + 16 + 1; i++) {
-            assertThat(table.isOverrun()).isFalse();
-            OpenConnection connection = new OpenConnection(table, 0);
-            table.opened(connection);
-            connection.begin(probe.request());
+    void aWaitingRequestGetsNoLargeAnswerWhileTooManyAreUnread() throws Exception {
+        listen("1 h");
+        Socket large = send(request("GET", "Connection: close\r\n"));
+        Asked forLarge = next();
+        Socket small = send(request("GET", "Connection: close\r\n"));
+        Asked forSmall = next();
+        assertThat(List.of(forLarge, forSmall)).allMatch(one -> ConnectionStage.startWaiting(one.request()));
+        for (int i = 0; i < 8 + 16; i++) {
+            table.markBlocked(new OpenConnection(table, 0), 1 << 20);
         }
 
-        assertThat(routes)
-                .filteredOn(route -> route.template().matches("/(alive|ready|health|metrics)"))
-                .isNotEmpty()
-                .allSatisfy(route -> assertThatThrownBy(() -> route.handler().answer(probe))
-                        .hasMessageContaining("raft.http.max-connections"));
+        forLarge.answerWith(SocketStage.PIECE + 1);
+        forSmall.answerWith(1);
+
+        assertThat(large.getInputStream()).asString(UTF_8).startsWith("HTTP/1.1 503").contains("have not read");
+        assertThat(small.getInputStream()).asString(UTF_8).startsWith("HTTP/1.1 200");
     }
 
     private static NodeConfig config(String idleTimeout) throws IOException {

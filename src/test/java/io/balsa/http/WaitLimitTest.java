@@ -104,7 +104,15 @@ final class WaitLimitTest {
 
         assertThat(limit.until(granted -> granted, time -> CompletableFuture.completedFuture(true)))
                 .isCompleted();
+        load.queries().set(9_900);
         assertThat(limit.longPause()).isEqualTo(Duration.ofMillis(300));
+    }
+
+    @Test
+    void thousandsOfGrantsThatTheLeaderDoesNotKeepPauseLonger() {
+        requests.set(10_000);
+
+        assertThat(new WaitLimit(LONG, clientGone, load).forGrant().longPause()).isEqualTo(Duration.ofSeconds(2));
     }
 
     /** Waits for the third answer. The first query has the given result; the others are answered with their number. */
