@@ -52,8 +52,8 @@ final class QueriesAwaitingChange {
 
     /**
      * The answers that share {@link #ANSWERS_PER_BUDGET} and {@link #BYTES_PER_TICK}. So a large value or a crowd of
-     * watchers delays neither the grant of a lock, which another machine gives, nor a query whose time is over without a
-     * change.
+     * watchers delays neither the grant of a lock, which another machine gives, nor a query whose time is over without
+     * a change.
      */
     private record Budget(String machine, boolean ready) {}
 

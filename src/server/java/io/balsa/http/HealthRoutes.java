@@ -50,7 +50,7 @@ final class HealthRoutes {
     /**
      * The routes also take OPTIONS: HAProxy uses it by default, and must not take a node for ready that is not.
      *
-     * @param overrun while it returns true, only {@code /alive} answers. A refusal there would get a healthy node killed
+     * @param overrun while it returns true, only {@code /alive} answers. Its refusal would get a healthy node killed
      */
     List<Route> routes(BooleanSupplier overrun) {
         Stream<Route> limited = Stream.of(

@@ -75,7 +75,8 @@ final class HttpPort {
                 new CompletableFuture<>());
         ActorRef tcp = Tcp.get(system).manager();
         Props props = Props.create(
-                        Acceptor.class, () -> new Acceptor(tcp, binding, table.places(), socket -> serve(socket, server)))
+                        Acceptor.class,
+                        () -> new Acceptor(tcp, binding, table.places(), socket -> serve(socket, server)))
                 .withDispatcher(HttpServer.DISPATCHER);
         ActorRef acceptor =
                 ((ExtendedActorSystem) system.classicSystem()).systemActorOf(props, "http-" + UUID.randomUUID());

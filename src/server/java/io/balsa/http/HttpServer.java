@@ -207,9 +207,6 @@ public final class HttpServer {
         NodeConfig config = setup.config();
         HttpSettings.Limits limits = config.http().limits();
         NodeMeters meters = setup.listener().meters();
-        Duration keepAlive = limits.idleTimeout().dividedBy(3);
-        EventRoutes events = new EventRoutes(setup.listener().ring(), limits.eventStreams(), keepAlive);
-        meters.streams(events::streams);
         WaitingRequests waiting =
                 new WaitingRequests(limits.waiting(), config.client().maxPendingBytes(), connections::hasBacklog);
         meters.waiting(waiting::count);
@@ -228,12 +225,25 @@ public final class HttpServer {
                         new AdminRoutes(gateway, config.client().timeout()).routes(),
                         new BackupRoutes(gateway).routes(),
                         tunnels.routes(),
-                        events.routes())
+                        events(setup))
                 .flatMap(List::stream)
                 .map(new BodyLimit(2 * config.client().maxPendingBytes())::around)
                 .map(route -> route.unless(connections::isCrowded));
-        HealthRoutes health = new HealthRoutes(gateway, setup.listener().health(), meters, setup.view());
-        return Stream.concat(ordinary, health.routes(connections::isOverrun).stream()).toList();
+        return Stream.concat(ordinary, probes(setup, gateway, connections)).toList();
+    }
+
+    private static List<Route> events(Setup setup) {
+        HttpSettings.Limits limits = setup.config().http().limits();
+        Duration keepAlive = limits.idleTimeout().dividedBy(3);
+        EventRoutes events = new EventRoutes(setup.listener().ring(), limits.eventStreams(), keepAlive);
+        setup.listener().meters().streams(events::streams);
+        return events.routes();
+    }
+
+    private static Stream<Route> probes(Setup setup, Gateway gateway, ConnectionTable connections) {
+        EventListener listener = setup.listener();
+        HealthRoutes health = new HealthRoutes(gateway, listener.health(), listener.meters(), setup.view());
+        return health.routes(connections::isOverrun).stream();
     }
 
     private static List<Route> keyValues(Setup setup, Gateway gateway, WaitingRequests waiting) {

@@ -46,7 +46,12 @@ final class Router {
      * @param isOwnHost returns true if a request with this {@code Host} header is meant for this node
      * @param overrun returns true while the requests under way have taken all places
      */
-    Router(ActorSystem<?> system, HttpServer.Setup setup, List<Route> routes, Predicate<String> isOwnHost, BooleanSupplier overrun) {
+    Router(
+            ActorSystem<?> system,
+            HttpServer.Setup setup,
+            List<Route> routes,
+            Predicate<String> isOwnHost,
+            BooleanSupplier overrun) {
         this.system = system;
         this.setup = setup;
         this.routes = List.copyOf(routes);

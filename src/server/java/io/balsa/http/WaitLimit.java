@@ -35,7 +35,7 @@ final class WaitLimit {
     /** No other client can have a lock while its new holder has not heard of the grant, so these pauses are short. */
     private static final Duration PAUSE_FOR_GRANT = Duration.ofMillis(300);
 
-    /** For each request without a query at the leader. Together they then ask for at most 5,000 grants a second. */
+    /** For each wait for a grant that pauses too. Together they then ask at most 5,000 times a second. */
     private static final Duration PAUSE_FOR_EACH_GRANT = Duration.ofNanos(200_000);
 
     /** Above so many, queries that wait are sent together: the client looks through all open ones for each sending. */
@@ -53,9 +53,14 @@ final class WaitLimit {
      *
      * @param requests returns their number
      * @param queries counts the queries that wait at the leader, also those of clients that have gone
+     * @param pausedGrants counts the waits for a lock that pause between two queries
      * @param turns for queries that the leader answers at once
      */
-    record Load(IntSupplier requests, AtomicInteger queries, Turns turns) {
+    record Load(IntSupplier requests, AtomicInteger queries, AtomicInteger pausedGrants, Turns turns) {
+        Load(IntSupplier requests, AtomicInteger queries, Turns turns) {
+            this(requests, queries, new AtomicInteger(), turns);
+        }
+
         static Load none() {
             return new Load(() -> 0, new AtomicInteger(), new Turns(1, () -> false));
         }
@@ -139,8 +144,17 @@ final class WaitLimit {
                 question.complete(result, failure);
             } else {
                 boolean early = System.nanoTime() - begin < left.toNanos() / 2;
-                Future<?> unused = TimerThread.after(early ? longPause() : PAUSE, () -> ask(question));
+                askAfter(early ? longPause() : PAUSE, question);
             }
+        });
+    }
+
+    private <T> void askAfter(Duration pause, Question<T> question) {
+        int grants = forGrant ? 1 : 0;
+        load.pausedGrants().addAndGet(grants);
+        Future<?> unused = TimerThread.after(pause, () -> {
+            load.pausedGrants().addAndGet(-grants);
+            ask(question);
         });
     }
 
@@ -169,7 +183,7 @@ final class WaitLimit {
     Duration longPause() {
         Duration pause = longer(
                 PAUSE, shorter(PAUSE_FOR_EACH.multipliedBy(load.requests().getAsInt()), left()));
-        int pausing = load.requests().getAsInt() - load.queries().get();
+        int pausing = load.pausedGrants().get();
         return forGrant ? shorter(pause, longer(PAUSE_FOR_GRANT, PAUSE_FOR_EACH_GRANT.multipliedBy(pausing))) : pause;
     }
 

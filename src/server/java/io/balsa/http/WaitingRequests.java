@@ -34,6 +34,10 @@ final class WaitingRequests {
 
     private final int most;
     private final AtomicInteger count = new AtomicInteger();
+
+    /** The part of {@link #count} that only keeps a place. It does not slow down the queries of the others. */
+    private final AtomicInteger kept = new AtomicInteger();
+
     private final WaitLimit.Load load;
 
     /**
@@ -43,7 +47,7 @@ final class WaitingRequests {
      */
     WaitingRequests(int most, long readBytes, BooleanSupplier backlog) {
         int reads = (int) Math.max(FEWEST_READS, Math.min(MOST_READS, readBytes / READ_BYTES));
-        this.load = new WaitLimit.Load(count::get, new AtomicInteger(), new Turns(reads, backlog));
+        this.load = new WaitLimit.Load(() -> count.get() - kept.get(), new AtomicInteger(), new Turns(reads, backlog));
         this.most = most;
     }
 
@@ -108,7 +112,11 @@ final class WaitingRequests {
      */
     CompletionStage<?> keep(HttpRequest request, Supplier<CompletionStage<?>> begin) {
         takePlace(request);
-        return begin.get().whenComplete((ended, failure) -> count.decrementAndGet());
+        kept.incrementAndGet();
+        return begin.get().whenComplete((ended, failure) -> {
+            kept.decrementAndGet();
+            count.decrementAndGet();
+        });
     }
 
     private void takePlace(HttpRequest request) {

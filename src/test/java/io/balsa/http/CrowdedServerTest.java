@@ -60,7 +60,8 @@ final class CrowdedServerTest {
                 ConfigFactory.parseString("raft.http.enabled = off").withFallback(settings), new KeyValueMachine());
         NodeConfig config = NodeConfig.of(settings);
         HttpServer.Setup setup = new HttpServer.Setup(config, new NodeView(), EventListener.of(config), true);
-        Gateway gateway = new Gateway(node.connection(), node.connection(), config, kit.system().executionContext());
+        Gateway gateway = new Gateway(
+                node.connection(), node.connection(), config, kit.system().executionContext());
         assertThat(HttpServer.listen(kit.system(), setup, gateway, table)).succeedsWithin(Duration.ofSeconds(30));
         Waiting.await("the node has locks", () -> ask("GET /api/v1/locks").startsWith("HTTP/1.1 200"));
     }

@@ -27,11 +27,11 @@ import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
-import org.apache.pekko.io.Tcp;
-import org.apache.pekko.io.TcpMessage;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.settings.ServerSettings;
+import org.apache.pekko.io.Tcp;
+import org.apache.pekko.io.TcpMessage;
 import org.apache.pekko.stream.Attributes;
 import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.stream.javadsl.Sink;
@@ -180,7 +180,10 @@ final class HttpPortTest {
         forLarge.answerWith(SocketStage.PIECE + 1);
         forSmall.answerWith(1);
 
-        assertThat(large.getInputStream()).asString(UTF_8).startsWith("HTTP/1.1 503").contains("have not read");
+        assertThat(large.getInputStream())
+                .asString(UTF_8)
+                .startsWith("HTTP/1.1 503")
+                .contains("have not read");
         assertThat(small.getInputStream()).asString(UTF_8).startsWith("HTTP/1.1 200");
     }
 

@@ -104,15 +104,30 @@ final class WaitLimitTest {
 
         assertThat(limit.until(granted -> granted, time -> CompletableFuture.completedFuture(true)))
                 .isCompleted();
-        load.queries().set(9_900);
         assertThat(limit.longPause()).isEqualTo(Duration.ofMillis(300));
     }
 
     @Test
     void thousandsOfGrantsThatTheLeaderDoesNotKeepPauseLonger() {
         requests.set(10_000);
+        load.pausedGrants().set(10_000);
 
         assertThat(new WaitLimit(LONG, clientGone, load).forGrant().longPause()).isEqualTo(Duration.ofSeconds(2));
+    }
+
+    @Test
+    void aGrantIsNoLongerCountedAfterItsPause() {
+        requests.set(200);
+
+        CompletionStage<Integer> answer = new WaitLimit(LONG, clientGone, load)
+                .forGrant()
+                .until(count -> count == 3, time -> {
+                    waits.add(time);
+                    return CompletableFuture.completedStage(waits.size());
+                });
+
+        assertThat(joined(answer)).isEqualTo(3);
+        assertThat(load.pausedGrants()).hasValue(0);
     }
 
     /** Waits for the third answer. The first query has the given result; the others are answered with their number. */
