@@ -98,6 +98,17 @@ final class HttpPortTest {
     }
 
     @Test
+    void aHandlerLearnsThatItsClientHasGone() throws Exception {
+        listen("1 h");
+        Socket leaving = send(request("GET", ""));
+        Asked underWay = next();
+
+        leaving.shutdownOutput();
+
+        assertThat(ConnectionStage.readerGone(underWay.request())).succeedsWithin(LIMIT);
+    }
+
+    @Test
     void aBacklogCostsTheConnectionOfAClientThatReadsNothing() throws Exception {
         listen("1 h");
         Socket stalled = send(request("GET", ""));
