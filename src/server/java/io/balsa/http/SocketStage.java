@@ -125,6 +125,7 @@ final class SocketStage extends GraphStage<FlowShape<ByteString, ByteString>> {
             connection.onClose(() -> close.invoke(Done.getInstance()));
             connection.onAbort(() -> abort.invoke(Done.getInstance()));
             table.opened(connection);
+            setKeepGoing(true); // The server may end before the socket has its last answer.
             getStageActor(senderAndMessage -> {
                         onSocket(senderAndMessage._2());
                         return BoxedUnit.UNIT;

@@ -46,7 +46,8 @@ final class WaitingRequests {
      * @param backlog returns true while clients have left too many answers unread
      */
     WaitingRequests(int most, long readBytes, BooleanSupplier backlog) {
-        this.load = new WaitLimit.Load(() -> count.get() - kept.get(), new AtomicInteger(), new Turns(readsAtOnce(readBytes), backlog));
+        this.load = new WaitLimit.Load(
+                () -> count.get() - kept.get(), new AtomicInteger(), new Turns(readsAtOnce(readBytes), backlog));
         this.most = most;
     }
 

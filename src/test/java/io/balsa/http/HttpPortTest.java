@@ -98,7 +98,7 @@ final class HttpPortTest {
     }
 
     @Test
-    void aHandlerLearnsThatItsClientHasGone() throws Exception {
+    void aHandlerLearnsThatItsClientSendsNoMoreAndCanStillAnswer() throws Exception {
         listen("1 h");
         Socket leaving = send(request("GET", ""));
         Asked underWay = next();
@@ -106,6 +106,8 @@ final class HttpPortTest {
         leaving.shutdownOutput();
 
         assertThat(ConnectionStage.readerGone(underWay.request())).succeedsWithin(LIMIT);
+        underWay.answerWith(SocketStage.PIECE + 1);
+        assertThat(leaving.getInputStream().readAllBytes()).hasSizeGreaterThan(SocketStage.PIECE);
     }
 
     @Test
