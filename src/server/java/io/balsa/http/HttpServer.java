@@ -109,22 +109,29 @@ public final class HttpServer {
             Connection waiting = connect(context, setup.config(), server, waitingQueue, WAITING_CLIENT);
             setup.listener().meters().pendingBytes(requestQueue::pendingBytes);
             Gateway gateway = gateway(context, setup, connection, waiting);
-            HttpAddresses httpAddresses = new HttpAddresses(setup.config(), gateway::members);
             HttpSettings http = setup.config().http();
             ConnectionTable connections = new ConnectionTable(
                     http.limits().connections(),
                     http.limits().open(),
                     setup.config().client().maxPendingBytes());
-            List<Route> routes = routes(setup, gateway, httpAddresses, connections);
-            Router router = new Router(context.getSystem(), setup, routes, httpAddresses::isOwn);
-            ConnectionStage stage = new ConnectionStage(
-                    http.limits().idleTimeout(), new CrossOriginPolicy(httpAddresses).around(router::handle));
-            ServerSettings settings = ServerSettings.create(pekkoConfig(setup.config(), context.getSystem()));
             context.pipeToSelf(
-                    new HttpPort(context.getSystem(), http, connections).listen(settings, stage),
+                    listen(context.getSystem(), setup, gateway, connections),
                     (address, failure) -> failure == null ? new Listening(address) : new Failed(failure));
             return behavior(context, setup, List.of(connection, waiting));
         });
+    }
+
+    /** Serves all routes at the configured address. */
+    static CompletionStage<InetSocketAddress> listen(
+            ActorSystem<?> system, Setup setup, Gateway gateway, ConnectionTable connections) {
+        HttpSettings http = setup.config().http();
+        HttpAddresses httpAddresses = new HttpAddresses(setup.config(), gateway::members);
+        List<Route> routes = routes(setup, gateway, httpAddresses, connections);
+        Router router = new Router(system, setup, routes, httpAddresses::isOwn, connections::isOverrun);
+        ConnectionStage stage = new ConnectionStage(
+                http.limits().idleTimeout(), new CrossOriginPolicy(httpAddresses).around(router::handle));
+        ServerSettings settings = ServerSettings.create(pekkoConfig(setup.config(), system));
+        return new HttpPort(system, http, connections).listen(settings, stage);
     }
 
     private static Behavior<Event> behavior(ActorContext<Event> context, Setup setup, List<Connection> clients) {
@@ -200,9 +207,6 @@ public final class HttpServer {
         NodeConfig config = setup.config();
         HttpSettings.Limits limits = config.http().limits();
         NodeMeters meters = setup.listener().meters();
-        Duration keepAlive = limits.idleTimeout().dividedBy(3);
-        EventRoutes events = new EventRoutes(setup.listener().ring(), limits.eventStreams(), keepAlive);
-        meters.streams(events::streams);
         WaitingRequests waiting =
                 new WaitingRequests(limits.waiting(), config.client().maxPendingBytes(), connections::hasBacklog);
         meters.waiting(waiting::count);
@@ -221,13 +225,25 @@ public final class HttpServer {
                         new AdminRoutes(gateway, config.client().timeout()).routes(),
                         new BackupRoutes(gateway).routes(),
                         tunnels.routes(),
-                        events.routes())
+                        events(setup))
                 .flatMap(List::stream)
                 .map(new BodyLimit(2 * config.client().maxPendingBytes())::around)
                 .map(route -> route.unless(connections::isCrowded));
-        HealthRoutes health = new HealthRoutes(gateway, setup.listener().health(), meters, setup.view());
-        Stream<Route> probes = health.routes().stream().map(route -> route.unless(connections::isOverrun));
-        return Stream.concat(ordinary, probes).toList();
+        return Stream.concat(ordinary, probes(setup, gateway, connections)).toList();
+    }
+
+    private static List<Route> events(Setup setup) {
+        HttpSettings.Limits limits = setup.config().http().limits();
+        Duration keepAlive = limits.idleTimeout().dividedBy(3);
+        EventRoutes events = new EventRoutes(setup.listener().ring(), limits.eventStreams(), keepAlive);
+        setup.listener().meters().streams(events::streams);
+        return events.routes();
+    }
+
+    private static Stream<Route> probes(Setup setup, Gateway gateway, ConnectionTable connections) {
+        EventListener listener = setup.listener();
+        HealthRoutes health = new HealthRoutes(gateway, listener.health(), listener.meters(), setup.view());
+        return health.routes(connections::isOverrun).stream();
     }
 
     private static List<Route> keyValues(Setup setup, Gateway gateway, WaitingRequests waiting) {

@@ -34,6 +34,10 @@ final class WaitingRequests {
 
     private final int most;
     private final AtomicInteger count = new AtomicInteger();
+
+    /** The part of {@link #count} that only keeps a place. It does not slow down the queries of the others. */
+    private final AtomicInteger kept = new AtomicInteger();
+
     private final WaitLimit.Load load;
 
     /**
@@ -42,7 +46,8 @@ final class WaitingRequests {
      * @param backlog returns true while clients have left too many answers unread
      */
     WaitingRequests(int most, long readBytes, BooleanSupplier backlog) {
-        this.load = new WaitLimit.Load(count::get, new AtomicInteger(), new Turns(readsAtOnce(readBytes), backlog));
+        this.load = new WaitLimit.Load(
+                () -> count.get() - kept.get(), new AtomicInteger(), new Turns(readsAtOnce(readBytes), backlog));
         this.most = most;
     }
 
@@ -112,7 +117,11 @@ final class WaitingRequests {
      */
     CompletionStage<?> keep(HttpRequest request, Supplier<CompletionStage<?>> begin) {
         takePlace(request);
-        return begin.get().whenComplete((ended, failure) -> count.decrementAndGet());
+        kept.incrementAndGet();
+        return begin.get().whenComplete((ended, failure) -> {
+            kept.decrementAndGet();
+            count.decrementAndGet();
+        });
     }
 
     private void takePlace(HttpRequest request) {
