@@ -186,7 +186,7 @@
               <argLine>${test.jvm}</argLine>
               <systemPropertyVariables>
                 <!-- Not on the class path, where balsa-core has the same classes. -->
-                <balsa.client.jar>${build.folder}/client/balsa-client-${project.version}.jar</balsa.client.jar>
+                <client.jar>${build.folder}/client/balsa-client-${project.version}.jar</client.jar>
               </systemPropertyVariables>
               <redirectTestOutputToFile>true</redirectTestOutputToFile>
               <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>

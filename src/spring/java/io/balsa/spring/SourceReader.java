@@ -21,6 +21,8 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyN
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName.Form;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
 import org.springframework.boot.context.properties.source.IterableConfigurationPropertySource;
+import org.springframework.core.env.PropertySource;
+import org.springframework.core.env.StandardEnvironment;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 
 /**
@@ -59,13 +61,22 @@ final class SourceReader {
             children.add(name.append(key));
             setting(name.append(key), path + "." + key, value);
         });
-        // The application may use other names below raft, and its machine other variables such as BALSA_HOME.
-        if (known.isEmpty() || (!variables && !RAFT.equals(name))) {
+        if (known.isEmpty() || !isShared(name)) {
             descendants(name)
                     .filter(other ->
                             children.stream().noneMatch(child -> child.equals(other) || child.isAncestorOf(other)))
                     .forEach(other -> other(other, path, name.getNumberOfElements()));
         }
+    }
+
+    /**
+     * Returns whether unknown names below this one may belong to others: those of the application below {@code raft},
+     * variables such as {@code BALSA_HOME}, and the system properties of Balsa's tools and tests.
+     */
+    private boolean isShared(ConfigurationPropertyName name) {
+        boolean system = source.getUnderlyingSource() instanceof PropertySource<?> own
+                && own.getName().equals(StandardEnvironment.SYSTEM_PROPERTIES_PROPERTY_SOURCE_NAME);
+        return variables || RAFT.equals(name) || (system && BALSA.equals(name));
     }
 
     private void setting(ConfigurationPropertyName name, String path, ConfigValue known) {

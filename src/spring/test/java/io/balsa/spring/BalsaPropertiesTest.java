@@ -152,6 +152,7 @@ final class BalsaPropertiesTest {
     void namesOfOthersAreLeftAlone() throws IOException {
         variables(Map.of("BALSA_HOME", "/opt", "BALSA_HTTP_PORT", "tcp://127.0.0.1:80", "BALSA_HTTP_PORT_80_TCP", "x"));
         yaml("raft.length: 3 m");
+        environment.getPropertySources().addLast(new MapPropertySource("systemProperties", Map.of("balsa.seed", "7")));
 
         assertThat(config().isEmpty()).isTrue();
     }

@@ -27,7 +27,7 @@ final class ClientWithoutPekkoIT {
         int http = Apps.port();
         Probe probe = new Probe(Apps.port());
         List<Path> libraries = new ArrayList<>(Programs.libraries(OF_THE_NODE));
-        libraries.add(Path.of(System.getProperty("balsa.client.jar")));
+        libraries.add(Path.of(System.getProperty("client.jar")));
         try (Programs programs = new Programs(folder);
                 TestCluster cluster = TestCluster.of(KeyValueMachine::new)
                         .nodes(1)
