@@ -7,6 +7,7 @@ name: balsa
 x-node: &node
   image: balsa:0.2.0
   command: [deploy/compose.conf]
+  environment: {JAVA_OPTS: -Xmx512m}
   restart: on-failure:5
   # SIGTERM hands leadership over and flushes, which takes nine seconds at most.
   stop_grace_period: 20s
@@ -14,17 +15,17 @@ x-node: &node
 services:
   node-1:
     <<: *node
-    environment: {RAFT_NODE_ID: node-1, JAVA_OPTS: -Xmx512m}
+    hostname: node-1
     ports: ["127.0.0.1:8051:8051"]
     volumes: ["node-1:/data"]
   node-2:
     <<: *node
-    environment: {RAFT_NODE_ID: node-2, JAVA_OPTS: -Xmx512m}
+    hostname: node-2
     ports: ["127.0.0.1:8052:8051"]
     volumes: ["node-2:/data"]
   node-3:
     <<: *node
-    environment: {RAFT_NODE_ID: node-3, JAVA_OPTS: -Xmx512m}
+    hostname: node-3
     ports: ["127.0.0.1:8053:8051"]
     volumes: ["node-3:/data"]
 

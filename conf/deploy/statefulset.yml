@@ -12,10 +12,12 @@ data:
     raft {
       cluster-id = "example"
       data-dir = "/data"
-      peers {
-        balsa-0 = "pekko://raft@balsa-0.balsa.default.svc.cluster.local:7051/user/raft"
-        balsa-1 = "pekko://raft@balsa-1.balsa.default.svc.cluster.local:7051/user/raft"
-        balsa-2 = "pekko://raft@balsa-2.balsa.default.svc.cluster.local:7051/user/raft"
+      # Each pod takes its name from its host name. The first three found the cluster.
+      discovery {
+        address = "balsa-{n}.balsa.default.svc.cluster.local:7051"
+        count = 3
+        # More replicas become members by themselves. Before you lower replicas, run client.sh member remove.
+        allow-join = on
       }
       http {
         host = "0.0.0.0"
@@ -78,7 +80,7 @@ metadata:
 spec:
   serviceName: balsa
   replicas: 3
-  # Starts all pods at once: a single node is never ready.
+  # Starts all pods at once: no founder is ready before all of them run.
   podManagementPolicy: Parallel
   selector:
     matchLabels: {app: balsa}
@@ -104,9 +106,6 @@ spec:
           image: balsa:0.2.0
           command: [/opt/balsa/bin/node.sh, /etc/balsa/cluster.conf]
           env:
-            - name: RAFT_NODE_ID
-              valueFrom:
-                fieldRef: {fieldPath: metadata.name}
             - {name: JAVA_OPTS, value: "-Xmx1g"}
           ports:
             - {name: raft, containerPort: 7051}

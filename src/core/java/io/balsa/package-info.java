@@ -76,6 +76,8 @@
  *   a program changes members or the leader     client.Admin
  *   a learner joins and gets its vote           role.Reconfiguration; role.membership.CatchUp says when it has caught
  *                                               up, model.Configuration#isLearner who is one
+ *   numbered nodes found a cluster, or join it  role.Founding; role.Joining asks, role.JoinRequests answers;
+ *                                               config.DiscoveryReader finds the node's name
  *
  * Disk and snapshots
  *   a torn tail is cut off after a crash        storage.LogRecovery#cutTornTail, which also tells it from corruption

@@ -3,11 +3,13 @@ package io.balsa.config;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigValueFactory;
 import io.balsa.LowLevel;
+import io.balsa.config.lookup.ThisHost;
 import io.balsa.model.PeerAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
@@ -41,7 +43,7 @@ public record NodeConfig(
     }
 
     static NodeConfig load(Path file, Map<String, String> environment) {
-        return of(ConfigFiles.load(file, environment), file.toString(), environment);
+        return of(ConfigFiles.load(file, environment), file.toString(), environment, ThisHost::real);
     }
 
     /**
@@ -51,7 +53,19 @@ public record NodeConfig(
      * @throws BadConfigException naming every problem at once
      */
     public static NodeConfig of(Config config) {
-        return of(config, "configuration", Map.of());
+        return of(config, "configuration", Map.of(), ThisHost::real);
+    }
+
+    /**
+     * Sets {@code raft.node-id}, if it is not set and this machine is one of the nodes of {@code raft.discovery}. For
+     * programs that are only clients on other machines.
+     *
+     * @param config resolved
+     * @throws BadConfigException when {@code raft.discovery} is invalid, or names this machine several times
+     */
+    @InternalApi
+    public static Config withOwnName(Config config) {
+        return DiscoveryReader.withOwnName(config, ThisHost::real);
     }
 
     /**
@@ -62,18 +76,18 @@ public record NodeConfig(
      */
     @InternalApi
     public static NodeConfig of(Config config, Map<String, String> environment) {
-        return of(config.withFallback(ConfigFiles.load(environment)), "configuration", environment);
+        return of(config.withFallback(ConfigFiles.load(environment)), "configuration", environment, ThisHost::real);
     }
 
     /**
      * @param source the source to name for problems that have no place in a file
      */
-    private static NodeConfig of(Config config, String source, Map<String, String> environment) {
+    static NodeConfig of(Config config, String source, Map<String, String> environment, Supplier<ThisHost> host) {
         ConfigReader configReader = new ConfigReader(PekkoSettings.complete(ConfigFiles.withDefaults(config)), source);
         UnknownKeys.report(configReader);
         UnknownKeys.report(configReader, environment);
         SettingsReader reader = new SettingsReader(configReader);
-        Settings settings = reader.server();
+        Settings settings = reader.server(host);
         ClientSettings client = reader.client();
         HttpSettings http = reader.http();
         boolean warmup = configReader.read("raft.warmup", ValueType.SWITCH);
@@ -83,8 +97,8 @@ public record NodeConfig(
         RequiredPekkoEntries.check(configReader);
         configReader.throwIfInvalid();
         PeerAddress self = PeerAddress.parse(settings.address());
-        Config withTick =
-                PekkoSettings.withTick(configReader.config(), settings.timing().heartbeat());
+        Config named = DiscoveryReader.named(configReader.config(), settings.nodeId());
+        Config withTick = PekkoSettings.withTick(named, settings.timing().heartbeat());
         Config actorSystem = PekkoSettings.at(withTick, self.host(), self.port());
         if (http.port() != 0) {
             return new NodeConfig(settings, client, http, warmup, self.system(), actorSystem);

@@ -15,7 +15,7 @@ import org.apache.pekko.annotation.InternalApi;
  * @param group {@code raft.group}
  * @param nodeId {@code raft.node-id}
  * @param bootstrap {@code raft.peers}, all of them as voters. It is the first configuration of a cluster, and ignored
- *     unless the data folder is empty
+ *     unless the data folder is empty. With {@code raft.discovery}: the founders, and this server
  * @param dataDir {@code raft.data-dir}/node-id/group
  * @param tls {@code raft.tls.enabled}: whether the actor system's transport must use TLS
  */
@@ -189,13 +189,15 @@ public record Settings(
     public record Subscriptions(int max, int windowBytes, Duration timeout) {}
 
     /**
-     * @param join {@code raft.join}: whether the server waits until an existing cluster adds it
+     * @param join {@code raft.join}: whether the server waits until an existing cluster adds it. Also true for a node
+     *     of {@code raft.discovery} that is no founder
      * @param priority {@code raft.priority}: preference as a leader; a server with 0 never starts an election by itself
      * @param catchUpRounds {@code raft.membership.catch-up-rounds}: a new server that has not caught up after this many
      *     rounds is not promoted
      * @param catchUpTimeout {@code raft.membership.catch-up-timeout}: time limit for all rounds
      * @param maxStrangers {@code raft.membership.max-strangers}: links to servers that are not members
      * @param formatLevel {@code raft.format-level}: the newest format level that the server accepts
+     * @param discovery {@code raft.discovery}, if it names the members
      */
     @InternalApi
     public record Membership(
@@ -204,7 +206,8 @@ public record Settings(
             int catchUpRounds,
             Duration catchUpTimeout,
             int maxStrangers,
-            int formatLevel) {}
+            int formatLevel,
+            Optional<Discovery> discovery) {}
 
     /**
      * @param file {@code raft.trace.file}: the file for this server's events, if they are recorded

@@ -3,6 +3,7 @@ package io.balsa.config;
 import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValueType;
 import io.balsa.config.file.UnexpandedPath;
+import io.balsa.config.lookup.ThisHost;
 import io.balsa.model.Configuration;
 import io.balsa.model.FormatLevel;
 import io.balsa.model.NodeId;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,17 +47,17 @@ final class SettingsReader {
     }
 
     /** Returns the settings of a server; valid only if the reader has no problems. */
-    Settings server() {
+    Settings server(Supplier<ThisHost> host) {
         serializer();
         String clusterId = clusterId();
         String group = group();
-        SortedMap<NodeId, String> peers = peers();
-        NodeId nodeId = nodeId(peers);
+        Members members = members(host);
+        NodeId nodeId = members.self();
         return new Settings(
                 clusterId,
                 group,
                 nodeId,
-                Configuration.of(peers),
+                Configuration.of(members.peers()),
                 dataDir(Path.of(nodeId.name(), group)),
                 timing(),
                 storage(),
@@ -64,7 +66,7 @@ final class SettingsReader {
                 sessions(),
                 snapshots(),
                 subscriptions(),
-                membership(peers),
+                membership(members),
                 tracing(nodeId),
                 configReader.read("raft.tls.enabled", ValueType.SWITCH),
                 replica());
@@ -188,7 +190,25 @@ final class SettingsReader {
 
     /** Returns the addresses of the members by name. */
     SortedMap<NodeId, String> peers() {
-        return new PeerReader(configReader).read();
+        DiscoveryReader discovery = new DiscoveryReader(configReader);
+        return discovery.isUsed()
+                ? discovery.read().map(Discovery::founders).orElseGet(TreeMap::new)
+                : new PeerReader(configReader).read();
+    }
+
+    /** This node and its first peers, from {@code raft.peers} or from {@code raft.discovery}. */
+    private record Members(NodeId self, SortedMap<NodeId, String> peers, Optional<Discovery> discovery) {}
+
+    private Members members(Supplier<ThisHost> host) {
+        DiscoveryReader reader = new DiscoveryReader(configReader);
+        if (!reader.isUsed()) {
+            SortedMap<NodeId, String> peers = peers();
+            return new Members(nodeId(peers), peers, Optional.empty());
+        }
+        return reader.read()
+                .flatMap(discovery -> reader.nodeId(discovery, host)
+                        .map(self -> new Members(self, discovery.peersOf(self), Optional.of(discovery))))
+                .orElseGet(() -> new Members(NodeId.of("unknown"), new TreeMap<>(), Optional.empty()));
     }
 
     private NodeId nodeId(SortedMap<NodeId, String> peers) {
@@ -312,19 +332,20 @@ final class SettingsReader {
                 millis("raft.subscription.timeout", 100));
     }
 
-    private Settings.Membership membership(SortedMap<NodeId, String> peers) {
+    private Settings.Membership membership(Members members) {
         boolean join = configReader.read("raft.join", ValueType.SWITCH);
-        if (join && peers.size() == 1) {
+        if (join && members.peers().size() == 1) {
             configReader.addProblem(
                     "raft.join", "raft.join = true needs a member to ask in raft.peers, besides the node itself");
         }
         return new Settings.Membership(
-                join,
+                join || members.discovery().stream().anyMatch(discovery -> !discovery.isFounder(members.self())),
                 (int) (long) configReader.read("raft.priority", ValueType.COUNT, 0L, 100L),
                 configReader.count("raft.membership.catch-up-rounds", 1000),
                 millis("raft.membership.catch-up-timeout", 100),
                 configReader.count("raft.membership.max-strangers", 1000),
-                configReader.count("raft.format-level", FormatLevel.NEWEST));
+                configReader.count("raft.format-level", FormatLevel.NEWEST),
+                members.discovery());
     }
 
     private Settings.Replica replica() {

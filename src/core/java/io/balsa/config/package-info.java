@@ -7,7 +7,8 @@
  *   <li>{@code SettingsReader} reads and checks each value; {@code CrossChecks} checks whether values fit together.
  *   <li>{@link io.balsa.config.PekkoSettings} adds the settings of Pekko that Balsa needs.
  *   <li>{@code config.file} finds mistakes in files, {@link io.balsa.config.host} starts actor systems, and {@link
- *       io.balsa.config.system} checks the libraries. {@code tls} reads keys and tokens.
+ *       io.balsa.config.system} checks the libraries. {@code config.lookup} resolves host names, and {@code tls} reads
+ *       keys and tokens.
  * </ul>
  *
  * <p>{@code reference.conf} explains every key, and the configuration page of the manual is generated from it. To add a

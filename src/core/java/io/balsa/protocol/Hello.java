@@ -19,6 +19,7 @@ import org.apache.pekko.annotation.InternalApi;
  * @param offer the pass that the receiver must show to the sender from now on (see {@link Sender}); 0 for none
  * @param formats the format levels of the sender; the first release does not send them
  * @param replica the sender's copy of the state; versions below format level 4 do not send it
+ * @param standing what a node of {@code raft.discovery} adds; other nodes and older versions do not send it
  */
 @InternalApi
 public record Hello(
@@ -29,8 +30,18 @@ public record Hello(
         int priority,
         long offer,
         Optional<Formats> formats,
-        Optional<Replica> replica)
+        Optional<Replica> replica,
+        Optional<Standing> standing)
         implements RaftMessage {
+
+    /**
+     * How far a node of {@code raft.discovery} belongs to a cluster.
+     *
+     * @param emptyLog whether its log has no entry
+     * @param asks whether it asks to become a voter, which it does until its data folder has had a vote
+     * @param voters the names of its cluster's voters, if the receiver asks and is no member; otherwise empty
+     */
+    public record Standing(boolean emptyLog, boolean asks, List<String> voters) {}
 
     /**
      * What the other members must know of the sender's copy of the state.
@@ -67,7 +78,7 @@ public record Hello(
 
     /** The same message with an offered pass. */
     public Hello withOffer(long pass) {
-        return new Hello(sender, bootstrap, fresh, address, priority, pass, formats, replica);
+        return new Hello(sender, bootstrap, fresh, address, priority, pass, formats, replica, standing);
     }
 
     /** Leaves out the offer, which must stay secret. */

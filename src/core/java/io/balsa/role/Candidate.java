@@ -25,7 +25,8 @@ final class Candidate extends Role {
 
     private Candidate(Node node) {
         super(node);
-        this.votes = new Votes(node.log().configuration(), node.id());
+        this.votes =
+                new Votes(node.log().configuration(), node.id(), node.founding().isPending());
     }
 
     /**

@@ -393,6 +393,7 @@ final class Follower extends Role {
         node.replica().cancelRefill();
         if (!node.memberStatus().mayCampaign()
                 || node.settings().membership().priority() == 0
+                || !node.founding().allowsCampaign()
                 || node.replica().isSuspended()) {
             finishPendingWork();
             node.clock().armElection();

@@ -158,7 +158,9 @@ final class Leader extends Role implements Observer.Leadership {
     private void appendFirstEntries() {
         List<Payload> first = new ArrayList<>(List.of(new Payload.NoOp()));
         if (!node.log().holdsConfiguration()) {
-            first.add(new Payload.Reconfigure(reconfiguration.firstConfiguration()));
+            // Founding relies on every log having a configuration, so there it comes before the no-op.
+            int place = node.founding().isPending() ? 0 : 1;
+            first.add(place, new Payload.Reconfigure(reconfiguration.firstConfiguration()));
         }
         NextGeneration.entryFor(node).ifPresent(first::add);
         append(first);

@@ -51,6 +51,8 @@ final class Node implements Observer.Inspection {
     private final Clock clock;
     private final Peers peers;
     private final PeerAdmission admission;
+    private final Founding founding;
+    private final Joining joining;
     private final Recorder recorder;
     private final Replica replica;
     private final VoterLease voterLease;
@@ -91,6 +93,8 @@ final class Node implements Observer.Inspection {
         peers.applyConfiguration(log.configuration());
         this.replica = new Replica(this, new ReplicaFiles(environment.disk()), parts.versions(), environment.machine());
         this.admission = new PeerAdmission(this);
+        this.founding = new Founding(this);
+        this.joining = new Joining(this, new ReplicaFiles(environment.disk()));
         this.stallDetector =
                 new StallDetector(clock.timing().heartbeat(), clock.timing().electionMax());
         this.voterLease = new VoterLease(clock.timing().electionMin(), storage.held(), clock.now());
@@ -280,6 +284,14 @@ final class Node implements Observer.Inspection {
 
     PeerAdmission admission() {
         return admission;
+    }
+
+    Founding founding() {
+        return founding;
+    }
+
+    Joining joining() {
+        return joining;
     }
 
     /** The cluster and group that this server belongs to. */

@@ -116,7 +116,7 @@ final class PeerAdmission {
             markReplacedIfWiped(sender, known);
             return false;
         }
-        if (knownFromFirstContact && known.isEmpty()) {
+        if (knownFromFirstContact && known.isEmpty() && !node.founding().isUntouched()) {
             NavigableMap<NodeId, Long> storageIds =
                     new TreeMap<>(hardStates.current().storageIds());
             storageIds.put(peer, sender.storage());
@@ -158,6 +158,7 @@ final class PeerAdmission {
             link.setReplica(hello.replica());
             link.setPriority(hello.priority());
             noteHeard(sender.from());
+            node.joining().onHello(hello);
         }
         if (mayIntroduceItself(sender) && node.peers().knows(sender.from())) {
             node.peers().link(sender.from()).acceptPass(hello.offer(), this::greeting);
@@ -184,7 +185,8 @@ final class PeerAdmission {
                 node.replica().priority(),
                 0,
                 Optional.of(node.formats()),
-                Optional.of(node.replica().greeting()));
+                Optional.of(node.replica().greeting()),
+                node.joining().standing(to.to()));
     }
 
     /** Sends a {@link Hello} to all peers, so that the connections that an election needs are open. */
@@ -241,7 +243,7 @@ final class PeerAdmission {
         boolean same = firstMembers.agrees(peer, hello.bootstrap());
         if (hello.fresh() && isFresh() && !same) {
             misconfigured.add(peer);
-            report(peer, "its raft.peers differ from ours and both logs are empty; give all nodes the same raft.peers");
+            report(peer, differingMembers() + " and both logs are empty; give all nodes the same " + membersKey());
             return false;
         }
         misconfigured.remove(peer);
@@ -275,9 +277,15 @@ final class PeerAdmission {
         if (knownStorage.isPresent() && knownStorage.get() != sender.storage()) {
             return Optional.of(node.peers().link(sender.from()).isHeardRecently() ? SAME_NAME : WIPED);
         }
-        return misconfigured.contains(sender.from())
-                ? Optional.of("its raft.peers differ from ours")
-                : Optional.empty();
+        return misconfigured.contains(sender.from()) ? Optional.of(differingMembers()) : Optional.empty();
+    }
+
+    private String membersKey() {
+        return node.settings().membership().discovery().isPresent() ? "settings in raft.discovery" : "raft.peers";
+    }
+
+    private String differingMembers() {
+        return "its " + membersKey() + " differ from ours";
     }
 
     private boolean isOurs(Sender sender) {

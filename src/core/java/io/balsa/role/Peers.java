@@ -14,8 +14,10 @@ import java.util.Comparator;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -31,6 +33,7 @@ final class Peers {
     private final NavigableMap<NodeId, PeerLink> links = new TreeMap<>();
     private final Map<NodeId, String> unknownAddresses = new TreeMap<>();
     private final Map<NodeId, String> memberAddresses = new TreeMap<>();
+    private final Set<NodeId> sought = new TreeSet<>();
     private final NodeId self;
     private final int maxUnknownPeers;
     private final BiFunction<NodeId, String, PeerLink> open;
@@ -117,6 +120,19 @@ final class Peers {
             unknownAddresses.put(peer, address);
             replace(open.apply(peer, address));
         }
+    }
+
+    /** Greets a server that is no member here until {@link #endSeeking}, even while it is silent. */
+    void seek(NodeId peer, String address) {
+        if (!peer.equals(self) && !knows(peer)) {
+            learnAddress(peer, address);
+        }
+        sought.add(peer);
+        sought.retainAll(links.keySet());
+    }
+
+    void endSeeking() {
+        sought.clear();
     }
 
     private boolean dropSilentUnknownPeer() {
@@ -276,7 +292,8 @@ final class Peers {
      */
     void greet(Function<Sender, Hello> message) {
         links.values().stream()
-                .filter(link -> isMember(link.peer()) || !link.isQuiet() || isSeed(link.peer()))
+                .filter(link ->
+                        isMember(link.peer()) || !link.isQuiet() || isSeed(link.peer()) || sought.contains(link.peer()))
                 .forEach(link -> link.greet(message));
     }
 

@@ -16,8 +16,8 @@ import org.apache.pekko.actor.typed.javadsl.ReceiveBuilder;
  * Asks the other voters whether it could win an election before it raises its term, so that a server that was cut off
  * does not depose a working leader when it returns (thesis §9.6).
  *
- * <p>Next role: {@link Candidate}, when a majority agrees; {@link Follower}, when it hears a leader or grants a vote to
- * another server.
+ * <p>Next role: {@link Candidate}, when a majority agrees; {@link Follower}, when it hears a leader, grants a vote to
+ * another server, or can no longer found a cluster.
  */
 final class PreCandidate extends Role {
     static final String NAME = "PreCandidate";
@@ -28,7 +28,8 @@ final class PreCandidate extends Role {
     private PreCandidate(Node node) {
         super(node);
         this.proposedTerm = node.currentTerm() + 1;
-        this.votes = new Votes(node.log().configuration(), node.id());
+        this.votes =
+                new Votes(node.log().configuration(), node.id(), node.founding().isPending());
     }
 
     /** The election timer has fired. */
@@ -99,6 +100,9 @@ final class PreCandidate extends Role {
     }
 
     private Behavior<RaftMessage> onElectionTimeout() {
+        if (!node.founding().allowsCampaign()) {
+            return Follower.inSameTerm(node, "the cluster cannot be founded now");
+        }
         return ask(node, "no majority of pre-votes: " + votes);
     }
 }

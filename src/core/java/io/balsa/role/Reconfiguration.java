@@ -42,6 +42,7 @@ final class Reconfiguration {
     private final Replication replication;
     private final long firstOfTerm;
     private final Consumer<List<Payload>> append;
+    private final JoinRequests joinRequests;
     private Optional<PendingChange> pending = Optional.empty();
 
     Reconfiguration(Node node, Replication replication, long firstOfTerm, Consumer<List<Payload>> append) {
@@ -49,6 +50,7 @@ final class Reconfiguration {
         this.replication = replication;
         this.firstOfTerm = firstOfTerm;
         this.append = append;
+        this.joinRequests = new JoinRequests(node, replication);
     }
 
     /**
@@ -58,10 +60,17 @@ final class Reconfiguration {
     Configuration firstConfiguration() {
         Decisions first = node.replica().versions().atOldest(Decisions.NONE);
         int lowest = first.versions().isEmpty() ? FormatLevel.FIRST : FormatLevel.FOURTH;
-        return withQuota(node.settings()
-                .first()
+        return withQuota(firstMembers()
                 .atFormatLevel(Math.max(lowest, agreedFormatLevel()))
                 .with(first));
+    }
+
+    /** With discovery all founders have voted, so the first configuration can name the data folder of each. */
+    private Configuration firstMembers() {
+        Configuration first = node.settings().first();
+        return node.founding().isPending()
+                ? new Configuration(first.members(), first.voters(), first.outgoing(), first.leaving(), storageIds())
+                : first;
     }
 
     /**
@@ -107,6 +116,18 @@ final class Reconfiguration {
             append(withQuota(now.atFormatLevel(agreedFormatLevel())));
         } else if (node.replica().versions().isAheadOf(now.decisions())) {
             raiseVersions(now);
+        }
+        proceedWithJoins();
+    }
+
+    /** Nodes that ask to join come after everything else. */
+    private void proceedWithJoins() {
+        if (node.joining().requests().isEmpty()) {
+            return; // the common case, and this runs for every response
+        }
+        if (isIdle() && !node.log().isBacklogged()) {
+            Configuration now = node.log().configuration();
+            joinRequests.next(now).ifPresent(step -> append(step.next(now, storageIds())));
         }
     }
 
@@ -256,16 +277,19 @@ final class Reconfiguration {
         return all;
     }
 
-    private Verdict judge(PendingChange pendingChange, NodeId newcomer) {
+    static CatchUp.Limits catchUpLimits(Node node) {
         Settings.Membership settings = node.settings().membership();
-        CatchUp.Limits limits = new CatchUp.Limits(
+        return new CatchUp.Limits(
                 settings.catchUpRounds(), node.clock().timing().electionMax(), settings.catchUpTimeout());
+    }
+
+    private Verdict judge(PendingChange pendingChange, NodeId newcomer) {
         long now = node.clock().now();
         long last = node.log().last().index();
         Progress progress = replication.followers().get(newcomer);
         Verdict verdict = pendingChange
                 .newcomers()
-                .computeIfAbsent(newcomer, absent -> new CatchUp(limits, now, last))
+                .computeIfAbsent(newcomer, absent -> new CatchUp(catchUpLimits(node), now, last))
                 .judge(now, progress.matchIndex(), last);
         boolean unreachable = !replication.reachableMembers().contains(newcomer)
                 || progress.storage().isEmpty();

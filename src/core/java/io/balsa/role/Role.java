@@ -78,6 +78,7 @@ abstract class Role extends AbstractBehavior<RaftMessage> {
         ReceiveBuilder<RaftMessage> table = newReceiveBuilder()
                 .onMessage(Rpc.class, this::isForeign, this::ignore) // PeerAdmission has logged why
                 .onMessage(RequestVote.Request.class, this::disturbs, this::ignore) // §6, disruptive servers
+                .onMessage(Rpc.Request.class, node.founding()::forbids, this::ignore) // one cluster, never two
                 .onMessage(Rpc.class, this::speaksOfNewerTerm, this::adoptTerm) // §5.1
                 .onMessage(Rpc.Request.class, this::isOutdated, this::refuse) // §5.1
                 .onMessage(Rpc.Response.class, this::isOutdated, this::ignore) // §5.1
@@ -452,6 +453,7 @@ abstract class Role extends AbstractBehavior<RaftMessage> {
 
     private Behavior<RaftMessage> onHelloTick() {
         node.replica().tick();
+        node.joining().tick();
         node.admission().greet();
         return this;
     }

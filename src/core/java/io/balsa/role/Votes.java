@@ -8,11 +8,14 @@ import java.util.TreeSet;
 /** The answers of an election or pre-vote, by voter, so that a repeated answer counts once (§5.2). */
 final class Votes {
     private final Configuration configuration;
+    private final boolean unanimous;
     private final Set<NodeId> granted = new TreeSet<>();
     private final Set<NodeId> refused = new TreeSet<>();
 
-    Votes(Configuration configuration, NodeId self) {
+    /** @param unanimous whether all voters must agree, and not only a majority; see {@link Founding} */
+    Votes(Configuration configuration, NodeId self, boolean unanimous) {
         this.configuration = configuration;
+        this.unanimous = unanimous;
         granted.add(self);
     }
 
@@ -26,14 +29,18 @@ final class Votes {
     }
 
     boolean isWon() {
-        return configuration.isQuorum(granted);
+        return isEnough(granted);
     }
 
-    /** Whether the members that have not refused are too few for a majority. */
+    /** Whether the members that have not refused are too few to win. */
     boolean isLost() {
         Set<NodeId> possible = new TreeSet<>(configuration.members().keySet());
         possible.removeAll(refused);
-        return !configuration.isQuorum(possible);
+        return !isEnough(possible);
+    }
+
+    private boolean isEnough(Set<NodeId> nodes) {
+        return unanimous ? nodes.containsAll(configuration.voters()) : configuration.isQuorum(nodes);
     }
 
     @Override

@@ -10,11 +10,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The files in a data folder about its replica of the state. All but the first exist only while something is wrong.
- * None holds anything that the server has promised, so an operator may delete them while the server is stopped.
+ * The files in a data folder about its replica of the state. All but the first two exist only while something is
+ * wrong. None holds anything that the server has promised, so an operator may delete them while the server is stopped.
  *
  * <pre>
  * shapes-1       a line for each request and state of a typed machine: its name, its version, and the record
+ * joining        exists while a node of raft.discovery asks for its first vote
  * suspended      one line of text: why the server answers no reads and does not lead
  * poison         one line of text: the index of the command that the state machine has failed on
  * poison.state   the state before that command, while the server tries the command again
@@ -24,6 +25,7 @@ import java.util.Optional;
  */
 public final class ReplicaFiles {
     private static final String SHAPES = "shapes-1";
+    private static final String JOINING = "joining";
     private static final String SUSPENDED = "suspended";
     private static final String POISON = "poison";
     private static final String STATE = "poison.state";
@@ -41,6 +43,19 @@ public final class ReplicaFiles {
     /** @return false when the disk is full */
     public boolean saveShapes(Collection<String> lines) {
         return write(SHAPES, String.join("\n", lines));
+    }
+
+    public boolean isJoining() {
+        return read(JOINING).isPresent();
+    }
+
+    /** Does nothing when the disk is full. */
+    public void saveJoining() {
+        write(JOINING, "this node asks to become a voter");
+    }
+
+    public void deleteJoining() {
+        delete(JOINING);
     }
 
     /** Returns why the server is suspended, if it is. */

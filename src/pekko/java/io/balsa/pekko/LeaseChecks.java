@@ -113,7 +113,7 @@ final class LeaseChecks {
         }
         Duration longest = config.getDuration(LONGEST_SESSION);
         // A process without a node learns the cluster's limit when it opens its session.
-        if (config.hasPath("raft.node-id") && timeouts.getHeartbeatTimeout().compareTo(longest) > 0) {
+        if (mayHaveNode(config) && timeouts.getHeartbeatTimeout().compareTo(longest) > 0) {
             warnings.add("the cluster cuts heartbeat-timeout to " + longest.toMillis() + " ms: lower it, or raise "
                     + LONGEST_SESSION + " on all nodes");
         }
@@ -121,6 +121,11 @@ final class LeaseChecks {
             warnings.add("acquire may fail when the Raft leader fails: raise lease-operation-timeout to at least "
                     + twoElections + " ms");
         }
+    }
+
+    private static boolean mayHaveNode(Config config) {
+        return config.hasPath("raft.node-id")
+                || !config.getString("raft.discovery.address").isEmpty();
     }
 
     private static void checkPeers(Config config, Optional<String> host, List<String> warnings) {
@@ -132,7 +137,7 @@ final class LeaseChecks {
             warnings.add("raft.peers has only loopback addresses, so each machine would grant its own leases:"
                     + " give all members of the Pekko Cluster the same nodes");
         }
-        if (peers.size() % 2 == 0 && config.hasPath("raft.node-id")) {
+        if (peers.size() % 2 == 0 && mayHaveNode(config)) {
             warnings.add(
                     "raft.peers has an even number of nodes, so a split may leave no side with leases: use 3 or 5");
         }

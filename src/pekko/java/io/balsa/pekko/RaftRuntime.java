@@ -7,6 +7,7 @@ import io.balsa.client.Connection;
 import io.balsa.config.BadConfigException;
 import io.balsa.config.ClassPath;
 import io.balsa.config.ClientConfig;
+import io.balsa.config.NodeConfig;
 import io.balsa.machine.StateMachine;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
@@ -60,7 +61,7 @@ final class RaftRuntime {
     }
 
     private static RaftRuntime startOrResume(ExtendedActorSystem system) {
-        Config settings = system.settings().config().withOnlyPath("raft");
+        Config settings = NodeConfig.withOwnName(system.settings().config().withOnlyPath("raft"));
         RaftRuntime survivor = SURVIVORS.remove(settings);
         if (survivor != null) {
             Runtime.getRuntime().removeShutdownHook(survivor.hook);
@@ -90,7 +91,10 @@ final class RaftRuntime {
 
     private static RaftRuntime startClient(ClientConfig client, Config settings) {
         LOG.info(
-                "raft.node-id is not set, so this process is only a client of {}",
+                "raft.node-id is not set{}, so this process is only a client of {}",
+                settings.getString("raft.discovery.address").isEmpty()
+                        ? ""
+                        : " and raft.discovery does not name this host",
                 client.members().keySet());
         return new RaftRuntime(settings, Optional.empty(), Connection.open(client.config()));
     }

@@ -54,6 +54,7 @@ final class ArchitectureTest {
             Map.entry("storage", List.of()),
             Map.entry("config", List.of("tls")),
             Map.entry("config.file", List.of()),
+            Map.entry("config.lookup", List.of()),
             Map.entry("config.system", List.of()),
             Map.entry("trace", List.of("protocol")),
             Map.entry("tls", List.of("protocol", "config.system")),

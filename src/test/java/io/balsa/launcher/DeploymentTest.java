@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.balsa.config.NodeConfig;
+import io.balsa.model.NodeId;
+import io.balsa.model.PeerAddress;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -64,22 +66,62 @@ final class DeploymentTest {
                 .contains("EXPOSE 7051 " + config.http().port());
     }
 
+    /** A pod is called SET-N, and is found as SET-N.SERVICE in its namespace. */
+    @Test
+    void thePodsOfTheStatefulSetAreTheFounders() throws IOException {
+        String yaml = Files.readString(FOLDER.resolve("statefulset.yml"));
+        Config shared = ConfigFactory.parseString(yaml.split("cluster.conf: \\|\n|\n---\n", -1)[1]);
+
+        assertThat(yaml)
+                .contains("kind: StatefulSet\nmetadata:\n  name: balsa\n", "serviceName: balsa\n", "replicas: 3\n")
+                .contains("podManagementPolicy: Parallel")
+                .doesNotContain("RAFT_NODE_ID");
+        assertThat(founders(shared, "balsa-0"))
+                .containsExactly(
+                        "balsa-0.balsa.default.svc.cluster.local",
+                        "balsa-1.balsa.default.svc.cluster.local",
+                        "balsa-2.balsa.default.svc.cluster.local");
+    }
+
+    /** Compose calls a replica PROJECT-SERVICE-N, from 1 on. */
+    @Test
+    void theReplicasOfAComposeServiceAreTheFounders() throws IOException {
+        Config shared = ConfigFactory.parseFile(FOLDER.resolve("replicas.conf").toFile());
+
+        assertThat(FOLDER.resolve("replicas.yml"))
+                .content()
+                .contains("\nname: replicas\n", "services:\n  balsa:\n", "replicas: 3\n", "[deploy/replicas.conf]")
+                .doesNotContain("hostname:", "container_name:");
+        assertThat(founders(shared, "replicas-balsa-1"))
+                .containsExactly("replicas-balsa-1", "replicas-balsa-2", "replicas-balsa-3");
+    }
+
+    private static List<String> founders(Config shared, String node) {
+        NodeConfig config = NodeConfig.of(
+                ConfigFactory.parseMap(Map.of("raft.node-id", node)).withFallback(shared));
+        return config.settings().first().members().values().stream()
+                .map(address -> PeerAddress.parse(address).host())
+                .toList();
+    }
+
     /** Each service is a node of the configuration, and is published where a browser looks for it. */
     @Test
     void composeRunsTheNodesOfItsConfiguration() throws IOException {
         String compose = Files.readString(FOLDER.resolve("compose.yml"));
         Config shared = ConfigFactory.parseFile(FOLDER.resolve("compose.conf").toFile());
-        Set<String> nodes = shared.getObject("raft.peers").keySet();
+        Set<String> nodes = shared.getObject("raft.http.peers").keySet();
 
         assertThat(nodes).hasSize(3);
         assertThat(compose).contains("command: [deploy/compose.conf]");
         for (String node : nodes) {
             NodeConfig config = NodeConfig.of(
                     ConfigFactory.parseMap(Map.of("raft.node-id", node)).withFallback(shared));
-            config.requirePeers();
+            assertThat(config.settings().bootstrap().voters())
+                    .map(NodeId::name)
+                    .containsExactlyInAnyOrderElementsOf(nodes);
             assertThat(config.settings().address()).contains("@" + node + ":7051/");
             assertThat(compose)
-                    .contains("\n  " + node + ":\n", "RAFT_NODE_ID: " + node + ",", "[\"" + node + ":/data\"]")
+                    .contains("\n  " + node + ":\n", "hostname: " + node + "\n", "[\"" + node + ":/data\"]")
                     .contains("[\"" + config.http().peers().get(node) + ":"
                             + config.http().port() + "\"]");
         }

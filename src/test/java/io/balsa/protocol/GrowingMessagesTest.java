@@ -31,6 +31,7 @@ final class GrowingMessagesTest {
     private static final Set<String> ADDED = Set.of(
             "Hello.formats",
             "Hello.replica",
+            "Hello.standing",
             "AdminReply$MembersChanged.reason",
             "AdminReply$Status.formats",
             "AdminReply$Status.replica",

@@ -69,6 +69,7 @@ final class SampleMessages {
                         1,
                         0,
                         Optional.empty(),
+                        Optional.empty(),
                         Optional.empty()));
     }
 
@@ -112,8 +113,10 @@ final class SampleMessages {
 
     private List<Object> replicas() {
         Hello.Replica replica = new Hello.Replica(1L << 40, DIGESTS, true, 9, 10, -1, List.of(), List.of());
+        Hello.Standing standing = new Hello.Standing(false, true, List.of("n1"));
         return List.of(
-                new Hello(SENDER, 42, false, "h:1", 1, 0, Optional.empty(), Optional.of(replica)),
+                new Hello(
+                        SENDER, 42, false, "h:1", 1, 0, Optional.empty(), Optional.of(replica), Optional.of(standing)),
                 new AdminRequest.Verify(TARGET, 1, probe()),
                 new AdminRequest.Skip(TARGET, 1, probe(), 9),
                 new AdminRequest.Refill(TARGET, 1, probe()),

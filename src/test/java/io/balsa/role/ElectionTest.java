@@ -78,6 +78,7 @@ final class ElectionTest {
                     5,
                     0,
                     Optional.empty(),
+                    Optional.empty(),
                     Optional.empty()));
             server.pass(100);
         }
@@ -131,6 +132,7 @@ final class ElectionTest {
                     0,
                     0,
                     Optional.empty(),
+                    Optional.empty(),
                     Optional.empty()));
         }
         server.tell(heartbeat(N2, 1, EntryId.NONE));
@@ -157,6 +159,7 @@ final class ElectionTest {
                     "pekko://raft@127.0.0.1:7003/user/raft",
                     1,
                     0,
+                    Optional.empty(),
                     Optional.empty(),
                     Optional.empty()));
             hearRegularly(N2);

@@ -143,6 +143,7 @@ final class LeadershipTransferTest {
                 5,
                 0,
                 Optional.empty(),
+                Optional.empty(),
                 Optional.empty()));
         follow(N3, 2);
         assertThat(server.received(N3)).noneMatch(TimeoutNow.class::isInstance);
@@ -156,6 +157,7 @@ final class LeadershipTransferTest {
                     "pekko://raft@127.0.0.1:7003/user/raft",
                     5,
                     0,
+                    Optional.empty(),
                     Optional.empty(),
                     Optional.empty()));
             follow(N3, 2);

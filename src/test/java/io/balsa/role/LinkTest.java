@@ -73,6 +73,7 @@ final class LinkTest {
                 1,
                 0,
                 Optional.empty(),
+                Optional.empty(),
                 Optional.empty()));
         leadFor(100);
 
@@ -103,6 +104,7 @@ final class LinkTest {
                         "pekko://raft@127.0.0.1:7999/user/raft",
                         1,
                         0,
+                        Optional.empty(),
                         Optional.empty(),
                         Optional.empty()));
             }

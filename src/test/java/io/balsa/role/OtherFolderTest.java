@@ -46,7 +46,15 @@ final class OtherFolderTest {
 
     private static Hello hello(Sender sender) {
         return new Hello(
-                sender, 0, false, "pekko://raft@127.0.0.1:7999/user/raft", 1, 0, Optional.empty(), Optional.empty());
+                sender,
+                0,
+                false,
+                "pekko://raft@127.0.0.1:7999/user/raft",
+                1,
+                0,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
     }
 
     private String refused() {

@@ -134,6 +134,7 @@ final class RaftEventsTest {
                 1,
                 0,
                 Optional.empty(),
+                Optional.empty(),
                 Optional.empty()));
         follow(300);
         assertThat(of(RaftEvent.PeerHeard.class)).containsExactly(new RaftEvent.PeerHeard(N1, 1, N3));

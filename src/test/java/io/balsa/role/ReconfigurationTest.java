@@ -293,7 +293,15 @@ final class ReconfigurationTest {
         for (int i = 10; i < 30; i++) {
             String address = "pekko://raft@127.0.0.1:71" + i + "/user/raft";
             server.tell(new Hello(
-                    voiceOf(NodeId.of("n" + i)), 0, false, address, 1, 0, Optional.empty(), Optional.empty()));
+                    voiceOf(NodeId.of("n" + i)),
+                    0,
+                    false,
+                    address,
+                    1,
+                    0,
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty()));
         }
         server.pass(100);
         follow(N2, 4);
@@ -313,7 +321,8 @@ final class ReconfigurationTest {
         follow(N2, 2);
         tell(add(1, "n4", ADDRESS));
         server.status();
-        server.tell(new Hello(voiceOf(N4), 0, false, ADDRESS, 1, 0, Optional.empty(), Optional.empty()));
+        server.tell(
+                new Hello(voiceOf(N4), 0, false, ADDRESS, 1, 0, Optional.empty(), Optional.empty(), Optional.empty()));
     }
 
     private ChangeMembers add(long request, String name, String address) {

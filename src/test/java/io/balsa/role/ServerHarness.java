@@ -194,7 +194,8 @@ final class ServerHarness implements AutoCloseable {
                         1,
                         0,
                         reads,
-                        Optional.ofNullable(replicas.get(peer))));
+                        Optional.ofNullable(replicas.get(peer)),
+                        Optional.empty()));
             }
         }
     }
@@ -247,6 +248,7 @@ final class ServerHarness implements AutoCloseable {
                 "pekko://raft@127.0.0.1:7999/user/raft",
                 1,
                 0,
+                Optional.empty(),
                 Optional.empty(),
                 Optional.empty());
         peers.get(peer).getRef().tell(marker);

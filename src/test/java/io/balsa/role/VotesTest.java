@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 /** §5.2: a candidate needs a majority of the servers, and each of them counts once. */
 final class VotesTest {
-    private final Votes votes = new Votes(Configuration.of(Map.of(N1, "a1", N2, "a2", N3, "a3")), N1);
+    private final Votes votes = new Votes(Configuration.of(Map.of(N1, "a1", N2, "a2", N3, "a3")), N1, false);
 
     @Test
     void aVoterCountsOnce() {

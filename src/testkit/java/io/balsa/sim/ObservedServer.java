@@ -34,6 +34,7 @@ final class ObservedServer {
     private long snapshots;
     private long compactions;
     private Configuration previousConfiguration;
+    private boolean discovers;
 
     /**
      * @param first the configuration that it begins with
@@ -44,6 +45,12 @@ final class ObservedServer {
         this.membershipChecks = membershipChecks;
         this.previousConfiguration = first;
         configurations.put(0L, first);
+    }
+
+    /** The server uses discovery, so what it begins with may change at each start, and may not be its cluster's. */
+    void discovers(Configuration first) {
+        discovers = true;
+        configurations.replace(0L, first);
     }
 
     /** The newest configuration in its log, which it uses (§6). */
@@ -319,7 +326,8 @@ final class ObservedServer {
     /** Two configurations, one after the other, can never decide without each other (§6). */
     private void useConfiguration(EntryId entry, Configuration configuration) {
         Configuration last = configuration();
-        boolean agree = last.members().isEmpty() || MembershipChecks.majoritiesIntersect(last, configuration);
+        boolean isFirst = last.members().isEmpty() || (discovers && configurations.lastKey() == 0);
+        boolean agree = isFirst || MembershipChecks.majoritiesIntersect(last, configuration);
         require(agree, "Majorities intersect", "has " + configuration + " at " + entry + " after " + last);
         boolean wronglyRefused = configuration.members().keySet().stream()
                 .anyMatch(member -> configuration.isSetBack(member) && membershipChecks.folderNumber(member) == 0);

@@ -140,6 +140,9 @@ final class SafetyChecks implements SimServer.Watcher {
 
     @Override
     public void recovered(SimServer server) {
+        if (server.settings().membership().discovery().isPresent()) {
+            observedServers.get(server.id()).discovers(server.settings().first());
+        }
         membershipChecks.recordStorageId(
                 server.id(), server.inspection().orElseThrow().storageId());
         reportViolationOf(() ->

@@ -1,5 +1,6 @@
 package io.balsa.sim;
 
+import io.balsa.config.Discovery;
 import io.balsa.config.Settings;
 import io.balsa.machine.StateMachine;
 import io.balsa.model.Configuration;
@@ -280,6 +281,10 @@ final class SimEnvironment {
      * @param peers all members of the cluster; for a server that is to join one, the members that it asks
      */
     Settings settings(NodeId node, Configuration peers, boolean join) {
+        return settings(node, peers, join, Optional.empty());
+    }
+
+    Settings settings(NodeId node, Configuration peers, boolean join, Optional<Discovery> discovery) {
         return new Settings(
                 CLUSTER,
                 GROUP,
@@ -301,7 +306,8 @@ final class SimEnvironment {
                         tuning.sessions(), 64, Duration.ofMillis(tuning.sessions() * 250L), tuning.sessions() * 512L),
                 tuning.snapshots(),
                 new Settings.Subscriptions(8, 16 * 1024, Duration.ofSeconds(5)),
-                new Settings.Membership(join, priority(node), 5, Duration.ofSeconds(2), 4, formatLevel(node)),
+                new Settings.Membership(
+                        join, priority(node), 5, Duration.ofSeconds(2), 4, formatLevel(node), discovery),
                 new Settings.Tracing(Optional.empty(), 0, 0),
                 false,
                 replicas.apply(node));

@@ -1,5 +1,6 @@
 package io.balsa.sim;
 
+import io.balsa.config.Discovery;
 import io.balsa.config.Settings;
 import io.balsa.machine.Applier;
 import io.balsa.model.Configuration;
@@ -158,11 +159,22 @@ final class SimServer {
         watcher.askedToJoin(this);
     }
 
-    /** Takes its disk away. It is to join again with an empty one. */
-    void loseDisk(Configuration cluster) {
+    /** Lets it find its cluster by these settings from its next start on. */
+    void discover(Discovery discovery) {
+        Configuration peers = Configuration.of(discovery.peersOf(id));
+        settings = environment.settings(id, peers, !discovery.isFounder(id), Optional.of(discovery));
+    }
+
+    /** Takes its disk away, and leaves its settings as they are. */
+    void emptyDisk() {
         crashProcess();
         disk = new SimDisk();
         watcher.lostDisk(this);
+    }
+
+    /** Takes its disk away. It is to join again with an empty one. */
+    void loseDisk(Configuration cluster) {
+        emptyDisk();
         join(cluster);
     }
 
@@ -250,7 +262,10 @@ final class SimServer {
         }
         diskFaults.repair();
         settings = environment.settings(
-                id, settings.bootstrap(), settings.membership().join());
+                id,
+                settings.bootstrap(),
+                settings.membership().join(),
+                settings.membership().discovery());
         endedBeforeRecovery = false;
         Incarnation next = new Incarnation();
         current = next;

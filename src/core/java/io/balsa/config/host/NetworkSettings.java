@@ -37,7 +37,8 @@ public final class NetworkSettings {
         String given = config.getString(BIND_HOST);
         if (given.isEmpty()) {
             String host = PeerAddress.parse(node.settings().address()).host();
-            ListeningAddress listening = new ListeningAddress("raft.peers", host, BIND_HOST);
+            String key = node.settings().membership().discovery().isPresent() ? "raft.discovery.address" : "raft.peers";
+            ListeningAddress listening = new ListeningAddress(key, host, BIND_HOST);
             InetAddress own = listening.await(timeout);
             return listeningAt(
                     config,

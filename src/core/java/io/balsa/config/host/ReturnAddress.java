@@ -1,5 +1,6 @@
 package io.balsa.config.host;
 
+import io.balsa.config.lookup.Addresses;
 import io.balsa.model.HostName;
 import java.net.Inet6Address;
 import java.net.InetAddress;

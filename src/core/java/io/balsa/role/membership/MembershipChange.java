@@ -34,6 +34,18 @@ public record MembershipChange(
         SortedSet<NodeId> remove,
         SortedSet<NodeId> renew) {
 
+    /** The change that adds one learner. */
+    public static MembershipChange adding(NodeId node, String address) {
+        SortedSet<NodeId> none = Collections.emptySortedSet();
+        return new MembershipChange(new TreeMap<>(Map.of(node, address)), none, none, none, none);
+    }
+
+    /** The change that gives one learner a vote. */
+    public static MembershipChange promoting(NodeId node) {
+        SortedSet<NodeId> none = Collections.emptySortedSet();
+        return new MembershipChange(Collections.emptySortedMap(), new TreeSet<>(Set.of(node)), none, none, none);
+    }
+
     /** The reason why the change is impossible with the present members; empty when it is possible. */
     public Optional<Refusal> refusal(Configuration now) {
         if (contradictsItself() || votersAfter(now).isEmpty()) {

@@ -3,6 +3,7 @@ package io.balsa.config.host;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
+import io.balsa.config.lookup.Addresses;
 import java.net.Inet4Address;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;

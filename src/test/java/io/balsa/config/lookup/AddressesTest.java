@@ -1,4 +1,4 @@
-package io.balsa.config.host;
+package io.balsa.config.lookup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.balsa.config.host;
+package io.balsa.config.lookup;
 
 import io.balsa.threads.OwnThreads;
 import io.balsa.threads.TimerThread;
@@ -26,7 +26,7 @@ import org.apache.pekko.annotation.InternalApi;
 @InternalApi
 public final class Addresses {
     /** The wildcard address: all addresses of this machine, including IPv6 and later ones. */
-    static final String ALL = "0.0.0.0";
+    public static final String ALL = "0.0.0.0";
 
     /** Time limit for resolving the names of other hosts, all of them together. */
     private static final Duration LOOK_UP = Duration.ofSeconds(2);
@@ -34,7 +34,7 @@ public final class Addresses {
     private Addresses() {}
 
     /** Returns the address that Pekko uses for this host. May wait for a name server. */
-    static Optional<InetAddress> find(String host) {
+    public static Optional<InetAddress> find(String host) {
         try {
             return Optional.of(InetAddress.getByName(host));
         } catch (UnknownHostException unknown) {
@@ -43,7 +43,7 @@ public final class Addresses {
     }
 
     /** Returns the addresses of those hosts that can be resolved within {@link #LOOK_UP}. */
-    static Map<String, InetAddress> find(Collection<String> hosts) {
+    public static Map<String, InetAddress> find(Collection<String> hosts) {
         return find(hosts, Addresses::find, LOOK_UP);
     }
 
@@ -77,7 +77,7 @@ public final class Addresses {
      * Returns whether this machine can listen at an address. It tries, because no interface lists addresses such as
      * 127.0.0.2, which work too.
      */
-    static boolean isHere(InetAddress address) {
+    public static boolean isHere(InetAddress address) {
         try (ServerSocket socket = new ServerSocket(0, 1, address)) {
             return socket.isBound();
         } catch (IOException notHere) {
@@ -86,7 +86,7 @@ public final class Addresses {
     }
 
     /** Returns the local address of the route to another machine. Sends nothing. */
-    static Optional<InetAddress> localAddressFor(InetAddress remote) {
+    public static Optional<InetAddress> localAddressFor(InetAddress remote) {
         try (DatagramChannel channel = DatagramChannel.open()) {
             channel.connect(new InetSocketAddress(remote, 9));
             return Optional.of(((InetSocketAddress) channel.getLocalAddress()).getAddress());
@@ -99,7 +99,7 @@ public final class Addresses {
      * Returns an address of this machine that others may reach, from its first interface that has one, IPv4 if
      * possible.
      */
-    static Optional<InetAddress> externalAddress() {
+    public static Optional<InetAddress> externalAddress() {
         try {
             Predicate<InetAddress> inner = InetAddress::isLoopbackAddress;
             return NetworkInterface.networkInterfaces()

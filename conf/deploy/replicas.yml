@@ -1,0 +1,21 @@
+# One service whose replicas form a cluster. Build the image as Dockerfile says, then in this folder:
+#   docker compose -f replicas.yml up -d
+#   docker compose -f replicas.yml up -d --no-recreate --scale balsa=5
+#   docker compose -f replicas.yml exec balsa /opt/balsa/bin/client.sh --config deploy/replicas.conf status
+# Other services of this file reach HTTP at http://balsa:8051/. replicas.conf has the names of project and service.
+name: replicas
+
+services:
+  balsa:
+    image: balsa:0.2.0
+    command: [deploy/replicas.conf]
+    environment: {JAVA_OPTS: -Xmx512m}
+    restart: on-failure:5
+    stop_grace_period: 20s
+    deploy:
+      replicas: 3
+    # The replicas share this volume. Each has a folder of its own in it.
+    volumes: ["data:/data"]
+
+volumes:
+  data:
