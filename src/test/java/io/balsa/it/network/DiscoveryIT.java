@@ -2,6 +2,7 @@ package io.balsa.it.network;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.TreeSet;
 import io.balsa.it.fixture.NamedNodes;
 import io.balsa.it.fixture.NamespaceHosts;
 import io.balsa.it.fixture.Waiting;
@@ -66,11 +67,12 @@ final class DiscoveryIT {
         nodes.await("app-3", WAITS + "[app-0, app-1, app-2]");
         hosts.heal();
         awaitVoters(3, 5);
+        nodes.client(hosts.on("app-0"), "--timeout", Waiting.OF_VERBS, "put", "nodes", "5");
 
         List.of("app-0", "app-1", "app-2").forEach(nodes::kill);
         hosts.move("app-2");
         start(5, List.of("app-2"));
-        nodes.await("app-2", "app-3 is heard");
+        awaitLeaderOf("app-2");
         assertThat(nodes.client(hosts.on("app-4"), "--timeout", Waiting.OF_VERBS, "get", "nodes"))
                 .isEqualTo("5");
     }
@@ -99,8 +101,7 @@ final class DiscoveryIT {
 
         hosts.split(late, order.get(0));
         start(count, List.of(late));
-        nodes.await(late, WAITS);
-        nodes.await(order.get(0), late + " is heard");
+        nodes.await(late, WAITS + new TreeSet<>(order.subList(1, order.size())));
         for (String node : names(count)) {
             assertThat(nodes.logOf(node)).doesNotContain("→ Leader");
         }
@@ -132,11 +133,14 @@ final class DiscoveryIT {
     /** Waits until each node has had a leader, and the nodes beyond the founders have their votes. */
     private void awaitVoters(int founders, int all) throws Exception {
         for (String node : names(all)) {
-            Waiting.await(node + " has a leader", () -> logs(node, " follows ") || logs(node, "→ Leader"));
+            awaitLeaderOf(node);
         }
         String complete = "voters=" + names(all) + ", outgoing=[]";
         Waiting.await(complete, () -> founders == all || names(all).stream().anyMatch(node -> logs(node, complete)));
-        nodes.client(hosts.on("app-0"), "--timeout", Waiting.OF_VERBS, "put", "nodes", Integer.toString(all));
+    }
+
+    private void awaitLeaderOf(String node) throws Exception {
+        Waiting.await(node + " has a leader", () -> logs(node, " follows ") || logs(node, "→ Leader"));
     }
 
     private boolean logs(String node, String words) {

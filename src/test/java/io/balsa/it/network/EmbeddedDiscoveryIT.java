@@ -54,7 +54,7 @@ final class EmbeddedDiscoveryIT {
 
     /** Only the first of the addresses, 127.0.0.1, is looked at, because it is the only founder's. */
     @Test
-    void theExtensionStartsTheNodeWhoseAddressThisMachineHas() {
+    void theExtensionStartsTheNodeWhoseAddressThisMachineHas() throws Exception {
         Config config = ConfigFactory.parseMap(Map.of("raft.discovery.first", 1))
                 .withFallback(discovery("127.0.0.{n}:" + Ports.free(), 1, false));
         ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "application", config);
