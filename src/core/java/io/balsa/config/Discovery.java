@@ -1,12 +1,12 @@
 package io.balsa.config;
 
+import io.balsa.InternalApi;
 import io.balsa.model.AddressPattern;
 import io.balsa.model.NodeId;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
-import org.apache.pekko.annotation.InternalApi;
 
 /**
  * The settings of {@code raft.discovery}: numbered nodes, of which the first ones found the cluster.

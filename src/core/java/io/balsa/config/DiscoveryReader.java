@@ -140,7 +140,7 @@ final class DiscoveryReader {
         if (config.hasPath(NODE_ID)) {
             return config;
         }
-        ConfigReader configReader = new ConfigReader(ConfigFiles.withDefaults(config), "configuration");
+        ConfigReader configReader = ConfigFiles.reader(ConfigFiles.withDefaults(config), "configuration");
         UnknownKeys.report(configReader);
         DiscoveryReader reader = new DiscoveryReader(configReader);
         Optional<NodeId> node = reader.read().flatMap(discovery -> {

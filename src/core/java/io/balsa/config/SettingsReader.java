@@ -8,7 +8,6 @@ import io.balsa.model.Configuration;
 import io.balsa.model.FormatLevel;
 import io.balsa.model.NodeId;
 import java.nio.file.Files;
-import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -40,10 +39,12 @@ final class SettingsReader {
     private static final Logger LOG = LoggerFactory.getLogger(SettingsReader.class);
 
     private final ConfigReader configReader;
+    private final ClientSettingsReader client;
     private final HeapDefaults heap = HeapDefaults.ofThisProcess();
 
     SettingsReader(ConfigReader configReader) {
         this.configReader = configReader;
+        this.client = new ClientSettingsReader(configReader);
     }
 
     /** Returns the settings of a server; valid only if the reader has no problems. */
@@ -76,14 +77,8 @@ final class SettingsReader {
     ClientSettings client() {
         serializer();
         configReader.read("raft.share-threads", ValueType.SWITCH);
-        return new ClientSettings(
-                configReader.read("raft.client.timeout", ValueType.DURATION, Duration.ofMillis(1), Duration.ofDays(1)),
-                configReader.count("raft.client.max-in-flight", 1000),
-                buffer("raft.client.max-pending", 64 * KIB),
-                maxCommandBytes(),
-                window(),
-                oneOf("raft.client.read-from", "leader", "any").equals("any"),
-                configReader.count("raft.read.clock-drift-percent", 99));
+        HttpClientSettings.check(configReader);
+        return client.read();
     }
 
     /** Returns the settings of the HTTP server; valid only if the reader has no problems. */
@@ -106,7 +101,7 @@ final class SettingsReader {
 
     private HttpSettings.Access httpAccess() {
         String tokens = configReader.read("raft.http.token-file", ValueType.TEXT);
-        Path file = path("raft.http.token-file", tokens, "must be the path of a file");
+        Path file = configReader.path("raft.http.token-file", tokens, "must be the path of a file");
         return new HttpSettings.Access(
                 configReader.read("raft.http.tls", ValueType.SWITCH),
                 tokens.isEmpty() ? Optional.empty() : Optional.of(file),
@@ -119,7 +114,7 @@ final class SettingsReader {
     void checkTls() {
         configReader.read("raft.tls.enabled", ValueType.SWITCH);
         for (String key : List.of("raft.tls.key-store", "raft.tls.trust-store", "raft.tls.password-file")) {
-            path(key, configReader.read(key, ValueType.TEXT), "must be the path of a file");
+            configReader.path(key, configReader.read(key, ValueType.TEXT), "must be the path of a file");
         }
         millis("raft.tls.reload-interval", 100);
         millis("raft.tls.handshake-timeout", 100);
@@ -143,14 +138,23 @@ final class SettingsReader {
     }
 
     private HttpSettings.Limits httpLimits() {
+        int connections = configReader.count("raft.http.max-connections", 1_000_000);
+        WaitingRoom room = new WaitingRoom(
+                heap.waitingConnections(configReader.read("raft.http.tls", ValueType.SWITCH)),
+                WaitingRoom.filesOfThisProcess(),
+                configReader.count("raft.link.max-connections", 100_000));
+        String key = "raft.http.max-waiting";
+        int waiting = room.waiting(
+                configReader.count(key, 1_000_000), configReader.origin(key).isPresent(), connections);
         return new HttpSettings.Limits(
                 (int) configReader.size("raft.http.max-body-size", KIB, 1024 * MIB),
                 (int) configReader.size("raft.http.max-header-size", KIB, MIB),
                 configReader.count("raft.http.max-headers", 10_000),
                 configReader.count("raft.http.max-depth", 1000),
-                configReader.count("raft.http.max-connections", 1_000_000),
+                connections,
                 configReader.count("raft.http.max-event-streams", 1_000_000),
-                configReader.count("raft.http.max-waiting", 1_000_000),
+                waiting,
+                room.open(waiting, connections),
                 configReader.count("raft.http.event-buffer", 1_000_000),
                 millis("raft.http.body-timeout", 100),
                 millis("raft.http.idle-timeout", 1_000));
@@ -177,15 +181,7 @@ final class SettingsReader {
      * message.
      */
     private void serializer() {
-        oneOf("raft.serializer", "jackson-cbor", "jackson-json");
-    }
-
-    private String oneOf(String key, String one, String other) {
-        String word = configReader.read(key, ValueType.TEXT);
-        if (configReader.usable(key) && !word.equals(one) && !word.equals(other)) {
-            configReader.reject(key, "must be " + one + " or " + other);
-        }
-        return word;
+        configReader.oneOf("raft.serializer", "jackson-cbor", "jackson-json");
     }
 
     /** Returns the addresses of the members by name. */
@@ -230,7 +226,8 @@ final class SettingsReader {
     private Path dataDir(Path own) {
         String key = "raft.data-dir";
         String text = configReader.read(key, ValueType.TEXT);
-        Path folder = path(key, text, "must be the path of a folder").resolve(own);
+        Path folder =
+                configReader.path(key, text, "must be the path of a folder").resolve(own);
         Optional<String> mistake =
                 text.isBlank() ? Optional.of(NO_FOLDER) : UnexpandedPath.hint(key, text, configReader.origin(key));
         mistake.ifPresent(why -> {
@@ -241,15 +238,6 @@ final class SettingsReader {
             }
         });
         return folder;
-    }
-
-    private Path path(String key, String text, String rule) {
-        try {
-            return Path.of(text);
-        } catch (InvalidPathException notAPath) {
-            configReader.reject(key, rule);
-            return Path.of("");
-        }
     }
 
     private Settings.Timing timing() {
@@ -272,8 +260,8 @@ final class SettingsReader {
                 configReader.read("raft.storage.sync", ValueType.SWITCH),
                 (int) configReader.size("raft.storage.segment-size", 64 * KIB, 1024 * MIB),
                 configReader.size("raft.storage.reuse-size", 0, 1024 * 1024 * MIB),
-                buffer("raft.storage.tail-size", MIB),
-                buffer("raft.storage.max-unsynced", 64 * KIB),
+                client.buffer("raft.storage.tail-size", MIB),
+                client.buffer("raft.storage.max-unsynced", 64 * KIB),
                 millis("raft.storage.full-retry-interval", 10));
     }
 
@@ -287,16 +275,18 @@ final class SettingsReader {
     }
 
     private Settings.Limits limits() {
+        String key = "raft.max-pending-reads";
+        int reads = configReader.count(key, 10_000_000);
         return new Settings.Limits(
-                maxCommandBytes(),
-                buffer("raft.max-pending", 64 * KIB),
-                configReader.count("raft.max-pending-reads", 10_000_000));
+                client.maxCommandBytes(),
+                client.buffer("raft.max-pending", 64 * KIB),
+                configReader.origin(key).isPresent() ? reads : heap.pendingReads());
     }
 
     private Settings.Sessions sessions() {
         return new Settings.Sessions(
                 configReader.count("raft.session.max", 10_000_000),
-                window(),
+                client.window(),
                 configReader.read(
                         "raft.session.expire-after", ValueType.DURATION, Duration.ofSeconds(1), Duration.ofDays(3650)),
                 configReader.size("raft.session.max-replies", 64 * KIB, MIB * MIB));
@@ -315,14 +305,6 @@ final class SettingsReader {
                 configReader.count("raft.snapshot.max-in-flight", 1000),
                 millis("raft.snapshot.retry-interval", 10),
                 configReader.size("raft.snapshot.write-rate", 64 * KIB, MIB * MIB));
-    }
-
-    private int maxCommandBytes() {
-        return (int) configReader.size("raft.max-command-size", KIB, 1024 * MIB);
-    }
-
-    private int window() {
-        return configReader.count("raft.session.window", 1_000_000);
     }
 
     private Settings.Subscriptions subscriptions() {
@@ -372,19 +354,12 @@ final class SettingsReader {
         return bytes == Long.MAX_VALUE ? 0 : bytes;
     }
 
-    /** Reads the size of a buffer. Its default shrinks with a small heap, but has room for the largest command. */
-    private long buffer(String key, long least) {
-        long bytes = configReader.size(key, least, MIB * MIB);
-        long fitting = Math.max(heap.buffer(bytes), Math.max(least, maxCommandBytes()));
-        return configReader.origin(key).isPresent() ? bytes : Math.min(bytes, fitting);
-    }
-
     private Settings.Tracing tracing(NodeId nodeId) {
         String key = "raft.trace.file";
         String text = configReader.read(key, ValueType.TEXT);
         UnexpandedPath.hint(key, text, configReader.origin(key)).ifPresent(why -> configReader.reject(key, why));
         String file = text.replace("%n", nodeId.name());
-        Path path = path(key, file, "must be the path of a file");
+        Path path = configReader.path(key, file, "must be the path of a file");
         return new Settings.Tracing(
                 file.isEmpty() ? Optional.empty() : Optional.of(path),
                 configReader.size("raft.trace.max-size", MIB, MIB * MIB),

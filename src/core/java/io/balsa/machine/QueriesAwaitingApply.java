@@ -7,6 +7,7 @@ import io.balsa.protocol.FrameLimit;
 import io.balsa.protocol.WaitingList;
 import io.balsa.protocol.reply.ClientReply;
 import io.balsa.protocol.reply.ClientReply.Reason;
+import io.balsa.protocol.reply.WaitingListReply;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.PriorityQueue;
@@ -87,7 +88,7 @@ final class QueriesAwaitingApply {
             open.answered(query); // it is counted as waiting from now on
             serveWhenReady(query, watchable);
         } else if (WaitingList.isQuestion(query)) {
-            byte[] list = WaitingList.encode(waitingForChange.requestsOf(query.client()));
+            byte[] list = WaitingListReply.encode(waitingForChange.requestsOf(query.client()));
             reply(query, new byte[][] {list}, list.length);
             open.answered(query);
         } else {
@@ -106,16 +107,17 @@ final class QueriesAwaitingApply {
         }
     }
 
-    private void answer(ClientRequest.Query query) {
+    /** Returns the bytes of the answer. */
+    private long answer(ClientRequest.Query query) {
         if (suspended) {
             reject(query, Reason.NOT_LEADER);
-            return;
+            return 0;
         }
         byte[][] answers = new byte[query.queries().length][];
         long bytes = 0;
         try {
             tellNewestIndex(query);
-            for (int i = 0; i < answers.length; i++) {
+            for (int i = 0; i < answers.length && bytes <= limit.bytes(); i++) {
                 answers[i] = sessions.query(query.queries()[i]);
                 Invariant.check(answers[i] != null, "%s answered null to a query %s", machine.getClass(), i);
                 bytes += answers[i].length;
@@ -123,9 +125,10 @@ final class QueriesAwaitingApply {
         } catch (RuntimeException | StackOverflowError | LinkageError e) {
             log.warn("The state machine failed to answer a query, which is refused", e);
             reject(query, Reason.REFUSED);
-            return;
+            return 0;
         }
         reply(query, answers, bytes);
+        return bytes;
     }
 
     /**
@@ -139,7 +142,8 @@ final class QueriesAwaitingApply {
     }
 
     private void reply(ClientRequest.Query query, byte[][] answers, long bytes) {
-        if (!limit.allows(bytes, query.client().bulk())) {
+        // Also for a client in this process: a few bytes of queries could fill the heap. It asks one by one then.
+        if (!limit.allows(bytes, query.client().bulk()) || (answers.length > 1 && bytes > limit.bytes())) {
             log.info("{} answers of {} bytes are too large to be sent: {} fit", answers.length, bytes, limit.bytes());
             reject(query, Reason.TOO_LARGE);
             return;

@@ -1,5 +1,6 @@
 package io.balsa.machine;
 
+import io.balsa.model.MachineAddress;
 import io.balsa.protocol.Client;
 import io.balsa.protocol.ClientRequest;
 import java.time.Duration;
@@ -10,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
 
 /**
  * Queries whose clients wait until the state has changed. Each is answered when its condition holds, or when its time
@@ -27,9 +28,16 @@ final class QueriesAwaitingChange {
     /** Artery drops messages when more than 1024 wait for a connection, and the clients may share one. */
     private static final int ANSWERS_PER_TICK = 500;
 
+    /**
+     * For each {@link Budget}, while more than a few wait. One large value could otherwise be copied for all of them at
+     * once.
+     */
+    private static final long BYTES_PER_TICK = 1024 * 1024;
+
     private final UnansweredQueries open;
-    private final Consumer<ClientRequest.Query> answer;
+    private final ToLongFunction<ClientRequest.Query> answer;
     private final Map<Client, Set<Long>> requests = new HashMap<>();
+    private final Map<Budget, Long> spentBytes = new HashMap<>();
     private List<Waiting> waiting = new ArrayList<>();
     private long ticks;
     private int checksLeft = CHECKS_PER_TICK;
@@ -40,9 +48,20 @@ final class QueriesAwaitingChange {
     private record Waiting(ClientRequest.Query query, BooleanSupplier ready, long lastTick) {}
 
     /**
-     * @param answer answers a query from the present state
+     * The answers that share {@link #BYTES_PER_TICK}. So a large value delays neither the grant of a lock, which
+     * another machine gives, nor a query whose time is over without a change.
      */
-    QueriesAwaitingChange(UnansweredQueries open, Consumer<ClientRequest.Query> answer) {
+    private record Budget(String machine, boolean ready) {
+        static Budget of(ClientRequest.Query query, boolean ready) {
+            byte[] bytes = query.queries()[0];
+            return new Budget(MachineAddress.isIn(bytes) ? MachineAddress.name(bytes) : "", ready);
+        }
+    }
+
+    /**
+     * @param answer answers a query from the present state, and returns the bytes of the answer
+     */
+    QueriesAwaitingChange(UnansweredQueries open, ToLongFunction<ClientRequest.Query> answer) {
         this.open = open;
         this.answer = answer;
     }
@@ -60,7 +79,7 @@ final class QueriesAwaitingChange {
     void add(ClientRequest.Query query, BooleanSupplier ready) {
         long wait = Math.min(query.waitMillis().orElse(0L), ClientRequest.Query.LONGEST_WAIT.toMillis());
         if (wait <= 0 || ready.getAsBoolean() || !open.startWaiting(query)) {
-            answer.accept(query);
+            var unused = answer.applyAsLong(query);
         } else {
             waiting.add(new Waiting(query, ready, ticks + wait / TICK.toMillis()));
             requests.computeIfAbsent(query.client(), first -> new HashSet<>()).add(query.request());
@@ -80,6 +99,7 @@ final class QueriesAwaitingChange {
         ticks++;
         checksLeft = CHECKS_PER_TICK;
         answersLeft = ANSWERS_PER_TICK;
+        spentBytes.clear();
         check();
     }
 
@@ -96,23 +116,35 @@ final class QueriesAwaitingChange {
         List<Waiting> before = waiting;
         checksLeft -= before.size();
         waiting = new ArrayList<>();
+        boolean many = before.size() > open.largeAnswers();
+        boolean deferred = false;
         for (Waiting one : before) {
-            if (answersLeft > 0 && (ticks >= one.lastTick() || (changed && isReady(one)))) {
-                answersLeft--;
-                end(one.query());
-            } else {
+            boolean ready = answersLeft > 0 && changed && isReady(one);
+            boolean due = ready || (answersLeft > 0 && ticks >= one.lastTick());
+            if (!due || !answerWithin(Budget.of(one.query(), ready), one.query(), many)) {
                 waiting.add(one);
+                deferred |= ready;
             }
         }
-        changed &= answersLeft == 0;
+        changed &= deferred || answersLeft == 0;
     }
 
-    private void end(ClientRequest.Query query) {
+    /** Returns false if the query has to wait for the next tick. */
+    private boolean answerWithin(Budget budget, ClientRequest.Query query, boolean many) {
+        if (many && spentBytes.getOrDefault(budget, 0L) >= BYTES_PER_TICK) {
+            return false;
+        }
+        answersLeft--;
+        spentBytes.merge(budget, end(query), Long::sum);
+        return true;
+    }
+
+    private long end(ClientRequest.Query query) {
         requests.computeIfPresent(query.client(), (client, numbers) -> {
             numbers.remove(query.request());
             return numbers.isEmpty() ? null : numbers;
         });
         open.endWaiting(query);
-        answer.accept(query);
+        return answer.applyAsLong(query);
     }
 }

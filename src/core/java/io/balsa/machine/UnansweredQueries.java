@@ -1,9 +1,10 @@
 package io.balsa.machine;
 
+import io.balsa.InternalApi;
+import io.balsa.config.HeapDefaults;
 import io.balsa.protocol.ClientRequest;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import org.apache.pekko.annotation.InternalApi;
 
 /**
  * Counts the queries that a server has accepted and not yet answered, and their bytes. They wait until leadership is
@@ -29,6 +30,11 @@ public final class UnansweredQueries {
     public UnansweredQueries(int most, long mostBytes) {
         this.most = most;
         this.mostBytes = mostBytes;
+    }
+
+    /** Returns how many queries may wait in this process by default, for machines that keep something for each. */
+    public static int defaultLimit() {
+        return HeapDefaults.ofThisProcess().pendingReads();
     }
 
     /** Returns whether no more queries may be accepted. */
@@ -60,6 +66,11 @@ public final class UnansweredQueries {
         waiting.incrementAndGet();
         waitingBytes.addAndGet(size(query));
         return true;
+    }
+
+    /** Returns how many answers of a megabyte, each with a copy, may be in memory together. */
+    long largeAnswers() {
+        return Math.max(4, mostBytes / (2 * 1024 * 1024));
     }
 
     void endWaiting(ClientRequest.Query query) {

@@ -1,10 +1,10 @@
 package io.balsa.model;
 
+import io.balsa.InternalApi;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.apache.pekko.annotation.InternalApi;
 
 /**
  * The addresses and names of numbered nodes, such as {@code balsa-{n}.balsa:7051}.

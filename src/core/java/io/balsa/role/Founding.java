@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The rules by which the nodes of {@code raft.discovery} found one cluster and never a second one (decision 42).
+ * The rules by which the nodes of {@code raft.discovery} found one cluster and never a second one (decision 44).
  *
  * <p>An operator changes {@code raft.discovery.count} while a cluster runs, so new servers with empty folders may be a
  * majority of what they take for the founders. Therefore a candidate with an empty log needs the votes of <em>all</em>

@@ -15,7 +15,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The leader's answer to the nodes of {@code raft.discovery} that ask to join (decision 43). It adds such a node as a
+ * The leader's answer to the nodes of {@code raft.discovery} that ask to join (decision 45). It adds such a node as a
  * learner, and promotes the learner when it has caught up. It never takes a vote or a member away.
  *
  * <p>Each step is a change of its own. So a slow learner does not hold up an operator's change, and the next leader

@@ -1,20 +1,20 @@
 package io.balsa.http;
 
-import io.balsa.config.system.SelfTest;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
-import org.apache.pekko.http.impl.engine.server.ServerTerminationDeadlineReached;
 import org.apache.pekko.http.javadsl.model.AttributeKey;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpEntity;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.headers.Connection;
 import org.apache.pekko.japi.function.Function;
 import org.apache.pekko.stream.Attributes;
 import org.apache.pekko.stream.BackpressureTimeoutException;
@@ -31,8 +31,8 @@ import org.apache.pekko.stream.stage.TimerGraphStageLogic;
 import org.apache.pekko.util.ByteString;
 
 /**
- * A stream stage that answers the requests of one connection, one after the other, and tells the
- * {@link ConnectionTable} when one is under way. A streamed response is under way until it ends. A handler that
+ * A stream stage that answers the requests of one connection, one after the other, and tells its
+ * {@link OpenConnection} when one is under way. A streamed response is under way until it ends. A handler that
  * streams, or that waits before it answers, can use {@link #readerGone} to end when the client closes the connection.
  *
  * <p>The stage closes a connection on which no request has been under way for a while. Pekko's own idle timeout would
@@ -45,10 +45,12 @@ final class ConnectionStage extends GraphStage<FlowShape<HttpRequest, HttpRespon
      */
     private static final AttributeKey<Reader> READER = AttributeKey.create("reader", Reader.class);
 
+    private static final String STOPPING = "the node stops before it has the answer; ask another node";
+    private static final String BACKLOG = "too many clients have not read their large answers yet; ask again";
+
     private final Inlet<HttpRequest> requests = Inlet.create("Connection.requests");
     private final Outlet<HttpResponse> responses = Outlet.create("Connection.responses");
     private final FlowShape<HttpRequest, HttpResponse> shape = FlowShape.of(requests, responses);
-    private final ConnectionTable table;
     private final Duration idleTimeout;
     private final Function<HttpRequest, CompletionStage<HttpResponse>> handler;
 
@@ -57,23 +59,29 @@ final class ConnectionStage extends GraphStage<FlowShape<HttpRequest, HttpRespon
      *     not read
      * @param handler answers a request; the connection is closed when it fails
      */
-    ConnectionStage(
-            ConnectionTable table, Duration idleTimeout, Function<HttpRequest, CompletionStage<HttpResponse>> handler) {
-        SelfTest.require(
-                "close idle HTTP connections", () -> new ServerTerminationDeadlineReached().getMessage() != null);
-        this.table = table;
+    ConnectionStage(Duration idleTimeout, Function<HttpRequest, CompletionStage<HttpResponse>> handler) {
         this.idleTimeout = idleTimeout;
         this.handler = handler;
     }
 
     /** The client of one request, as handlers see it. */
-    private record Reader(CompletableFuture<Done> gone) {}
+    private record Reader(OpenConnection connection, CompletableFuture<Done> gone) {}
 
     private record Answer(Reader reader, HttpResponse response) {}
 
     /** Returns a stage that completes when the client has closed the connection of this request. */
     static CompletionStage<?> readerGone(HttpRequest request) {
         return request.getAttribute(READER).orElseThrow().gone();
+    }
+
+    /** Moves a request from the ordinary places to those of waiting requests. Returns false if it is too large. */
+    static boolean startWaiting(HttpRequest request) {
+        return request.getAttribute(READER).orElseThrow().connection().startWaiting();
+    }
+
+    /** Hands the connection to a tunnel after the answer to this request. The stage completes when it is closed. */
+    static CompletionStage<?> upgrade(HttpRequest request, Tunnel tunnel) {
+        return request.getAttribute(READER).orElseThrow().connection().upgrade(tunnel);
     }
 
     @Override
@@ -83,25 +91,32 @@ final class ConnectionStage extends GraphStage<FlowShape<HttpRequest, HttpRespon
 
     @Override
     public GraphStageLogic createLogic(Attributes attributes) {
-        return new Logic();
+        return new Logic(OpenConnection.of(attributes));
     }
 
     /** One connection. */
-    private final class Logic extends TimerGraphStageLogic implements ConnectionTable.Connection {
+    private final class Logic extends TimerGraphStageLogic {
         private static final String IDLE = "idle";
 
         private final AsyncCallback<Answer> answer = createAsyncCallback(this::answer);
         private final AsyncCallback<Throwable> fail = createAsyncCallback(this::failStage);
         private final AsyncCallback<Reader> finished = createAsyncCallback(this::finished);
         private final AsyncCallback<Done> close = createAsyncCallback(done -> closeWhenIdle());
+        private final AsyncCallback<Done> giveUp = createAsyncCallback(done -> giveUp());
+        private final OpenConnection connection;
 
         /** The readers of requests without an answer, and of answers that are still being streamed. */
         private final Set<Reader> underWay = new HashSet<>();
 
         private boolean closing;
+        private boolean unanswered;
 
-        Logic() {
+        /** Whether the newest request is done only once, however often it is sent. */
+        private boolean repeatable;
+
+        Logic(OpenConnection connection) {
             super(shape);
+            this.connection = connection;
             setHandler(requests, new AbstractInHandler() {
                 @Override
                 public void onPush() throws Exception {
@@ -123,17 +138,14 @@ final class ConnectionStage extends GraphStage<FlowShape<HttpRequest, HttpRespon
 
         @Override
         public void preStart() {
-            table.opened(this);
+            connection.onClose(() -> close.invoke(Done.getInstance()));
+            connection.onGiveUp(() -> giveUp.invoke(Done.getInstance()));
             scheduleOnce(IDLE, idleTimeout);
         }
 
-        /**
-         * Closes an idle connection. Pekko closes it at once only after this failure, which it does not log. If the
-         * stage ended in order, Pekko would wait for a client that never finishes its TLS handshake.
-         */
         @Override
         public void onTimer(Object idle) {
-            failStage(new ServerTerminationDeadlineReached());
+            connection.close();
         }
 
         /**
@@ -153,10 +165,13 @@ final class ConnectionStage extends GraphStage<FlowShape<HttpRequest, HttpRespon
                 completeStage();
                 return;
             }
-            Reader reader = new Reader(new CompletableFuture<>());
+            Reader reader = new Reader(connection, new CompletableFuture<>());
             underWay.add(reader);
             cancelTimer(IDLE);
-            table.markBusy(this);
+            unanswered = true;
+            repeatable = request.method().isSafe()
+                    || request.getHeader(IdempotencyKey.HEADER).isPresent();
+            connection.begin(request);
             handler.apply(request.addAttribute(READER, reader)).whenComplete((response, failure) -> {
                 if (failure == null) {
                     answer.invoke(new Answer(reader, response));
@@ -167,13 +182,28 @@ final class ConnectionStage extends GraphStage<FlowShape<HttpRequest, HttpRespon
         }
 
         private void answer(Answer given) {
-            HttpResponse response = given.response();
-            if (response.entity() instanceof HttpEntity.Strict) {
+            unanswered = false;
+            HttpResponse response = withClose(ifRoom(given.response()));
+            if (response.entity() instanceof HttpEntity.Strict whole) {
+                connection.answerBytes(whole.getData().size());
                 push(responses, response);
                 finished(given.reader());
             } else {
+                connection.answerBytes(0);
                 push(responses, response.transformEntityDataBytes(watched(given)));
             }
+        }
+
+        private HttpResponse ifRoom(HttpResponse response) {
+            long bytes = response.entity().getContentLengthOption().orElse(0);
+            return connection.hasRoomFor(bytes)
+                    ? response
+                    : HttpProblem.of(ProblemType.UNAVAILABLE, BACKLOG).toResponse(Optional.empty());
+        }
+
+        /** Tells the client of a closing connection to send no further request on it. */
+        private HttpResponse withClose(HttpResponse response) {
+            return closing ? response.addHeader(Connection.create("close")) : response;
         }
 
         /**
@@ -195,7 +225,7 @@ final class ConnectionStage extends GraphStage<FlowShape<HttpRequest, HttpRespon
         private void finished(Reader reader) {
             underWay.remove(reader);
             if (underWay.isEmpty()) {
-                table.markIdle(this);
+                connection.idle();
                 scheduleOnce(IDLE, idleTimeout);
                 if (closing || isClosed(requests)) {
                     complete(responses);
@@ -210,14 +240,20 @@ final class ConnectionStage extends GraphStage<FlowShape<HttpRequest, HttpRespon
             }
         }
 
-        @Override
-        public void close() {
-            close.invoke(Done.getInstance());
+        /** Ends the connection because the node stops. The cluster may still commit the request under way. */
+        private void giveUp() {
+            closing = true;
+            if (unanswered && isAvailable(responses)) {
+                HttpProblem unknown = HttpProblem.of(ProblemType.OUTCOME_UNKNOWN, STOPPING);
+                HttpProblem problem = repeatable ? unknown.repeatable() : unknown;
+                push(responses, withClose(problem.toResponse(Optional.empty())));
+            }
+            completeStage();
         }
 
         /**
-         * Closes the connection as soon as no request is under way. The table frees its place only when the stage has
-         * stopped.
+         * Closes the connection as soon as no request is under way. The table frees its place only when the socket is
+         * closed.
          */
         private void closeWhenIdle() {
             closing = true;
@@ -229,7 +265,7 @@ final class ConnectionStage extends GraphStage<FlowShape<HttpRequest, HttpRespon
         @Override
         public void postStop() {
             tellReaders();
-            table.closed(this);
+            connection.finish();
         }
 
         private void tellReaders() {

@@ -2,16 +2,19 @@ package io.balsa.http;
 
 import io.balsa.protocol.ClientRequest;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 
 /**
  * The requests that wait for a lock or a change. Each of them keeps a connection for minutes, so their number has a
- * limit.
+ * limit. They take no places of ordinary requests.
  */
 final class WaitingRequests {
     /** The longest time that a request may wait. */
@@ -20,14 +23,32 @@ final class WaitingRequests {
     private static final String AFTER = "after";
     private static final String WAIT = "wait";
 
+    /** The memory for one read of a waiting request: the largest usual answer, and a copy. */
+    private static final long READ_BYTES = 2 * 1024 * 1024;
+
+    private static final int FEWEST_READS = 4;
+    private static final int MOST_READS = 32;
+
+    /** Room for the queries of clients that have gone, in addition to one for each request that may wait. */
+    private static final int SPARE_QUERIES = 1000;
+
     private final int most;
     private final AtomicInteger count = new AtomicInteger();
+    private final WaitLimit.Load load;
 
     /**
      * @param most {@code raft.http.max-waiting}
+     * @param readBytes the memory for the answers to reads at the same time
+     * @param backlog returns true while clients have left too many answers unread
      */
-    WaitingRequests(int most) {
+    WaitingRequests(int most, long readBytes, BooleanSupplier backlog) {
+        this.load = new WaitLimit.Load(count::get, new AtomicInteger(), new Turns(readsAtOnce(readBytes), backlog));
         this.most = most;
+    }
+
+    /** Returns how many reads may be under way with this memory for their answers. */
+    static int readsAtOnce(long bytes) {
+        return (int) Math.max(FEWEST_READS, Math.min(MOST_READS, bytes / READ_BYTES));
     }
 
     /** Returns the number of waiting requests. */
@@ -75,15 +96,55 @@ final class WaitingRequests {
     <T> CompletionStage<T> handle(RoutedRequest routed, Function<WaitLimit, CompletionStage<T>> handler) {
         Duration wait = wait(routed);
         if (wait.isZero()) {
-            return handler.apply(new WaitLimit(wait, new CompletableFuture<>()));
+            return handler.apply(new WaitLimit(wait, new CompletableFuture<>(), WaitLimit.Load.none()));
         }
-        if (count.incrementAndGet() > most) {
-            count.decrementAndGet();
-            throw HttpProblem.of(
-                    ProblemType.UNAVAILABLE, "as many requests as raft.http.max-waiting wait for a lock or a change");
-        }
-        return CompletableFuture.completedFuture(new WaitLimit(wait, ConnectionStage.readerGone(routed.request())))
+        takePlace(routed.request());
+        WaitLimit limit = new WaitLimit(wait, ConnectionStage.readerGone(routed.request()), load);
+        return CompletableFuture.completedFuture(limit)
                 .thenCompose(handler)
                 .whenComplete((answer, failure) -> count.decrementAndGet());
+    }
+
+    /**
+     * Gives a connection the place of a waiting request, until the stage that {@code begin} returns completes.
+     *
+     * @throws HttpProblem when too many requests wait already; {@code begin} is not called then
+     */
+    CompletionStage<?> keep(HttpRequest request, Supplier<CompletionStage<?>> begin) {
+        takePlace(request);
+        return begin.get().whenComplete((ended, failure) -> count.decrementAndGet());
+    }
+
+    private void takePlace(HttpRequest request) {
+        Optional<String> refusal = refusal(count.incrementAndGet(), request);
+        if (refusal.isPresent()) {
+            count.decrementAndGet();
+            throw HttpProblem.of(ProblemType.UNAVAILABLE, refusal.get());
+        }
+    }
+
+    /** Runs the read with which a request ends. If the request could wait, thousands may end together. */
+    <T> CompletionStage<T> read(RoutedRequest routed, Supplier<CompletionStage<T>> read) {
+        if (wait(routed).isZero()) {
+            return read.get();
+        }
+        count.incrementAndGet();
+        return load.turns().run(read).whenComplete((answer, failure) -> count.decrementAndGet());
+    }
+
+    /** Returns why a request may not wait. Otherwise frees its ordinary place. */
+    private Optional<String> refusal(int number, HttpRequest request) {
+        if (number > most) {
+            return Optional.of(
+                    most + " requests wait for a lock or a change, as many as raft.http.max-waiting, the heap"
+                            + " and the limit of open files allow; ask another node");
+        }
+        if (load.queries().get() >= 2 * most + SPARE_QUERIES) {
+            return Optional.of("too many clients have closed their connections while they waited; ask another node");
+        }
+        return ConnectionStage.startWaiting(request)
+                ? Optional.empty()
+                : Optional.of("as many large requests as raft.http.max-connections wait; send at most "
+                        + OpenConnection.SMALL_BYTES + " bytes, on a new connection");
     }
 }

@@ -6,10 +6,13 @@
  * subject. They reach the cluster through {@code Gateway}, so any node serves any request. A handler that throws
  * {@code HttpProblem} answers with a problem document.
  *
- * <p>{@code ConnectionStage} and {@code ConnectionTable} limit the connections. {@code Authenticator} and {@code
- * AuditLog} control access. {@code Page} serves the dashboard, and {@code CrossOriginPolicy} decides which pages may
+ * <p>{@code HttpPort} accepts connections, and {@code ConnectionTable} limits them.
+ * {@code Authenticator} and {@code AuditLog} control access.
+ * {@code Page} serves the dashboard, and {@code CrossOriginPolicy} decides which pages may
  * read a response. {@link io.balsa.http.EventListener} passes the events of the node to {@code EventRing} (the event
  * stream), {@code Health} (readiness) and {@code NodeMeters} (metrics).
+ *
+ * <p>{@code TunnelRoutes} opens a {@code Tunnel} for a Java client; {@link io.balsa.client.tunnel} explains it.
  *
  * <p>To add a route: write a handler in the {@code *Routes} class of its subject, name it in {@code routes()} there
  * with the parameters, headers and body that it reads, and describe it in {@code openapi.json}. {@code RouteInputs}
@@ -23,4 +26,4 @@
 @InternalApi
 package io.balsa.http;
 
-import org.apache.pekko.annotation.InternalApi;
+import io.balsa.InternalApi;

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The rules of {@code raft.discovery}, one situation at a time (decisions 42 and 43). */
+/** The rules of {@code raft.discovery}, one situation at a time (decisions 44 and 45). */
 final class DiscoveryTest {
 
     @Test

@@ -1,5 +1,6 @@
 package io.balsa.config.lookup;
 
+import io.balsa.InternalApi;
 import io.balsa.model.AddressPattern;
 import io.balsa.model.NodeId;
 import java.io.IOException;
@@ -14,7 +15,6 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.apache.pekko.annotation.InternalApi;
 
 /**
  * Finds out which node of an {@link AddressPattern} this machine is. A pod of a StatefulSet has its number in its host

@@ -2,7 +2,6 @@ package io.balsa.it.network;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.TreeSet;
 import io.balsa.it.fixture.NamedNodes;
 import io.balsa.it.fixture.NamespaceHosts;
 import io.balsa.it.fixture.Waiting;
@@ -15,6 +14,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
