@@ -135,36 +135,24 @@ final class LeadershipTransferTest {
     @Test
     void aVoterWithAHigherPriorityLeadsWhenItHasTheWholeLog() {
         follow(N2, 2);
-        server.tell(new Hello(
-                voiceOf(N3),
-                0,
-                false,
-                "pekko://raft@127.0.0.1:7003/user/raft",
-                5,
-                0,
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty()));
+        greetWithPriorityFive();
         follow(N3, 2);
         assertThat(server.received(N3)).noneMatch(TimeoutNow.class::isInstance);
 
         for (int i = 0; i < 61; i++) {
             server.pass(100);
-            server.tell(new Hello(
-                    voiceOf(N3),
-                    0,
-                    false,
-                    "pekko://raft@127.0.0.1:7003/user/raft",
-                    5,
-                    0,
-                    Optional.empty(),
-                    Optional.empty(),
-                    Optional.empty()));
+            greetWithPriorityFive();
             follow(N3, 2);
             follow(N2, 2);
         }
         assertThat(server.received(N2)).noneMatch(TimeoutNow.class::isInstance);
         server.expect(N3, TimeoutNow.class);
+    }
+
+    private void greetWithPriorityFive() {
+        String address = "pekko://raft@127.0.0.1:7003/user/raft";
+        server.tell(
+                new Hello(voiceOf(N3), 0, false, address, 5, 0, Optional.empty(), Optional.empty(), Optional.empty()));
     }
 
     private void transfer(long request, String to) {

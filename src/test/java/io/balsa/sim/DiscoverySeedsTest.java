@@ -84,7 +84,7 @@ final class DiscoverySeedsTest {
 
     private void checkNoMemberLeaves() {
         Configuration now = cluster.safety().membershipChecks().newest();
-        if (now != newest && !now.storageIds().isEmpty()) {
+        if (!now.equals(newest) && !now.storageIds().isEmpty()) {
             assertThat(now.members().keySet().containsAll(newest.members().keySet())
                             && now.voters().containsAll(newest.voters()))
                     .as("%s keeps the members of %s", now, newest)
