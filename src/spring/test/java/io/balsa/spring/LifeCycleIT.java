@@ -133,6 +133,21 @@ final class LifeCycleIT {
     }
 
     @Test
+    void aNameAndACountGiveANodeOfThatCluster(CapturedOutput output) {
+        Apps.starter()
+                .withPropertyValues("balsa.cluster-id=test", "balsa.node-id=node-1", "balsa.data-dir=" + data)
+                .withPropertyValues("balsa.discovery.address=127.0.0.{n}:" + Apps.port())
+                .withPropertyValues("balsa.discovery.first=1", "balsa.discovery.count=1")
+                .run(context -> {
+                    context.getBean(Coordination.class).counter("uses").increment();
+                    assertThat(context.getBean(ApplicationNode.class).report().details())
+                            .containsEntry("leader", "node-1");
+                });
+
+        assertThat(output).doesNotContain("for development");
+    }
+
+    @Test
     void theNodeStartsAlthoughBeansAreLazy() {
         SpringApplicationBuilder lazy =
                 Apps.application().lazyInitialization(true).properties(Apps.onlyNode(data));
