@@ -26,7 +26,12 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.Lifecycle;
+import org.springframework.scheduling.annotation.EnableScheduling;
+import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
+import org.springframework.scheduling.config.ScheduledTask;
+import org.springframework.scheduling.config.ScheduledTaskHolder;
 
 /** The node is there before the beans that need it, and ends after them. */
 @Tag("long")
@@ -106,6 +111,45 @@ final class LifeCycleIT {
 
         runner.run(context ->
                 assertThat(context.getBean(LockProvider.class).lock(job)).isPresent());
+    }
+
+    /** Notes at its stop, which follows that of the scheduler, whether its job could still begin. */
+    @EnableScheduling
+    static final class YearlyJob implements Lifecycle {
+        private final CompletableFuture<Boolean> dueAtStop = new CompletableFuture<>();
+        private ScheduledTask task;
+
+        @Scheduled(cron = "@yearly")
+        void run() {}
+
+        @Override
+        public void start() {}
+
+        @Override
+        public void stop() {
+            dueAtStop.complete(task.nextExecution() != null);
+        }
+
+        @Override
+        public boolean isRunning() {
+            return true;
+        }
+    }
+
+    @Test
+    void noJobBeginsOnceTheContextCloses() {
+        YearlyJob job;
+        try (ConfigurableApplicationContext context =
+                Apps.application(YearlyJob.class).run()) {
+            job = context.getBean(YearlyJob.class);
+            job.task = context.getBean(ScheduledTaskHolder.class)
+                    .getScheduledTasks()
+                    .iterator()
+                    .next();
+            assertThat(job.task.nextExecution()).isNotNull();
+        }
+
+        assertThat(job.dueAtStop).isCompletedWithValue(false);
     }
 
     @Test
