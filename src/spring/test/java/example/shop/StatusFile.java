@@ -9,7 +9,7 @@ import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.stereotype.Component;
 
-/** Writes what a probe would learn into the file {@code PID.status}. A web server would double the time of a start. */
+/** Writes what a probe would learn into the file {@code NODE.status}. A web server would double the time of a start. */
 @Component
 class StatusFile {
     private final ApplicationAvailability availability;
@@ -22,9 +22,9 @@ class StatusFile {
 
     @Scheduled(fixedDelay = 200)
     void write() throws IOException {
-        long pid = ProcessHandle.current().pid();
+        String node = System.getenv("RAFT_NODE_ID");
         Path draft = Files.writeString(
-                Path.of(pid + ".draft"), availability.getReadinessState() + (raft.isLeader() ? " leader" : ""));
-        Files.move(draft, Path.of(pid + ".status"), StandardCopyOption.ATOMIC_MOVE);
+                Path.of(node + ".draft"), availability.getReadinessState() + (raft.isLeader() ? " leader" : ""));
+        Files.move(draft, Path.of(node + ".status"), StandardCopyOption.ATOMIC_MOVE);
     }
 }

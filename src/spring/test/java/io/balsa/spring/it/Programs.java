@@ -7,7 +7,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.jar.Attributes;
 import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
@@ -120,6 +122,10 @@ final class Programs implements AutoCloseable {
 
     @Override
     public void close() {
-        processes.forEach(process -> process.destroyForcibly().onExit().join());
+        // The id of a process that has ended may belong to another one by now, for which onExit would wait.
+        processes.stream()
+                .filter(Process::isAlive)
+                .map(process -> process.destroyForcibly().onExit().orTimeout(1, TimeUnit.MINUTES))
+                .forEach(CompletableFuture::join);
     }
 }

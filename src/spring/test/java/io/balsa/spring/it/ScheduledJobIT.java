@@ -142,13 +142,14 @@ final class ScheduledJobIT {
     }
 
     private void start(String node) throws IOException {
+        Files.deleteIfExists(folder.resolve(node + ".status"));
         List<String> launch = List.of("-jar", jar.toString());
         running.put(
                 node, programs.start(node, Map.of("RAFT_NODE_ID", node), launch, "spring.task.scheduling.pool.size=3"));
     }
 
     private String status(String node) throws IOException {
-        Path file = folder.resolve(running.get(node).pid() + ".status");
+        Path file = folder.resolve(node + ".status");
         return Files.exists(file) ? Files.readString(file) : "";
     }
 
