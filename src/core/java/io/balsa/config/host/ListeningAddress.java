@@ -1,6 +1,7 @@
 package io.balsa.config.host;
 
 import io.balsa.InternalApi;
+import io.balsa.config.lookup.Addresses;
 import io.balsa.model.HostName;
 import java.net.InetAddress;
 import java.time.Duration;

@@ -7,7 +7,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.jar.Attributes;
 import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
@@ -25,8 +27,10 @@ final class Programs implements AutoCloseable {
             + "|loader-tools|testkit|^server/|^\\d[^/]*/balsa-\\d|pekko-http|jline|picocli";
 
     /** Libraries that the starter uses only if they are there. */
-    static final String OPTIONAL = "spring-integration|reactor|tomcat|spring-web|spring-boot-(web|servlet|http|health)|actuator"
-            + "|micrometer-(core|registry|metrics|jakarta)|spring-boot-micrometer|prometheus|jackson-(databind|core)-3|spring-boot-jackson";
+    static final String OPTIONAL =
+            "spring-integration|reactor|tomcat|spring-web|spring-boot-(web|servlet|http|health)|actuator"
+                    + "|micrometer-(core|registry|metrics|jakarta)|spring-boot-micrometer|prometheus"
+                    + "|jackson-(databind|core)-3|spring-boot-jackson";
 
     private final Path folder;
     private final List<Process> processes = new CopyOnWriteArrayList<>();
@@ -118,6 +122,10 @@ final class Programs implements AutoCloseable {
 
     @Override
     public void close() {
-        processes.forEach(process -> process.destroyForcibly().onExit().join());
+        // The id of a process that has ended may belong to another one by now, for which onExit would wait.
+        processes.stream()
+                .filter(Process::isAlive)
+                .map(process -> process.destroyForcibly().onExit().orTimeout(1, TimeUnit.MINUTES))
+                .forEach(CompletableFuture::join);
     }
 }
