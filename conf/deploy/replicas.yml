@@ -1,7 +1,8 @@
 # One service whose replicas form a cluster. Build the image as Dockerfile says, then in this folder:
 #   docker compose -f replicas.yml up -d
-#   docker compose -f replicas.yml up -d --no-recreate --scale balsa=5
 #   docker compose -f replicas.yml exec balsa /opt/balsa/bin/client.sh --config deploy/replicas.conf status
+# To scale, change replicas below and run up -d --no-recreate. Do not use --scale: the next up would undo it, and stop
+# nodes that are still voters.
 # Other services of this file reach HTTP at http://balsa:8051/. replicas.conf has the names of project and service.
 name: replicas
 

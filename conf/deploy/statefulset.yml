@@ -16,7 +16,8 @@ data:
       discovery {
         address = "balsa-{n}.balsa.default.svc.cluster.local:7051"
         count = 3
-        # More replicas become members by themselves. Before you lower replicas, run client.sh member remove.
+        # More replicas become members by themselves. Before you lower replicas, run client.sh member remove for
+        # each pod that goes. Afterwards delete its volume claim: with its old volume it would not join again.
         allow-join = on
       }
       http {
@@ -79,6 +80,7 @@ metadata:
   name: balsa
 spec:
   serviceName: balsa
+  # To scale, change this number. The next kubectl apply would undo a kubectl scale.
   replicas: 3
   # Starts all pods at once: no founder is ready before all of them run.
   podManagementPolicy: Parallel

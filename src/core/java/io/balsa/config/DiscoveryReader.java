@@ -98,7 +98,7 @@ final class DiscoveryReader {
     Optional<NodeId> nodeId(Discovery discovery, Supplier<ThisHost> host) {
         if (!configReader.config().hasPath(NODE_ID)) {
             ThisHost own = host.get();
-            return onlyOne(discovery, own, own.nodes(discovery.pattern(), discovery.first(), discovery.count()));
+            return onlyOne(discovery, own, own.find(discovery.pattern(), discovery.first(), discovery.count()));
         }
         Optional<NodeId> given = Optional.of(configReader.required(NODE_ID, ""))
                 .filter(NodeId::isOne)
@@ -113,9 +113,14 @@ final class DiscoveryReader {
         return given;
     }
 
-    private Optional<NodeId> onlyOne(Discovery discovery, ThisHost host, List<NodeId> nodes) {
+    private Optional<NodeId> onlyOne(Discovery discovery, ThisHost host, ThisHost.Found found) {
+        List<NodeId> nodes = found.nodes();
         String problem;
-        if (nodes.isEmpty()) {
+        if (nodes.isEmpty() && !found.unanswered().isEmpty()) {
+            problem = "the name server does not say in time whether this machine is "
+                    + found.unanswered().get(0) + ". Check the name server, or set " + NODE_ID + "; a process that is"
+                    + " only a client can name the nodes in " + PEERS + " instead";
+        } else if (nodes.isEmpty()) {
             problem = "the host name \"" + host.name() + "\" is none of " + names(discovery) + ", and none of their"
                     + " addresses leads to this machine. Correct " + ADDRESS + ", or set " + NODE_ID;
         } else if (nodes.size() > 1) {
@@ -145,8 +150,9 @@ final class DiscoveryReader {
         DiscoveryReader reader = new DiscoveryReader(configReader);
         Optional<NodeId> node = reader.read().flatMap(discovery -> {
             ThisHost own = host.get();
-            List<NodeId> nodes = own.nodes(discovery.pattern(), discovery.first(), discovery.count());
-            return nodes.isEmpty() ? Optional.empty() : reader.onlyOne(discovery, own, nodes);
+            ThisHost.Found found = own.find(discovery.pattern(), discovery.first(), discovery.count());
+            boolean isClient = found.nodes().isEmpty() && found.unanswered().isEmpty();
+            return isClient ? Optional.empty() : reader.onlyOne(discovery, own, found);
         });
         configReader.throwIfInvalid();
         return node.map(found -> named(config, found)).orElse(config);

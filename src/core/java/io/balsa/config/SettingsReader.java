@@ -317,8 +317,10 @@ final class SettingsReader {
     private Settings.Membership membership(Members members) {
         boolean join = configReader.read("raft.join", ValueType.SWITCH);
         if (join && members.peers().size() == 1) {
-            configReader.addProblem(
-                    "raft.join", "raft.join = true needs a member to ask in raft.peers, besides the node itself");
+            String where = members.discovery().isPresent()
+                    ? ". Raise raft.discovery.count above 1, or turn raft.join off"
+                    : " in raft.peers, besides the node itself";
+            configReader.addProblem("raft.join", "raft.join = true needs a member to ask" + where);
         }
         return new Settings.Membership(
                 join || members.discovery().stream().anyMatch(discovery -> !discovery.isFounder(members.self())),

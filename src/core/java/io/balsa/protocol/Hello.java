@@ -39,7 +39,7 @@ public record Hello(
      *
      * @param emptyLog whether its log has no entry
      * @param asks whether it asks to become a voter, which it does until its data folder has had a vote
-     * @param voters the names of its cluster's voters, if the receiver asks and is no member; otherwise empty
+     * @param voters the names of its cluster's voters, if the receiver is no member; otherwise empty
      */
     public record Standing(boolean emptyLog, boolean asks, List<String> voters) {}
 

@@ -93,7 +93,11 @@ final class Founding {
             return Optional.of("it has taken part in an election with " + others + ", which are no founders by its"
                     + " settings; set raft.discovery.count back to what it was");
         }
-        return node.joining().peerWithLog().map(peer -> "it has heard of one from " + peer + ", and waits for its log");
+        return node.joining()
+                .peerWithLog()
+                .map(peer -> "it has heard of one from " + peer + ", and waits for its log. If this node has lost its"
+                        + " data folder, run client.sh member replace " + node.id() + ". If it is new, the members"
+                        + " need raft.discovery.allow-join = on");
     }
 
     private Optional<String> missingFounders() {

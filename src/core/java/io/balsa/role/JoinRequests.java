@@ -26,6 +26,9 @@ final class JoinRequests {
     private final Replication replication;
     private final Map<NodeId, CatchUp> learners = new TreeMap<>();
     private final Set<NodeId> reported = new TreeSet<>();
+    private final Map<NodeId, CheckedAddress> addresses = new TreeMap<>();
+
+    private record CheckedAddress(String address, boolean fits) {}
 
     JoinRequests(Node node, Replication replication) {
         this.node = node;
@@ -41,6 +44,7 @@ final class JoinRequests {
         Map<NodeId, Hello> requests = node.joining().requests();
         learners.keySet().removeIf(peer -> !now.isLearner(peer));
         reported.retainAll(requests.keySet());
+        addresses.keySet().retainAll(requests.keySet());
         return requests.values().stream()
                 .flatMap(request -> step(request, now).stream())
                 .findFirst();
@@ -67,11 +71,10 @@ final class JoinRequests {
     private Optional<String> refusal(Hello request, MembershipChange change, Configuration now) {
         NodeId peer = request.sender().from();
         Discovery discovery = node.settings().membership().discovery().orElseThrow();
-        Optional<String> expected = discovery.addressOf(peer).map(HostName::canonicalIn);
         if (!discovery.allowJoin()) {
             return Optional.of("set raft.discovery.allow-join = on on all members, or run client.sh member add and"
                     + " member promote");
-        } else if (!expected.equals(Optional.of(HostName.canonicalIn(request.address())))) {
+        } else if (!fits(discovery, peer, request.address())) {
             return Optional.of("its name and its address " + request.address() + " do not fit raft.discovery.address;"
                     + " give all nodes the same one");
         } else if (change.refusal(now).isPresent()) {
@@ -80,6 +83,17 @@ final class JoinRequests {
         boolean tooOld = node.peers().isTooOld(peer, node.reachedFormatLevel())
                 || node.peers().isBehind(peer, now.decisions());
         return tooOld ? Optional.of(peer + PeerAdmission.TOO_OLD) : Optional.empty();
+    }
+
+    /** Matches the pattern once for each address, because the leader comes here for every response. */
+    private boolean fits(Discovery discovery, NodeId peer, String address) {
+        CheckedAddress checked = addresses.get(peer);
+        if (checked == null || !checked.address().equals(address)) {
+            Optional<String> expected = discovery.addressOf(peer).map(HostName::canonicalIn);
+            checked = new CheckedAddress(address, expected.equals(Optional.of(HostName.canonicalIn(address))));
+            addresses.put(peer, checked);
+        }
+        return checked.fits();
     }
 
     /**

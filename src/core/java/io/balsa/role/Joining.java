@@ -5,6 +5,7 @@ import io.balsa.model.Configuration;
 import io.balsa.model.EntryId;
 import io.balsa.model.NodeId;
 import io.balsa.protocol.Hello;
+import io.balsa.role.membership.MemberStatus;
 import io.balsa.storage.ReplicaFiles;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +19,10 @@ import java.util.TreeMap;
  *
  * <p>A server asks from its start with an empty log until it has had a vote. So a voter that an operator has demoted
  * or removed does not ask again.
+ *
+ * <p>The first configuration of {@code raft.peers} and a forced one name no storage ids. A server that is set to join
+ * takes a vote from such a configuration only if its folder has {@link ReplicaFiles#saveVoter proof} that it is meant.
+ * A folder without proof may have begun empty under the name of an earlier voter.
  */
 final class Joining {
     private final Node node;
@@ -25,6 +30,8 @@ final class Joining {
     private final Optional<Discovery> discovery;
     private final SortedMap<NodeId, Hello> greetings = new TreeMap<>();
     private final SortedMap<NodeId, Hello> requests = new TreeMap<>();
+    private final DiscoveryWarnings warnings;
+    private final boolean joined;
     private boolean asks;
     private boolean reported;
 
@@ -36,15 +43,31 @@ final class Joining {
             files.saveJoining();
         }
         this.asks = discovery.isPresent() && (hasEmptyLog() || files.isJoining());
+        this.warnings = new DiscoveryWarnings(node);
+        boolean join = node.settings().membership().join();
+        this.joined = join && (hasEmptyLog() || !files.isVoter(node.storageId()));
+        if (discovery.isPresent() && !join && !asks && isVoterWithoutStorageId() && !files.isVoter(node.storageId())) {
+            // This founder votes already. It keeps its vote when the count is lowered or raft.join is turned on.
+            files.saveVoter(node.storageId());
+        }
     }
 
-    /** The part of this server's greeting to a peer. A peer that looks for the cluster is told the voters. */
+    /** Whether the folder may have begun empty in an existing cluster; see {@link MemberStatus#joined}. */
+    boolean hasJoined() {
+        return joined;
+    }
+
+    /** Whether the newest configuration names this server as a voter, but not its data folder. */
+    boolean isVoterWithoutStorageId() {
+        Configuration newest = node.configuration();
+        return newest.isVoter(node.id()) && newest.storageOf(node.id()).isEmpty();
+    }
+
+    /** The part of this server's greeting to a peer. A peer that is no member is told the voters. */
     Optional<Hello.Standing> standing(NodeId peer) {
-        boolean looks = !hasEmptyLog()
-                && requests.containsKey(peer)
-                && !node.configuration().isMember(peer);
+        boolean outside = !hasEmptyLog() && !node.configuration().isMember(peer);
         List<String> voters =
-                looks ? node.configuration().voters().stream().map(NodeId::name).toList() : List.of();
+                outside ? node.configuration().voters().stream().map(NodeId::name).toList() : List.of();
         return discovery.map(used -> new Hello.Standing(hasEmptyLog(), asks, voters));
     }
 
@@ -89,11 +112,30 @@ final class Joining {
             files.deleteJoining();
             node.peers().endSeeking();
         }
+        discovery.ifPresent(warnings::tick);
     }
 
     private boolean hasHadVote() {
         Configuration committed = node.log().configurationAt(node.commitIndex());
-        return committed.storageOf(node.id()).equals(Optional.of(node.storageId()));
+        return node.commitIndex() > 0
+                && new MemberStatus(committed, Optional.empty(), node.id(), node.storageId(), joined).isVoter();
+    }
+
+    /** Whether this server does not ask to join, and all peers that it hears take it for no member. */
+    boolean isLeftOut() {
+        List<Hello.Standing> heard = greetings.values().stream()
+                .filter(hello -> !node.peers().isQuiet(hello.sender().from()))
+                .flatMap(hello -> hello.standing().stream())
+                .filter(standing -> !standing.emptyLog())
+                .toList();
+        return !asks
+                && !heard.isEmpty()
+                && heard.stream().noneMatch(standing -> standing.voters().isEmpty());
+    }
+
+    /** Whether this server is to join a cluster, and no member of one has greeted it. */
+    boolean findsNoCluster() {
+        return joined && hasEmptyLog() && peerWithLog().isEmpty();
     }
 
     /** The last greetings of the peers that ask to join. They may have fallen silent since. */

@@ -268,7 +268,7 @@ final class Node implements Observer.Inspection {
 
     /** The status of this server as a member, given its data folder and the newest configuration in its log. */
     MemberStatus memberStatus() {
-        boolean joined = settings().membership().join();
+        boolean joined = joining.hasJoined();
         return new MemberStatus(log.configuration(), log.undecidedAfter(commitIndex()), id(), storageId(), joined);
     }
 

@@ -237,11 +237,11 @@ final class PeerAdmission {
      */
     private boolean agrees(Hello hello, boolean member) {
         NodeId peer = hello.sender().from();
-        if (!member || !isOurs(hello.sender())) {
+        if (!isOurs(hello.sender())) {
             return true;
         }
-        boolean same = firstMembers.agrees(peer, hello.bootstrap());
-        if (hello.fresh() && isFresh() && !same) {
+        boolean differs = member && !firstMembers.agrees(peer, hello.bootstrap());
+        if (hello.fresh() && isFresh() && differs) {
             misconfigured.add(peer);
             report(peer, differingMembers() + " and both logs are empty; give all nodes the same " + membersKey());
             return false;

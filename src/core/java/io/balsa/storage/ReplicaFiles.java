@@ -10,12 +10,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The files in a data folder about its replica of the state. All but the first two exist only while something is
+ * The files in a data folder about its replica of the state. All but the first three exist only while something is
  * wrong. None holds anything that the server has promised, so an operator may delete them while the server is stopped.
  *
  * <pre>
  * shapes-1       a line for each request and state of a typed machine: its name, its version, and the record
  * joining        exists while a node of raft.discovery asks for its first vote
+ * voter          the storage id, if a configuration without storage ids means this folder
  * suspended      one line of text: why the server answers no reads and does not lead
  * poison         one line of text: the index of the command that the state machine has failed on
  * poison.state   the state before that command, while the server tries the command again
@@ -26,6 +27,7 @@ import java.util.Optional;
 public final class ReplicaFiles {
     private static final String SHAPES = "shapes-1";
     private static final String JOINING = "joining";
+    private static final String VOTER = "voter";
     private static final String SUSPENDED = "suspended";
     private static final String POISON = "poison";
     private static final String STATE = "poison.state";
@@ -56,6 +58,19 @@ public final class ReplicaFiles {
 
     public void deleteJoining() {
         delete(JOINING);
+    }
+
+    /** Returns whether {@link #saveVoter} was called for the folder with this storage id. */
+    public boolean isVoter(long storageId) {
+        return read(VOTER).equals(Optional.of(Long.toString(storageId)));
+    }
+
+    /**
+     * Notes that this folder is the one that is meant where a configuration names its server as a voter without a
+     * storage id. Does nothing when the disk is full.
+     */
+    public void saveVoter(long storageId) {
+        write(VOTER, Long.toString(storageId));
     }
 
     /** Returns why the server is suspended, if it is. */

@@ -2,14 +2,20 @@ package io.balsa.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.fail;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.balsa.config.lookup.ThisHost;
+import io.balsa.config.lookup.ThisHost.Place;
 import io.balsa.model.Configuration;
 import io.balsa.model.NodeId;
+import java.util.Collection;
+import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -21,9 +27,7 @@ final class DiscoveryReaderTest {
     @ParameterizedTest
     @CsvSource({"app-1", "APP-1", "app-1.app.default.svc.cluster.local"})
     void aPodHasItsNumberInItsHostName(String hostName) {
-        NodeConfig node = read(PODS, new ThisHost(hostName, hosts -> {
-            throw new AssertionError("no name server is needed");
-        }));
+        NodeConfig node = read(PODS, new ThisHost(hostName, hosts -> fail("no name server is needed"), () -> false));
 
         assertThat(node.settings().address()).isEqualTo("pekko://raft@app-1.app:7051/user/raft");
         assertThat(node.settings().first().voters()).map(NodeId::name).containsExactly("app-0", "app-1", "app-2");
@@ -38,8 +42,8 @@ final class DiscoveryReaderTest {
         "pekko://other@db.{n}x.example:7051/user/raft, db.1x.example, node-1"
     })
     void aReplicaTakesTheNameThatLeadsToIt(String pattern, String own, String name) {
-        ThisHost host = new ThisHost("3f2a9c1b77de", hosts -> hosts.contains(own) ? Set.of(own) : Set.of());
-        NodeConfig node = read("discovery { address = \"" + pattern + "\", count = 3, first = 1 }", host);
+        ThisHost replica = replica(List.of(host -> host.equals(own) ? Place.HERE : Place.ELSEWHERE));
+        NodeConfig node = read("discovery { address = \"" + pattern + "\", count = 3, first = 1 }", replica);
 
         assertThat(node.settings().nodeId().name()).isEqualTo(name);
     }
@@ -97,6 +101,34 @@ final class DiscoveryReaderTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"NO_ANSWER, ELSEWHERE", "UNKNOWN, UNKNOWN"})
+    void aLookUpThatDecidesNothingIsRepeated(Place own, Place others) {
+        List<Function<String, Place>> rounds =
+                List.of(secondFounderIs(own, others), secondFounderIs(Place.HERE, others));
+
+        assertThat(DiscoveryReader.withOwnName(config(PODS), () -> replica(rounds))
+                        .getString("raft.node-id"))
+                .isEqualTo("app-1");
+        assertThat(read(PODS, replica(rounds)).settings().nodeId().name()).isEqualTo("app-1");
+    }
+
+    @Test
+    void aLookUpThatAlwaysTimesOutMakesNoClient() {
+        ThisHost host = replica(List.of(secondFounderIs(Place.NO_ANSWER, Place.ELSEWHERE)));
+
+        assertThatThrownBy(() -> DiscoveryReader.withOwnName(config(PODS), () -> host))
+                .isInstanceOf(BadConfigException.class)
+                .hasMessageContaining("whether this machine is app-1. Check the name server");
+    }
+
+    @Test
+    void aSingleFounderHasNoMemberToAsk() {
+        assertThatThrownBy(() -> read(PODS + "discovery.count = 1, join = on", called("app-0")))
+                .hasMessageContaining("Raise raft.discovery.count")
+                .hasMessageNotContaining("raft.peers");
+    }
+
+    @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             discovery.address = "app:7051"             | must have {n} once
             discovery.address = "app-{n}:70{n}"        | must have {n} once
@@ -132,7 +164,24 @@ final class DiscoveryReaderTest {
     }
 
     private static ThisHost called(String hostName) {
-        return new ThisHost(hostName, hosts -> Set.of());
+        return new ThisHost(hostName, hosts -> places(hosts, host -> Place.ELSEWHERE), () -> fail("nothing is open"));
+    }
+
+    /** A host with a random name. Its name server gives other answers after each pause, until the time is over. */
+    private static ThisHost replica(List<Function<String, Place>> rounds) {
+        AtomicInteger round = new AtomicInteger();
+        return new ThisHost(
+                "3f2a9c1b77de",
+                hosts -> places(hosts, rounds.get(round.get())),
+                () -> round.incrementAndGet() < rounds.size());
+    }
+
+    private static Map<String, Place> places(Collection<String> hosts, Function<String, Place> place) {
+        return hosts.stream().collect(Collectors.toMap(host -> host, place));
+    }
+
+    private static Function<String, Place> secondFounderIs(Place own, Place others) {
+        return host -> host.equals("app-1.app") ? own : others;
     }
 
     private static NodeConfig read(String raft, ThisHost host) {

@@ -200,6 +200,21 @@ final class DiscoveryTest {
         assertThat(servers.inspect(S1).configuration().storageIds()).isEmpty();
     }
 
+    /** S3 and S4 meet with empty logs and different counts. The log that S3 then gets does not have S4. */
+    @Test
+    void aServerThatOnceHadAnotherCountMayJoin() {
+        NumberedServers servers = founded(5, false);
+        Cluster cluster = servers.cluster().settle();
+        servers.start(ids(3, 3), 4, true).empty(ids(3, 3));
+        servers.start(ids(4, 4), 5, true).expectEmptyLogs(ids(3, 4));
+
+        cluster.members().change(Members.renewing("S3"));
+        cluster.runFor(A_WHILE).members().transfer(S3);
+
+        servers.awaitVoters(ids(1, 4));
+        assertThat(cluster.leader()).isEqualTo(S3);
+    }
+
     /** S1 to S3 have founded a cluster. */
     private static NumberedServers founded(int all, boolean allowJoin) {
         return NumberedServers.checked(1, all).start(ids(1, 3), 3, allowJoin).awaitVoters(ids(1, 3));

@@ -20,6 +20,7 @@ final class NumberedServers {
     private static final AddressPattern PATTERN = new AddressPattern("pekko://sim@S{n}:7000/user/raft");
 
     private final Cluster cluster;
+    private boolean join;
 
     private NumberedServers(Cluster cluster) {
         this.cluster = cluster;
@@ -53,6 +54,12 @@ final class NumberedServers {
         return cluster;
     }
 
+    /** Sets {@code raft.join = on} for the starts that follow. */
+    NumberedServers withJoin() {
+        join = true;
+        return this;
+    }
+
     /** Starts the servers with these settings. Those that run are killed first. */
     NumberedServers start(List<NodeId> ids, int count, boolean allowJoin) {
         return start(ids, new Discovery(PATTERN, 1, count, allowJoin));
@@ -60,7 +67,7 @@ final class NumberedServers {
 
     NumberedServers start(List<NodeId> ids, Discovery discovery) {
         for (NodeId id : ids) {
-            cluster.crash(id).server(id).discover(discovery);
+            cluster.crash(id).server(id).discover(discovery, join);
             cluster.restart(id);
         }
         return this;
@@ -82,7 +89,12 @@ final class NumberedServers {
 
     /** Runs until each of these servers knows as committed that they all, and no others, are the voters. */
     NumberedServers awaitVoters(List<NodeId> ids) {
-        cluster.until(() -> ids.stream().allMatch(id -> knows(id, ids)), ids + " are the voters");
+        return awaitVoters(ids, ids);
+    }
+
+    /** Runs until each of the running servers knows these voters as committed. */
+    NumberedServers awaitVoters(List<NodeId> running, List<NodeId> voters) {
+        cluster.until(() -> running.stream().allMatch(id -> knows(id, voters)), voters + " are the voters");
         return this;
     }
 

@@ -160,9 +160,9 @@ final class SimServer {
     }
 
     /** Lets it find its cluster by these settings from its next start on. */
-    void discover(Discovery discovery) {
+    void discover(Discovery discovery, boolean join) {
         Configuration peers = Configuration.of(discovery.peersOf(id));
-        settings = environment.settings(id, peers, !discovery.isFounder(id), Optional.of(discovery));
+        settings = environment.settings(id, peers, join || !discovery.isFounder(id), Optional.of(discovery));
     }
 
     /** Takes its disk away, and leaves its settings as they are. */

@@ -49,18 +49,26 @@ public final class Addresses {
 
     static Map<String, InetAddress> find(
             Collection<String> hosts, Function<String, Optional<InetAddress>> resolver, Duration limit) {
-        Map<String, CompletableFuture<Optional<InetAddress>>> lookUps = new LinkedHashMap<>();
-        for (String host : hosts) {
-            lookUps.computeIfAbsent(
-                    host,
-                    name -> TimerThread.completeAfter(
-                            CompletableFuture.supplyAsync(() -> resolver.apply(name), Addresses::run),
-                            Optional.empty(),
-                            limit));
-        }
         Map<String, InetAddress> found = new LinkedHashMap<>();
-        lookUps.forEach((host, lookUp) -> lookUp.join().ifPresent(address -> found.put(host, address)));
+        answers(hosts, resolver, limit).forEach((host, answer) -> answer.ifPresent(it -> found.put(host, it)));
         return found;
+    }
+
+    /** Returns the answers that arrive within {@link #LOOK_UP}. An empty one says that the host is unknown. */
+    static Map<String, Optional<InetAddress>> answers(Collection<String> hosts) {
+        return answers(hosts, Addresses::find, LOOK_UP);
+    }
+
+    static Map<String, Optional<InetAddress>> answers(
+            Collection<String> hosts, Function<String, Optional<InetAddress>> resolver, Duration limit) {
+        List<CompletableFuture<Map<String, Optional<InetAddress>>>> lookUps = hosts.stream()
+                .distinct()
+                .map(host -> CompletableFuture.supplyAsync(() -> Map.of(host, resolver.apply(host)), Addresses::run))
+                .map(lookUp -> TimerThread.completeAfter(lookUp, Map.of(), limit))
+                .toList();
+        Map<String, Optional<InetAddress>> answers = new LinkedHashMap<>();
+        lookUps.forEach(lookUp -> answers.putAll(lookUp.join()));
+        return answers;
     }
 
     /** Returns whether the host can be resolved within {@link #LOOK_UP}. */

@@ -13,6 +13,7 @@ import io.balsa.storage.Disk;
 import io.balsa.storage.FolderRefusedException;
 import io.balsa.storage.HardState;
 import io.balsa.storage.IncomingSnapshot;
+import io.balsa.storage.ReplicaFiles;
 import io.balsa.storage.SnapshotFile;
 import io.balsa.storage.SnapshotStore;
 import io.balsa.storage.Storage;
@@ -38,6 +39,9 @@ import java.util.TreeMap;
  * random number, so that one backup gives the same log on every server. The first leader sees the mark and begins a
  * new generation. The mark needs format level 4: the entry has the level of the old log or that of the given
  * configuration, whichever is higher.
+ *
+ * <p>The entry names no storage ids either. So the folder gets {@link ReplicaFiles#saveVoter a file} that lets its
+ * server vote even with {@code raft.join = on}. A folder that only copies the entry from a leader lacks that file.
  */
 public final class ForcedConfiguration {
     private static final int TERMS = 1000;
@@ -62,6 +66,7 @@ public final class ForcedConfiguration {
             EntryId entry = next(term, last, forced + "" + own);
             vote(storage, entry.term());
             append(storage, entry, forced);
+            new ReplicaFiles(folder).saveVoter(own);
             return entry;
         }
     }
@@ -110,6 +115,7 @@ public final class ForcedConfiguration {
             vote(storage, entry.term());
             backup.read(block -> append(storage, block));
             append(storage, entry, forced);
+            new ReplicaFiles(folder).saveVoter(storage.identity().storageId());
             return entry;
         }
     }

@@ -14,6 +14,19 @@ import org.junit.jupiter.api.Test;
 /** The limit of a look-up. */
 final class AddressesTest {
     @Test
+    void aTimeOutIsNotTheAnswerThatAHostIsUnknown() {
+        CompletableFuture<Optional<InetAddress>> silence = new CompletableFuture<>();
+        try {
+            assertThat(Addresses.answers(List.of("node-1"), host -> silence.join(), Duration.ofMillis(10)))
+                    .isEmpty();
+            assertThat(Addresses.answers(List.of("node-1"), host -> Optional.empty(), Duration.ofSeconds(30)))
+                    .containsEntry("node-1", Optional.empty());
+        } finally {
+            silence.complete(Optional.empty());
+        }
+    }
+
+    @Test
     void aLookUpEndsWhileTheProgramBlocksTheDelayThreadOfTheJdk() {
         CompletableFuture<Optional<InetAddress>> silence = new CompletableFuture<>();
         CompletableFuture.delayedExecutor(0, TimeUnit.SECONDS, Runnable::run).execute(silence::join);
