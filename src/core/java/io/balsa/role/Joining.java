@@ -66,8 +66,9 @@ final class Joining {
     /** The part of this server's greeting to a peer. A peer that is no member is told the voters. */
     Optional<Hello.Standing> standing(NodeId peer) {
         boolean outside = !hasEmptyLog() && !node.configuration().isMember(peer);
-        List<String> voters =
-                outside ? node.configuration().voters().stream().map(NodeId::name).toList() : List.of();
+        List<String> voters = outside
+                ? node.configuration().voters().stream().map(NodeId::name).toList()
+                : List.of();
         return discovery.map(used -> new Hello.Standing(hasEmptyLog(), asks, voters));
     }
 

@@ -140,7 +140,8 @@ final class DiscoveryFoldersTest {
     /** A restore needs a new cluster id, and all simulated clusters have the same. So it takes a step in between. */
     private static Backup backupOfAnotherCluster() {
         NumberedServers first = NumberedServers.unchecked(1).start(ids(1, 1), 1, false);
-        SimDisk old = first.awaitVoters(ids(1, 1)).cluster().crash(S1).server(S1).disk();
+        SimDisk old =
+                first.awaitVoters(ids(1, 1)).cluster().crash(S1).server(S1).disk();
         SimDisk between = new SimDisk();
         StorageOptions options = new StorageOptions("between", SimEnvironment.GROUP, S1, true, 4096, 0, () -> 1);
         ForcedConfiguration.restore(backupOf(old), between, options, SimEnvironment.configuration(ids(1, 1)));

@@ -104,14 +104,17 @@ public record ThisHost(String name, Function<Collection<String>, Map<String, Pla
                 .filter(pattern::allows)
                 .boxed()
                 .toList();
-        Map<String, Place> hosts = lookUp.apply(numbers.stream().map(pattern::host).toList());
+        Map<String, Place> hosts =
+                lookUp.apply(numbers.stream().map(pattern::host).toList());
         Map<NodeId, Place> places = new LinkedHashMap<>();
         numbers.forEach(number -> places.put(pattern.node(number), hosts.get(pattern.host(number))));
         return places;
     }
 
     private static List<NodeId> at(Map<NodeId, Place> places, Place place) {
-        return places.keySet().stream().filter(node -> places.get(node) == place).toList();
+        return places.keySet().stream()
+                .filter(node -> places.get(node) == place)
+                .toList();
     }
 
     private static Map<String, Place> places(Collection<String> hosts) {
