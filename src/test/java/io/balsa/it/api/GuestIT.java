@@ -9,17 +9,21 @@ import io.balsa.client.Connection;
 import io.balsa.client.UnavailableException;
 import io.balsa.coordination.Coordination;
 import io.balsa.coordination.Held;
+import io.balsa.it.fixture.ClientKind;
+import io.balsa.it.fixture.EachClientKind;
 import io.balsa.it.fixture.GuestProgram;
 import io.balsa.it.fixture.JavaPrograms;
 import io.balsa.it.fixture.LogLines;
 import io.balsa.it.fixture.Ports;
 import io.balsa.it.fixture.Waiting;
 import io.balsa.machine.StateMachine;
+import io.balsa.protocol.Target;
 import io.balsa.threads.Waits;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -32,6 +36,8 @@ import org.junit.jupiter.api.io.TempDir;
 final class GuestIT {
     @TempDir
     private Path folder;
+
+    private final int httpPort = Ports.free();
 
     /** Fails at the command 1, and waits at the command 2 until the test lets it go on. */
     private static final class Machine implements StateMachine {
@@ -68,7 +74,7 @@ final class GuestIT {
 
             programs.stop("hook");
 
-            assertThat(programs.said("hook")).contains("tasks: []", "free: [node, client]");
+            assertThat(programs.said("hook")).contains("tasks: []", "free: [node, client, http]");
         }
     }
 
@@ -100,18 +106,19 @@ final class GuestIT {
         }
     }
 
-    @Test
-    void aCallbackThatBlocksCostsNoLockAndIsNamedInTheLog() throws Exception {
+    @EachClientKind
+    void aCallbackThatBlocksCostsNoLockAndIsNamedInTheLog(ClientKind kind) throws Exception {
         Machine machine = new Machine();
         CompletableFuture<Void> unblocked = new CompletableFuture<>();
         try (LogLines log = new LogLines(Connection.class);
                 Raft raft = Raft.start(config(), machine);
-                Coordination shared = Coordination.of(raft, Duration.ofSeconds(6))) {
+                Connection client = client(kind, raft);
+                Coordination shared = Coordination.of(client, Duration.ofSeconds(6))) {
             Held held = shared.lock("a").acquire(Waiting.LIMIT);
-            raft.submit(new byte[] {2}).thenRun(() -> Waiting.join(unblocked));
+            client.submit(new byte[] {2}).thenRun(() -> Waiting.join(unblocked));
             machine.mayGoOn.complete(null);
 
-            Waiting.join(raft.submit(new byte[] {0}));
+            Waiting.join(client.submit(new byte[] {0}));
             Waits.uninterruptibly(new CompletableFuture<>(), Duration.ofSeconds(6));
 
             assertThat(held.isHeld()).as("after its time to live").isTrue();
@@ -140,18 +147,25 @@ final class GuestIT {
         }
     }
 
-    @Test
-    void anErrorOfASubscriberEndsItsSubscriptionAndNotTheNode() {
-        try (Raft raft = Raft.start(config(), new Machine())) {
-            Waiting.join(raft.submit(new byte[] {0}));
+    @EachClientKind
+    void anErrorOfASubscriberEndsItsSubscriptionAndNotTheClient(ClientKind kind) {
+        try (Raft raft = Raft.start(config(), new Machine());
+                Connection client = client(kind, raft)) {
+            Waiting.join(client.submit(new byte[] {0}));
 
-            assertThat(raft.connection().subscribe(1, delivered -> {
+            assertThat(client.subscribe(1, delivered -> {
                         throw new NoClassDefFoundError("a mistake of the program");
                     }))
                     .failsWithin(Waiting.LIMIT);
 
-            assertThat(raft.submit(new byte[] {0})).succeedsWithin(Waiting.LIMIT);
+            assertThat(client.submit(new byte[] {0})).succeedsWithin(Waiting.LIMIT);
         }
+    }
+
+    private Connection client(ClientKind kind, Raft raft) {
+        return kind == ClientKind.ACTOR
+                ? raft.connection().share()
+                : Connection.open(List.of("http://127.0.0.1:" + httpPort), new Target("it", "main"), config());
     }
 
     private Config config() {
@@ -160,6 +174,8 @@ final class GuestIT {
                         "node-id", "n",
                         "rehearsal", "off",
                         "client.timeout", "1 m",
+                        "http.embedded", "on",
+                        "http.port", httpPort,
                         "data-dir", folder.toString(),
                         "peers.n", "pekko://raft@127.0.0.1:" + Ports.free() + "/user/raft"))
                 .atKey("raft");

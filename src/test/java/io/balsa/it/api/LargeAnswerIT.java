@@ -9,9 +9,11 @@ import io.balsa.client.AnswerTooLargeException;
 import io.balsa.client.Connection;
 import io.balsa.client.RefusedException;
 import io.balsa.client.delivery.Outcome.Refusal;
+import io.balsa.it.fixture.ClientKind;
+import io.balsa.it.fixture.EachClientKind;
 import io.balsa.machine.StateMachine;
 import io.balsa.testkit.TestCluster;
-import io.balsa.testkit.TestClusterExtension;
+import io.balsa.testkit.TestNode;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
@@ -20,76 +22,104 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Replies near and above {@code maximum-large-frame-size}, which is 4 MiB, to a client in another actor system. */
+/**
+ * Replies near and above {@code maximum-large-frame-size}, which is 4 MiB, from the leader to another actor system: that
+ * of the client, or that of the follower which passes on the requests of a client on HTTP.
+ */
 @Tag("long")
 final class LargeAnswerIT {
     private static final int TOO_LARGE = 5 << 20;
     private static final int LARGE = 3 << 20;
 
-    @RegisterExtension
-    final TestClusterExtension node =
-            TestClusterExtension.of(TestCluster.of(Sizes::new).nodes(1).setting("raft.client.timeout", "1 m"));
+    private static TestCluster cluster;
+    private static TestNode follower;
 
-    private Raft raft;
-    private Connection client;
-
-    @BeforeEach
-    void connect(TestCluster cluster) {
-        raft = cluster.leader().raft();
-        client = cluster.client();
+    /** The follower has no vote, so it never leads. */
+    @BeforeAll
+    static void start() {
+        cluster = ClientKind.servedBy(TestCluster.of(Sizes::new))
+                .nodes(2)
+                .setting("raft.client.timeout", "1 m")
+                .start();
+        follower = cluster.followers().get(0);
+        join(cluster.client().admin().demote(follower.id()));
     }
 
-    @Test
-    void aCommandWithATooLargeReplyIsReportedAsApplied() {
-        Throwable failure = failure(client.submit(request(TOO_LARGE)));
-
-        assertThat(failure)
-                .isInstanceOfSatisfying(AnswerTooLargeException.class, told -> assertThat(told.index())
-                        .isPositive())
-                .hasMessageContaining("it was applied at index")
-                .hasMessageContaining(TOO_LARGE + " bytes");
-        assertThat(ByteBuffer.wrap(join(client.read(request(Integer.BYTES))).reply())
-                        .getInt())
-                .as("commands applied")
-                .isEqualTo(1);
+    @AfterAll
+    static void stop() {
+        cluster.close();
     }
 
-    @Test
-    void aQueryWithATooLargeReplyIsRefused() {
-        Throwable failure = failure(client.read(request(TOO_LARGE)).thenApply(Applied::reply));
+    @EachClientKind
+    void aCommandWithATooLargeReplyIsReportedAsApplied(ClientKind kind) {
+        try (Connection client = kind.open(cluster, follower)) {
+            int before = applied(client);
+            Throwable failure = failure(client.submit(request(TOO_LARGE)));
 
-        assertThat(failure)
-                .isInstanceOfSatisfying(RefusedException.class, told -> assertThat(told.refusal())
-                        .isEqualTo(Refusal.TOO_LARGE))
-                .hasMessageContaining("maximum-large-frame-size");
+            assertThat(failure)
+                    .isInstanceOfSatisfying(AnswerTooLargeException.class, told -> assertThat(told.index())
+                            .isPositive())
+                    .hasMessageContaining("it was applied at index")
+                    .hasMessageContaining(TOO_LARGE + " bytes");
+            assertThat(applied(client)).as("commands applied").isEqualTo(before + 1);
+        }
+    }
+
+    @EachClientKind
+    void aQueryWithATooLargeReplyIsRefused(ClientKind kind) {
+        try (Connection client = kind.open(cluster, follower)) {
+            Throwable failure = failure(client.read(request(TOO_LARGE)).thenApply(Applied::reply));
+
+            assertThat(failure)
+                    .isInstanceOfSatisfying(RefusedException.class, told -> assertThat(told.refusal())
+                            .isEqualTo(Refusal.TOO_LARGE))
+                    .hasMessageContaining("maximum-large-frame-size");
+        }
     }
 
     /** Each reply fits into a message, and two together do not. */
-    @Test
-    void repliesThatAreTooLargeTogetherComeOneByOne() {
-        List<CompletableFuture<byte[]>> queries = Stream.generate(() ->
-                        client.read(request(LARGE)).thenApply(Applied::reply).toCompletableFuture())
-                .limit(4)
-                .toList();
-        List<CompletableFuture<Applied>> commands = Stream.generate(
-                        () -> client.submit(request(LARGE)).toCompletableFuture())
-                .limit(4)
-                .toList();
+    @EachClientKind
+    void repliesThatAreTooLargeTogetherComeOneByOne(ClientKind kind) {
+        try (Connection client = kind.open(cluster, follower)) {
+            List<CompletableFuture<byte[]>> queries = Stream.generate(() -> client.read(request(LARGE))
+                            .thenApply(Applied::reply)
+                            .toCompletableFuture())
+                    .limit(4)
+                    .toList();
+            List<CompletableFuture<Applied>> commands = Stream.generate(
+                            () -> client.submit(request(LARGE)).toCompletableFuture())
+                    .limit(4)
+                    .toList();
 
-        assertThat(queries).allSatisfy(answer -> assertThat(answer.join()).hasSize(LARGE));
-        assertThat(commands)
-                .allSatisfy(answer -> assertThat(answer.join().reply()).hasSize(LARGE));
+            assertThat(queries).allSatisfy(answer -> assertThat(answer.join()).hasSize(LARGE));
+            assertThat(commands)
+                    .allSatisfy(answer -> assertThat(answer.join().reply()).hasSize(LARGE));
+        }
+    }
+
+    @Test
+    void throughTheHttpPortOfTheLeaderThereIsNoLimit() {
+        try (Connection client = ClientKind.HTTP.open(cluster, cluster.leader())) {
+            assertThat(join(client.submit(request(TOO_LARGE))).reply()).hasSize(TOO_LARGE);
+            assertThat(join(client.read(request(TOO_LARGE))).reply()).hasSize(TOO_LARGE);
+        }
     }
 
     @Test
     void withinTheProcessThereIsNoLimit() {
+        Raft raft = cluster.leader().raft();
         assertThat(join(raft.submit(request(TOO_LARGE))).reply()).hasSize(TOO_LARGE);
         assertThat(join(raft.read(request(TOO_LARGE))).reply()).hasSize(TOO_LARGE);
+    }
+
+    private static int applied(Connection client) {
+        return ByteBuffer.wrap(join(client.read(request(Integer.BYTES))).reply())
+                .getInt();
     }
 
     private static byte[] request(int size) {

@@ -3,53 +3,81 @@ package io.balsa.it.coordination;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.client.Connection;
 import io.balsa.coordination.Candidacy;
 import io.balsa.coordination.Coordination;
 import io.balsa.coordination.Held;
 import io.balsa.coordination.SharedMap;
 import io.balsa.coordination.TakenException;
 import io.balsa.coordination.Watch;
+import io.balsa.it.fixture.ClientKind;
 import io.balsa.it.fixture.CountingMachine;
+import io.balsa.it.fixture.EachClientKind;
+import io.balsa.it.fixture.Waiting;
 import io.balsa.testkit.TestCluster;
+import io.balsa.testkit.TestNode;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Lock;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** What programs share through a cluster, each program as a client of another node. */
+/**
+ * What programs share through a cluster, each program as a client of another node: as the node's own client, and
+ * through its HTTP port.
+ */
 final class CoordinationIT {
     private static final Duration SOON = Duration.ofSeconds(3);
     private static final Duration LONG = Duration.ofSeconds(30);
 
     private static TestCluster cluster;
-    private static Coordination one;
-    private static Coordination other;
+
+    private final List<Connection> connections = new ArrayList<>();
+    private final List<Coordination> programs = new ArrayList<>();
 
     @BeforeAll
     static void start() {
-        cluster = TestCluster.of(CountingMachine::new)
+        cluster = ClientKind.servedBy(TestCluster.of(CountingMachine::new))
                 .setting("raft.client.timeout", "1 m")
                 .start();
-        one = Coordination.of(cluster.nodes().get(0).raft());
-        other = Coordination.of(cluster.nodes().get(1).raft(), Duration.ofSeconds(6));
     }
 
     @AfterAll
     static void stop() {
-        one.close();
-        other.close();
         cluster.close();
     }
 
-    @Test
-    void aLockHasOneHolderAndRisingFences() {
+    @AfterEach
+    void endPrograms() {
+        programs.forEach(Coordination::close);
+        connections.forEach(Connection::close);
+    }
+
+    /** Starts a program at the next node. */
+    private Coordination program(ClientKind kind) {
+        TestNode node = cluster.nodes().get(programs.size());
+        if (kind == ClientKind.ACTOR) {
+            programs.add(Coordination.of(node.raft()));
+        } else {
+            connections.add(kind.open(cluster, node));
+            programs.add(Coordination.of(connections.get(connections.size() - 1)));
+        }
+        return programs.get(programs.size() - 1);
+    }
+
+    @EachClientKind
+    void aLockHasOneHolderAndRisingFences(ClientKind kind) {
+        Coordination one = program(kind);
+        Coordination other = program(kind);
         long fence;
         try (Held held = one.lock("invoice").acquire(LONG)) {
             fence = held.fence();
@@ -63,9 +91,10 @@ final class CoordinationIT {
         }
     }
 
-    @Test
-    void theNextInTheQueueGetsTheLockOfAProgramThatEnds() throws InterruptedException {
-        Coordination ending = Coordination.of(cluster.nodes().get(2).raft());
+    @EachClientKind
+    void theNextInTheQueueGetsTheLockOfAProgramThatEnds(ClientKind kind) throws InterruptedException {
+        Coordination other = program(kind);
+        Coordination ending = program(kind);
         BlockingQueue<String> lost = new LinkedBlockingQueue<>();
         Held held = ending.lock("backup").acquire(LONG).onLost(lost::add);
         BlockingQueue<Long> next = new LinkedBlockingQueue<>();
@@ -83,8 +112,36 @@ final class CoordinationIT {
         waiting.join(30_000);
     }
 
+    @EachClientKind
+    void aSemaphoreGivesNoMoreThanItsPermits(ClientKind kind) {
+        Coordination one = program(kind);
+        Coordination other = program(kind);
+        Held two = one.semaphore("seats", 3).acquire(2, LONG);
+        CompletionStage<Held> waiting = other.semaphore("seats", 3).acquireAsync(2, LONG);
+        assertThatThrownBy(() -> one.semaphore("seats", 3).acquire(2, Duration.ofMillis(200)))
+                .isInstanceOf(TakenException.class);
+        assertThat(waiting).isNotDone();
+
+        two.close();
+
+        assertThat(Waiting.join(waiting).fence()).isGreaterThan(two.fence());
+    }
+
     @Test
-    void anElectionHasOneLeaderAndAFollower() throws InterruptedException {
+    void theTwoKindsOfClientExcludeEachOther() {
+        Coordination actor = program(ClientKind.ACTOR);
+        Coordination http = program(ClientKind.HTTP);
+        Held first = actor.lock("both").acquire(LONG);
+        assertThat(http.lock("both").tryAcquire()).isEmpty();
+        first.close();
+        assertThat(http.lock("both").acquire(LONG).fence()).isGreaterThan(first.fence());
+        assertThat(actor.lock("both").tryAcquire()).isEmpty();
+    }
+
+    @EachClientKind
+    void anElectionHasOneLeaderAndAFollower(ClientKind kind) throws InterruptedException {
+        Coordination one = program(kind);
+        Coordination other = program(kind);
         BlockingQueue<String> events = new LinkedBlockingQueue<>();
         Candidacy first = one.election("scheduler")
                 .join("node-1", term -> events.add("first"), lost -> events.add("first ended"));
@@ -101,12 +158,14 @@ final class CoordinationIT {
         assertThat(other.election("scheduler").leader()).isEmpty();
     }
 
-    @Test
-    void aWatchSeesEachChangeOnceAndInOrder() {
-        SharedMap flags = one.map("flags");
+    @EachClientKind
+    void aWatchSeesEachChangeOnceAndInOrder(ClientKind kind) {
+        Coordination one = program(kind);
+        Coordination other = program(kind);
+        SharedMap flags = one.map("flags" + kind);
         flags.put("beta", "0");
         List<String> seen = new CopyOnWriteArrayList<>();
-        Watch watch = other.map("flags")
+        Watch watch = other.map("flags" + kind)
                 .watch("beta", change -> seen.add(change.value().orElse("gone")));
         assertThat(seen).containsExactly("0");
         flags.put("other", "x");
@@ -119,18 +178,21 @@ final class CoordinationIT {
         assertThat(seen).containsExactly("0", "1", "2", "gone", "3", "gone");
     }
 
-    @Test
-    void aValueEndsWithItsProgram() {
-        Coordination ending = Coordination.of(cluster.nodes().get(0).raft());
+    @EachClientKind
+    void aValueEndsWithItsProgram(ClientKind kind) {
+        Coordination other = program(kind);
+        Coordination ending = program(kind);
         ending.map("nodes").putWhileAlive("a", "up");
         assertThat(other.map("nodes").get("a")).contains("up");
         ending.close();
         assertThat(other.map("nodes").get("a")).isEmpty();
     }
 
-    @Test
-    void aTransactionIsDoneWhollyOrNotAtAll() {
+    @EachClientKind
+    void aTransactionIsDoneWhollyOrNotAtAll(ClientKind kind) {
+        Coordination one = program(kind);
         SharedMap stock = one.map("stock");
+        stock.remove("sold");
         stock.put("apples", "1");
         assertThat(one.transaction()
                         .ifEquals("stock/apples", "2")
@@ -149,15 +211,18 @@ final class CoordinationIT {
         assertThat(stock.entries()).containsOnlyKeys("sold");
     }
 
-    @Test
-    void aCounterCountsEveryChange() {
+    @EachClientKind
+    void aCounterCountsEveryChange(ClientKind kind) {
+        Coordination one = program(kind);
+        Coordination other = program(kind);
         long before = one.counter("visits").get();
         one.counter("visits").increment();
         assertThat(other.counter("visits").add(2)).isEqualTo(before + 3);
     }
 
-    @Test
-    void theLockOfTheJdkExcludesOtherThreads() throws InterruptedException {
+    @EachClientKind
+    void theLockOfTheJdkExcludesOtherThreads(ClientKind kind) throws InterruptedException {
+        Coordination one = program(kind);
         Lock lock = one.lock("jdk").asLock();
         AtomicLong unguarded = new AtomicLong();
         List<Thread> threads = new CopyOnWriteArrayList<>();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.balsa.it.fixture.ClientKind;
 import io.balsa.it.fixture.JavaPrograms;
 import io.balsa.it.fixture.Ports;
 import io.balsa.it.fixture.Waiting;
@@ -32,7 +33,7 @@ final class HostileHostIT {
     private static final String SETTINGS = """
             pekko.loggers = ["org.apache.pekko.event.slf4j.Slf4jLogger"]
             pekko.logger-startup-timeout = 1 m
-            raft { cluster-id = hostile, rehearsal = off, read.clock-drift-percent = 25 }
+            raft { cluster-id = hostile, rehearsal = off, http.embedded = on, read.clock-drift-percent = 25 }
             raft.lease { heartbeat-timeout = 4 s, heartbeat-interval = 500 ms, lease-operation-timeout = 1 s }
             """;
 
@@ -52,6 +53,10 @@ final class HostileHostIT {
             "watched",
             "registered",
             "checked");
+
+    /** The same for each kind of client. */
+    private static final List<String> MUST_SUCCEED =
+            List.of("lock", "semaphore", "election", "write", "watch", "registration");
 
     @TempDir
     private Path folder;
@@ -78,6 +83,9 @@ final class HostileHostIT {
                     .as("it has ended normally")
                     .isTrue();
             assertThat(MUST_HAPPEN).allMatch(event -> said.contains("count " + event + ": "));
+            for (ClientKind kind : ClientKind.values()) {
+                assertThat(MUST_SUCCEED).allMatch(action -> said.contains("count done " + action + " " + kind));
+            }
         } finally {
             Waiting.join(host.destroyForcibly().onExit());
         }
@@ -86,6 +94,7 @@ final class HostileHostIT {
     private Config config() {
         Map<String, Object> own = new HashMap<>(Map.of(
                 "hostile.seed", SEED, "hostile.time", TIME.toSeconds() + " s", "raft.data-dir", folder.toString()));
+        own.put("hostile.http-ports", Ports.free(3));
         for (int i = 0; i < 3; i++) {
             own.put("raft.peers.node-" + i, "pekko://raft@127.0.0.1:" + Ports.free() + "/user/raft");
         }

@@ -5,6 +5,7 @@ import static io.balsa.it.hostile.Mischief.block;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.balsa.coordination.Coordination;
+import io.balsa.it.fixture.ClientKind;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,16 +21,17 @@ import java.util.function.Consumer;
 
 /**
  * Three programs, each with a node, in one process. Their threads are interrupted at random, the JDK's shared threads
- * are blocked, the cluster stalls, and nodes go away.
+ * are blocked, the cluster stalls, and nodes go away. Half of the threads of each program use the client of its node, and
+ * the others a client on HTTP; all of them contend for the same objects.
  */
 public final class HostileHost {
     private static final int PROGRAMS = 3;
-    private static final int WORKERS = 4;
     private static final Duration OUTAGE = Program.TIME_TO_LIVE.plusSeconds(1);
 
     private final Config config = ConfigFactory.load();
     private final Ledger ledger = new Ledger();
     private final AtomicReferenceArray<Program> programs = new AtomicReferenceArray<>(PROGRAMS);
+    private final AtomicReferenceArray<Program> overHttp = new AtomicReferenceArray<>(PROGRAMS);
     private final List<Thread> workers = new ArrayList<>();
     private final SplittableRandom random;
     private volatile boolean over;
@@ -81,7 +83,7 @@ public final class HostileHost {
         Runnable played = ledger.begin("the start");
         blockSharedThreads();
         for (int i = 0; i < PROGRAMS; i++) {
-            programs.set(i, new Program(config, i));
+            startProgram(i);
         }
         await(() -> works(programs.get(0).shared()));
         startWorkers();
@@ -119,16 +121,13 @@ public final class HostileHost {
 
     private void startWorkers() {
         for (int i = 0; i < PROGRAMS; i++) {
-            int number = i;
-            SplittableRandom ofCandidate = random.split();
-            workers.add(repeat("candidate " + i, number, Map.of("election", program -> new Candidate(
-                            ledger, program.shared(), ofCandidate.split())
-                    .takePart())));
-            for (int worker = 0; worker < WORKERS; worker++) {
-                Map<String, Consumer<Program>> actions = worker % 2 == 0
-                        ? new Holding(ledger, random.split()).actions()
-                        : new Writing(ledger, random.split()).actions();
-                workers.add(repeat("worker " + i + "." + worker, number, actions));
+            for (ClientKind kind : ClientKind.values()) {
+                SplittableRandom ofCandidate = random.split();
+                Consumer<Program> candidate =
+                        program -> new Candidate(ledger, program.shared(), ofCandidate.split()).takePart();
+                workers.add(repeat("candidate", i, kind, Map.of("election", candidate)));
+                workers.add(repeat("holder", i, kind, new Holding(ledger, random.split()).actions()));
+                workers.add(repeat("writer", i, kind, new Writing(ledger, random.split()).actions()));
             }
         }
         SplittableRandom own = random.split();
@@ -140,13 +139,17 @@ public final class HostileHost {
         });
     }
 
-    private Thread repeat(String name, int program, Map<String, Consumer<Program>> actions) {
+    private Thread repeat(String name, int program, ClientKind kind, Map<String, Consumer<Program>> actions) {
         SplittableRandom own = random.split();
         List<String> names = List.copyOf(new TreeMap<>(actions).keySet());
-        return start(name, () -> {
+        AtomicReferenceArray<Program> ofKind = kind == ClientKind.HTTP ? overHttp : programs;
+        return start(name + " " + program + " " + kind, () -> {
             while (!over) {
                 String action = names.get(own.nextInt(names.size()));
-                Mischief.expecting(ledger, action, () -> actions.get(action).accept(programs.get(program)));
+                Mischief.expecting(ledger, action + " " + kind, () -> {
+                    actions.get(action).accept(ofKind.get(program));
+                    ledger.count("done " + action + " " + kind);
+                });
                 block(Duration.ofMillis(own.nextInt(40)));
                 if (own.nextInt(5) > 0) {
                     Thread.interrupted(); // the other calls begin on an interrupted thread
@@ -174,7 +177,10 @@ public final class HostileHost {
                 block(OUTAGE);
             }
             case MAJORITY_GOES -> restart(List.of(victim, (victim + 1) % PROGRAMS));
-            case COORDINATION_CLOSES -> programs.get(victim).replaceCoordination();
+            case COORDINATION_CLOSES -> {
+                programs.get(victim).replaceCoordination();
+                overHttp.get(victim).replaceCoordination();
+            }
             case NODE_GOES -> restart(List.of(victim));
         }
     }
@@ -182,7 +188,16 @@ public final class HostileHost {
     private void restart(List<Integer> victims) {
         victims.forEach(victim -> programs.get(victim).stop(ledger));
         block(Duration.ofMillis(random.nextLong(OUTAGE.toMillis())));
-        victims.forEach(victim -> programs.set(victim, new Program(config, victim)));
+        victims.forEach(this::startProgram);
+    }
+
+    /** Closes the HTTP client of the last run while threads use it. */
+    private void startProgram(int number) {
+        programs.set(number, new Program(config, number));
+        Program old = overHttp.getAndSet(number, programs.get(number).overHttp(config));
+        if (old != null) {
+            old.connection().close();
+        }
     }
 
     /** With the sessions still open, nothing is held that was given up, and each answer to a write was true. */

@@ -12,6 +12,8 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import org.apache.pekko.actor.BootstrapSetup;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.setup.ActorSystemSetup;
@@ -19,12 +21,16 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.coordination.lease.LeaseSettings;
 
-/** One run of a program: an actor system, its node, and a {@link Coordination}. */
+/**
+ * One run of a program: an actor system, its node, a client, and a {@link Coordination}. The client is that of the node,
+ * or one on HTTP that uses all nodes.
+ */
 final class Program {
     static final Duration TIME_TO_LIVE = Duration.ofSeconds(4);
 
     private final ActorSystem<Void> system;
     private final Balsa balsa;
+    private final Connection connection;
     private volatile Coordination shared;
 
     /** A command names a moment of this JVM's clock, and keeps its node from applying anything until then. */
@@ -48,14 +54,39 @@ final class Program {
     }
 
     Program(Config cluster, int number) {
-        Config config =
-                ConfigFactory.parseString("raft.node-id = node-" + number).withFallback(cluster);
+        Config config = ConfigFactory.parseMap(Map.of(
+                        "raft.node-id",
+                        "node-" + number,
+                        "raft.http.port",
+                        httpPorts(cluster).get(number)))
+                .withFallback(cluster);
         this.system = ActorSystem.create(
                 Behaviors.empty(),
                 "hostile",
                 ActorSystemSetup.create(BootstrapSetup.create(config), BalsaSetup.create(Stalling::new)));
         this.balsa = Balsa.get(system);
-        this.shared = Coordination.of(balsa, TIME_TO_LIVE);
+        this.connection = balsa.connection();
+        this.shared = Coordination.of(connection, TIME_TO_LIVE);
+    }
+
+    private Program(Program beside, Connection connection) {
+        this.system = beside.system;
+        this.balsa = beside.balsa;
+        this.connection = connection;
+        this.shared = Coordination.of(connection, TIME_TO_LIVE);
+    }
+
+    /** Returns the part of this program that uses HTTP. Its client outlives the node, until the caller closes it. */
+    Program overHttp(Config cluster) {
+        return new Program(
+                this,
+                Connection.open(httpPorts(cluster).stream()
+                        .map(port -> "http://127.0.0.1:" + port)
+                        .toArray(String[]::new)));
+    }
+
+    private static List<Integer> httpPorts(Config cluster) {
+        return cluster.getIntList("hostile.http-ports");
     }
 
     /** Returns a command that stalls all nodes for a time. */
@@ -70,7 +101,7 @@ final class Program {
     }
 
     Connection connection() {
-        return balsa.connection();
+        return connection;
     }
 
     BalsaLease lease(String name, String owner) {
@@ -86,7 +117,7 @@ final class Program {
     /** Closes the {@link Coordination} while threads use it, and begins another one. */
     void replaceCoordination() {
         Coordination old = shared;
-        shared = Coordination.of(balsa, TIME_TO_LIVE);
+        shared = Coordination.of(connection, TIME_TO_LIVE);
         old.close();
     }
 
