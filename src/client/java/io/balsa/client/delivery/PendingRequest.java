@@ -76,6 +76,11 @@ public abstract class PendingRequest {
         return List.of();
     }
 
+    /** Returns whether this lost request is refused as too large, so that the client that has sent it divides it. */
+    boolean isDividedByItsSender() {
+        return false;
+    }
+
     final long deadline() {
         return deadline;
     }

@@ -7,6 +7,9 @@ import io.balsa.protocol.reply.ClientReply;
 /** A request that a node passes on for a client on HTTP. That client interprets the reply. */
 @InternalApi
 public final class RelayedRequest extends PendingRequest {
+    /** So many commands are divided at their first loss, before their client leaves this node for another one. */
+    private static final int FEW = 64;
+
     private final Request request;
     private final long bytes;
     private final Answer answer;
@@ -49,6 +52,13 @@ public final class RelayedRequest extends PendingRequest {
     @Override
     long allowance() {
         return request instanceof Request.Submit submit && submit.commands().length == 1 ? 0 : super.allowance();
+    }
+
+    /** The leader does not answer commands whose replies are too large together. */
+    @Override
+    boolean isDividedByItsSender() {
+        int commands = request instanceof Request.Submit submit ? submit.commands().length : 1;
+        return commands > 1 && (commands <= FEW || attempts() > 1);
     }
 
     @Override
