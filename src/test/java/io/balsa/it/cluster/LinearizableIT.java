@@ -23,8 +23,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Clients contend for a few keys while the leader is killed, or stands still until there is another one; then it comes
- * back. Half of them were told of one node only, so that they stay with a leader that stands still. What they were told
- * must fit some order in which one operation was done at a time (linearizability). {@code -Dbalsa.linear.rounds=100}
+ * back. Half of them are actor clients, and half use HTTP. Half of each kind were told of one node only, so that they
+ * stay with a leader that stands still. What they were told must fit some order in which one operation was done at a time (linearizability). {@code -Dbalsa.linear.rounds=100}
  * runs it long.
  */
 @Tag("long")
@@ -54,19 +54,37 @@ final class LinearizableIT {
     void operationsAreLinearizableWhileLeadersChange() throws Exception {
         List<ContendingClient.Note> notes;
         try (NodeProcesses nodes = new NodeProcesses(folder, PATIENT_LEADERS)) {
+            List<String> http = new ArrayList<>();
+            for (String id : nodes.ids()) {
+                http.add(nodes.serveHttp(id));
+            }
             nodes.startAll();
             nodes.awaitLeader();
-            List<Connection> connections = new ArrayList<>();
-            for (String id : nodes.ids()) {
-                connections.add(nodes.connect(CONFIG));
-                connections.add(nodes.connect(CONFIG, id));
-            }
+            List<Connection> connections = connect(nodes, http);
             try (ContendingClients contendingClients = new ContendingClients(connections, CLIENTS, PAUSE)) {
                 trouble(nodes);
                 notes = contendingClients.end();
+                for (Connection connection : connections) {
+                    assertThat(count(contendingClients.end(connection), Operation.Get.class))
+                            .as("reads that connection %s has got an answer to", connections.indexOf(connection))
+                            .isPositive();
+                }
             }
         }
         judge(notes);
+    }
+
+    private static List<Connection> connect(NodeProcesses nodes, List<String> http) {
+        List<Connection> connections = new ArrayList<>();
+        for (String id : nodes.ids()) {
+            connections.add(nodes.connect(CONFIG));
+            connections.add(nodes.connect(CONFIG, id));
+        }
+        for (String endpoint : http) {
+            connections.add(Connection.open(http, NodeProcesses.TARGET, CONFIG));
+            connections.add(Connection.open(List.of(endpoint), NodeProcesses.TARGET, CONFIG));
+        }
+        return connections;
     }
 
     private void trouble(NodeProcesses nodes) throws Exception {
