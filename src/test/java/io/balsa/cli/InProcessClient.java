@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 
-/** Runs command lines of {@code bin/client.sh} in this process, over Artery as usual, without starting a JVM. */
+/** Runs command lines of {@code bin/client.sh} in this process, over the network as usual, without starting a JVM. */
 public final class InProcessClient {
     private InProcessClient() {}
 
@@ -18,13 +18,17 @@ public final class InProcessClient {
 
     /** Runs one line. It knows nothing but the folder with {@code bin} and {@code conf}. */
     public static Ended run(Path home, String... line) {
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        return run(home, Map.of(), new ByteArrayOutputStream(), line);
+    }
+
+    /** Does the same with variables, and with an output that another thread can read meanwhile. */
+    public static Ended run(Path home, Map<String, String> variables, ByteArrayOutputStream out, String... line) {
         ByteArrayOutputStream err = new ByteArrayOutputStream();
         TerminalContext terminalContext = new TerminalContext(
                 new Output(out, new PrintStream(err, true, StandardCharsets.UTF_8), Output.Target.FILE),
                 Optional.of(new ByteArrayInputStream(new byte[0])),
                 false,
-                Map.of(),
+                variables,
                 Optional.of(home),
                 RemoteCluster::new);
         try (ClientMain client = ClientMain.of(terminalContext)) {

@@ -187,12 +187,21 @@ final class VerbsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"nowhere", "host:0", "host:70000", "a:1,,b:2", "http://a:1", "pekko://raft@a:1/user/other"})
+    @ValueSource(strings = {"nowhere", "host:0", "host:70000", "a:1,,b:2", "ftp://a:1", "pekko://raft@a:1/user/other"})
     void refusesAnInvalidEndpoint(String endpoints) {
         Result result = clientProcess.run("--endpoints", endpoints, "status");
 
         assertThat(result.code()).isEqualTo(2);
         assertThat(result.err()).contains("is no endpoint\nhint: write --endpoints");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"http://", "http://a:70000", "http://a:1,b:2"})
+    void refusesInvalidHttpEndpoints(String endpoints) {
+        Result result = clientProcess.run("--endpoints", endpoints, "status");
+
+        assertThat(result.code()).isEqualTo(2);
+        assertThat(result.err()).matches("error: [^\n]+\nhint: [^\n]*http://[^\n]+\n");
     }
 
     @Test
