@@ -1,7 +1,9 @@
 package io.balsa.cli;
 
 import io.balsa.client.NodeAdmin;
+import io.balsa.client.RefusedException;
 import io.balsa.client.UnavailableException;
+import io.balsa.client.delivery.Outcome;
 import io.balsa.measure.ProgramInfo;
 import io.balsa.protocol.reply.AdminReply.Status;
 import io.balsa.protocol.reply.AdminReply.Transferred;
@@ -116,7 +118,7 @@ final class ClusterVerbs {
                 description = "Leaves these findings out: ${COMPLETION-CANDIDATES}.")
         private List<Finding.Kind> except = List.of();
 
-        /** When no HTTP address answers, each of them counts as a member that does not. */
+        /** When no HTTP address has a node of this cluster, each counts as a member that is silent or foreign. */
         private Diagnosis examine(ClientMain client) {
             NodeAdmin nodes = client.cluster().nodes();
             DiagnosisCollector.Questions questions = new DiagnosisCollector.Questions(nodes::status, nodes::condition);
@@ -124,13 +126,15 @@ final class ClusterVerbs {
             try {
                 members = client.addresses().areHttp() ? client.cluster().firstMembers() : members;
             } catch (Failure failure) {
-                if (failure.exitCode() != ClientExitCode.UNAVAILABLE) {
-                    throw failure;
-                }
-                UnavailableException silence = new UnavailableException(failure.getMessage());
+                RuntimeException reason =
+                        switch (failure.exitCode()) {
+                            case UNAVAILABLE -> new UnavailableException(failure.getMessage());
+                            case UNSAFE -> new RefusedException(Outcome.Refusal.FOREIGN, failure.getMessage());
+                            default -> throw failure;
+                        };
                 questions = new DiagnosisCollector.Questions(
-                        address -> CompletableFuture.failedFuture(silence),
-                        address -> CompletableFuture.failedFuture(silence));
+                        address -> CompletableFuture.failedFuture(reason),
+                        address -> CompletableFuture.failedFuture(reason));
             }
             DiagnosisCollector collector = new DiagnosisCollector(questions, TIMEOUT, ProgramInfo::wallClockMillis);
             return await(collector.examine(new TreeMap<>(members), new Thresholds(lag, sync, drift)));
