@@ -28,8 +28,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Replies near and above {@code maximum-large-frame-size}, which is 4 MiB, from the leader to another actor system: that
- * of the client, or that of the follower which passes on the requests of a client on HTTP.
+ * Replies near and above {@code maximum-large-frame-size}, which is 4 MiB, from the leader to another actor system:
+ * that of the client, or that of the follower which passes on the requests of a client on HTTP.
  */
 @Tag("long")
 final class LargeAnswerIT {

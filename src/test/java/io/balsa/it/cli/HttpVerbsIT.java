@@ -42,13 +42,6 @@ final class HttpVerbsIT {
             "raft.election-timeout.min", "1500 ms",
             "raft.election-timeout.max", "2 s");
 
-    private static final UnaryOperator<String> EXACT = text -> text;
-
-    /** Hides indexes, terms, ids and measurements, but not the numbers in names and addresses. */
-    private static final UnaryOperator<String> NUMBERLESS = text -> text.replaceAll(
-                    "(?<![\\d.]|node-|1:|exit=)(?!127\\.)[0-9a-f]*\\d[0-9a-f.]*( (ms|s|min|entry|entries)\\b)?", "#")
-            .replaceAll(" +", " ");
-
     private Path folder;
     private HttpNodes nodes;
 
@@ -72,7 +65,7 @@ final class HttpVerbsIT {
     @Test
     void readsOfKeys() throws Exception {
         new Session(ClientKind.HTTP).run(0, "txn --put read/a=grüße --put read/b=2");
-        compare(EXACT, session -> {
+        compare(UnaryOperator.identity(), session -> {
             assertThat(session.run(0, "-o text get read/a")).isEqualTo("grüße");
             session.run(0, "-o json get read/b --consistency lease");
             session.run(0, "get read/b --read-from any");
@@ -83,7 +76,7 @@ final class HttpVerbsIT {
 
     @Test
     void writesOfKeys() throws Exception {
-        compare(NUMBERLESS, session -> {
+        compare(HttpVerbsIT::withoutNumbers, session -> {
             session.run(0, "put write/a one --ttl 1h");
             session.run(0, "-o json cas write/a one two");
             session.run(1, "cas write/a one three");
@@ -98,7 +91,7 @@ final class HttpVerbsIT {
 
     @Test
     void sessions() throws Exception {
-        compare(NUMBERLESS, session -> {
+        compare(HttpVerbsIT::withoutNumbers, session -> {
             String id = session.run(0, "-o text session open").strip();
             String pair = " --session " + id + " --seq 1";
             assertThat(session.run(0, "incr once" + pair)).isEqualTo(session.run(0, "incr once" + pair));
@@ -111,7 +104,7 @@ final class HttpVerbsIT {
     @Test
     void viewsOfTheCluster() throws Exception {
         awaitCalm();
-        compare(NUMBERLESS, session -> {
+        compare(HttpVerbsIT::withoutNumbers, session -> {
             assertThat(session.run(0, "status")).contains("node-1", "node-2", "node-3", "quorum ok");
             session.run(0, "-o json status");
             session.run(0, "member list");
@@ -125,7 +118,7 @@ final class HttpVerbsIT {
     void viewsOfTheLog() throws Exception {
         String index = index(new Session(ClientKind.HTTP).run(0, "-o json log append shown"));
         awaitCalm();
-        compare(EXACT, session -> {
+        compare(UnaryOperator.identity(), session -> {
             assertThat(session.run(0, "log show --first 1 --from " + index)).contains("shown");
             session.run(0, "log show --node node-3 --entry " + index);
             session.run(2, "log show --node nobody");
@@ -134,7 +127,7 @@ final class HttpVerbsIT {
 
     @Test
     void snapshotsAndBackups() throws Exception {
-        compare(NUMBERLESS, session -> {
+        compare(HttpVerbsIT::withoutNumbers, session -> {
             session.run(0, "put saved yes");
             awaitCalm();
             session.run(0, "snapshot trigger");
@@ -142,7 +135,7 @@ final class HttpVerbsIT {
             session.run(0, "backup inspect " + folder.resolve("backup"));
             Files.delete(folder.resolve("backup"));
         });
-        compare(EXACT, session -> {
+        compare(UnaryOperator.identity(), session -> {
             session.run(0, "snapshot list");
             session.run(0, "snapshot inspect --node node-2");
         });
@@ -151,7 +144,7 @@ final class HttpVerbsIT {
     @Test
     void replicas() throws Exception {
         awaitCalm();
-        compare(NUMBERLESS, session -> {
+        compare(HttpVerbsIT::withoutNumbers, session -> {
             assertThat(session.run(0, "verify")).contains("3 of 3 replicas");
             session.run(0, "refill node-2");
             session.run(7, "refill node-1");
@@ -162,7 +155,7 @@ final class HttpVerbsIT {
     @Test
     void transfersOfTheLeadership() throws Exception {
         awaitCalm();
-        compare(NUMBERLESS, session -> {
+        compare(HttpVerbsIT::withoutNumbers, session -> {
             assertThat(session.run(0, "leader transfer node-2")).contains("node-2");
             session.run(2, "leader transfer nobody");
             assertThat(session.run(0, "goLeader node-1")).contains("node-1");
@@ -189,7 +182,7 @@ final class HttpVerbsIT {
 
     @Test
     void verbsThatRunUntilTheyAreInterrupted() throws Exception {
-        compare(NUMBERLESS, session -> {
+        compare(HttpVerbsIT::withoutNumbers, session -> {
             String index = index(session.run(0, "-o json put followed first"));
             Running watch = session.begin("watch followed").await("first");
             Running subscribe =
@@ -202,7 +195,7 @@ final class HttpVerbsIT {
 
     @Test
     void locksAndElections() throws Exception {
-        compare(NUMBERLESS, session -> {
+        compare(HttpVerbsIT::withoutNumbers, session -> {
             session.run(42, "lock job --", "sh", "-c", "test \"$BALSA_FENCE\" -gt 0 && exit 42");
             Running leading = session.begin("elect job --value me -- sleep 600");
             Waiting.await("it leads", () -> session.unrecorded("elect job").code() == 0);
@@ -217,7 +210,7 @@ final class HttpVerbsIT {
 
     @Test
     void aBrokenLockEndsItsProgram() throws Exception {
-        compare(NUMBERLESS, session -> {
+        compare(HttpVerbsIT::withoutNumbers, session -> {
             Path started = folder.resolve("started-" + session.kind);
             Running holder = session.begin("lock broken --ttl 6s --", "sh", "-c", "touch " + started + "; sleep 600");
             Waiting.await("the program runs", () -> Files.exists(started));
@@ -228,7 +221,7 @@ final class HttpVerbsIT {
 
     @Test
     void bench() throws Exception {
-        compare(NUMBERLESS, session -> assertThat(session.run(0, "bench --seconds 1 --clients 2"))
+        compare(HttpVerbsIT::withoutNumbers, session -> assertThat(session.run(0, "bench --seconds 1 --clients 2"))
                 .contains("errors 0"));
     }
 
@@ -263,7 +256,7 @@ final class HttpVerbsIT {
                     .unrecorded("status")
                     .text()
                     .contains("leader none"));
-            compare(text -> NUMBERLESS.apply(withoutReasons(text)), session -> {
+            compare(text -> withoutNumbers(withoutReasons(text)), session -> {
                 session.run(3, "--timeout 1s put during outage");
                 session.run(3, "--timeout 1s get before");
                 assertThat(session.run(0, "get before --consistency stale")).isEqualTo("outage\n");
@@ -322,6 +315,12 @@ final class HttpVerbsIT {
 
     private static String index(String json) {
         return json.replaceAll("(?s).*\"index\":(\\d+).*", "$1");
+    }
+
+    /** Hides indexes, terms, ids and measurements, but not exit codes and the numbers in names and addresses. */
+    private static String withoutNumbers(String text) {
+        String number = "(?<![\\d.]|node-|1:|exit=)(?!127\\.)[0-9a-f]*\\d[0-9a-f.]*";
+        return text.replaceAll(number + "( (ms|s|min|entry|entries)\\b)?", "#").replaceAll(" +", " ");
     }
 
     private static String withoutReasons(String text) {

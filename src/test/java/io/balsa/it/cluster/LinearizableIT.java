@@ -24,8 +24,8 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Clients contend for a few keys while the leader is killed, or stands still until there is another one; then it comes
  * back. Half of them are actor clients, and half use HTTP. Half of each kind were told of one node only, so that they
- * stay with a leader that stands still. What they were told must fit some order in which one operation was done at a time (linearizability). {@code -Dbalsa.linear.rounds=100}
- * runs it long.
+ * stay with a leader that stands still. What they were told must fit some order in which one operation was done at a
+ * time (linearizability). {@code -Dbalsa.linear.rounds=100} runs it long.
  */
 @Tag("long")
 final class LinearizableIT {
@@ -64,11 +64,7 @@ final class LinearizableIT {
             try (ContendingClients contendingClients = new ContendingClients(connections, CLIENTS, PAUSE)) {
                 trouble(nodes);
                 notes = contendingClients.end();
-                for (Connection connection : connections) {
-                    assertThat(count(contendingClients.end(connection), Operation.Get.class))
-                            .as("reads that connection %s has got an answer to", connections.indexOf(connection))
-                            .isPositive();
-                }
+                assertEachIsAnswered(contendingClients, connections);
             }
         }
         judge(notes);
@@ -85,6 +81,15 @@ final class LinearizableIT {
             connections.add(Connection.open(List.of(endpoint), NodeProcesses.TARGET, CONFIG));
         }
         return connections;
+    }
+
+    private static void assertEachIsAnswered(ContendingClients contendingClients, List<Connection> connections)
+            throws Exception {
+        for (Connection connection : connections) {
+            assertThat(count(contendingClients.end(connection), Operation.Get.class))
+                    .as("reads that connection %s has got an answer to", connections.indexOf(connection))
+                    .isPositive();
+        }
     }
 
     private void trouble(NodeProcesses nodes) throws Exception {

@@ -21,8 +21,8 @@ import java.util.function.Consumer;
 
 /**
  * Three programs, each with a node, in one process. Their threads are interrupted at random, the JDK's shared threads
- * are blocked, the cluster stalls, and nodes go away. Half of the threads of each program use the client of its node, and
- * the others a client on HTTP; all of them contend for the same objects.
+ * are blocked, the cluster stalls, and nodes go away. Half of the threads of each program use the client of its node,
+ * and the others a client on HTTP; all of them contend for the same objects.
  */
 public final class HostileHost {
     private static final int PROGRAMS = 3;

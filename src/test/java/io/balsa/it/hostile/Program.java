@@ -22,8 +22,8 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.coordination.lease.LeaseSettings;
 
 /**
- * One run of a program: an actor system, its node, a client, and a {@link Coordination}. The client is that of the node,
- * or one on HTTP that uses all nodes.
+ * One run of a program: an actor system, its node, a client, and a {@link Coordination}. The client is that of the
+ * node, or one on HTTP that uses all nodes.
  */
 final class Program {
     static final Duration TIME_TO_LIVE = Duration.ofSeconds(4);

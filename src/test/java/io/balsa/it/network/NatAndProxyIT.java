@@ -64,6 +64,8 @@ final class NatAndProxyIT {
                 bind 127.0.0.1:8080
                 balance roundrobin
                 option httpchk GET /ready
+                monitor-uri /all-up
+                monitor fail if { nbsrv(balsa) lt 3 }
                 server db1 db1:8051 %1$s
                 server db2 db2:8051 %1$s
                 server db3 db3:8051 %1$s
@@ -180,13 +182,19 @@ final class NatAndProxyIT {
         List<String> spared = new ArrayList<>(PROGRAMS);
         while (!spared.isEmpty()) {
             String node = nodeOf(spared.remove(0));
-            for (String other : List.copyOf(spared)) {
-                if (nodeOf(other).equals(node)) {
-                    spared.remove(other);
-                }
-            }
+            spared.removeAll(usersOf(node));
             play(fault, node);
         }
+    }
+
+    private List<String> usersOf(String node) throws Exception {
+        List<String> users = new ArrayList<>();
+        for (String program : PROGRAMS) {
+            if (nodeOf(program).equals(node)) {
+                users.add(program);
+            }
+        }
+        return users;
     }
 
     private void play(Fault fault, String node) throws Exception {
@@ -205,6 +213,7 @@ final class NatAndProxyIT {
             case KILLED -> nodes.start(node, machines.on(node));
         }
         awaitReady();
+        Waiting.await("HAProxy uses all nodes again", () -> curl(CHECKING, PROXY + "/all-up"));
     }
 
     private void awaitProgress() throws Exception {
@@ -235,7 +244,7 @@ final class NatAndProxyIT {
                 .orElseThrow();
     }
 
-    /** Returns both ends of the connection from a machine to a node. A health check or a search adds one for a moment. */
+    /** Returns both ends of the connection from a machine to a node. Checks and searches add one for a moment. */
     private String awaitTunnel(String machine) throws Exception {
         List<String> found = new ArrayList<>();
         Waiting.await(machine + " has one connection to a node", () -> {
