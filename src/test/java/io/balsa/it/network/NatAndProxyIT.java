@@ -144,7 +144,7 @@ final class NatAndProxyIT {
         TimeUnit.SECONDS.sleep(Long.getLong(SILENCE));
 
         assertThat(awaitTunnel(PLAIN)).isEqualTo(before);
-        assertThat(curl("db1", "-X", "PUT", "-d", "1", "db1:8051/api/v1/kv/counts/" + CountingProgram.WATCHER))
+        assertThat(curl("db1", "-X", "PUT", "-d", "1", "db1:8051/api/v1/kv/counts%2F" + CountingProgram.WATCHER))
                 .isTrue();
         programs.await(CountingProgram.WATCHER, "watched 1");
     }
