@@ -411,7 +411,7 @@ public final class RequestDispatcher implements CommandBatch.Origin {
      */
     private void sendAgainInParts(PendingRequest pending) {
         boolean maybeTooLarge = pending.isForAnyServer() || pending.attempts() > 1;
-        if (pending.isDividedByItsSender()) {
+        if (pending.isDividedByItsSender() && !pending.isLocal()) {
             refuse(pending, Outcome.Refusal.TOO_LARGE, "the replies may be too large for one message");
         } else if (!maybeTooLarge || pending.isLocal() || !replaceByParts(pending)) {
             pending.markUnsent();
