@@ -39,7 +39,8 @@ final class QueriesAwaitingApply {
         this.sessions = sessions;
         this.open = open;
         this.log = log;
-        this.waitingForChange = new QueriesAwaitingChange(open, this::answer);
+        this.waitingForChange = new QueriesAwaitingChange(
+                open, this::answer, client -> client.ref().path().address());
     }
 
     /** Answers a query now if its read index is applied, otherwise keeps it. */

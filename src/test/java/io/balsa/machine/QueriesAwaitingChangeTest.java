@@ -7,18 +7,23 @@ import io.balsa.model.MachineAddress;
 import io.balsa.protocol.ClientRequest;
 import io.balsa.protocol.Target;
 import java.util.Optional;
+import org.apache.pekko.actor.Address;
 import org.junit.jupiter.api.Test;
 
-/** One large value is not copied for a crowd at once. */
+/** A crowd gets its answers in portions, and delays no others. */
 final class QueriesAwaitingChangeTest {
     private int answers;
     private boolean ready;
+    private Address process = new Address("pekko", "raft", "host", 7051);
+    private long answerBytes = 300_000;
 
-    private final QueriesAwaitingChange queries =
-            new QueriesAwaitingChange(new UnansweredQueries(1000, 64 << 20), query -> {
+    private final QueriesAwaitingChange queries = new QueriesAwaitingChange(
+            new UnansweredQueries(10_000, 64 << 20),
+            query -> {
                 answers++;
-                return 300_000;
-            });
+                return answerBytes;
+            },
+            client -> process);
 
     @Test
     void aCrowdGetsAMegabyteInEachTick() {
@@ -45,6 +50,76 @@ final class QueriesAwaitingChangeTest {
         queries.applied();
 
         assertThat(queries.requestsOf(null)).contains(99L).doesNotContain(100L);
+    }
+
+    @Test
+    void aGrantDoesNotWaitForThousandsOfSmallAnswers() {
+        answerBytes = 1;
+        for (int i = 0; i < 2000; i++) {
+            queries.add(query(i, new byte[0], 60_000), () -> ready);
+        }
+        queries.add(query(2000, MachineAddress.put("locks", new byte[1]), 60_000), () -> ready);
+        ready = true;
+
+        queries.applied();
+
+        assertThat(queries.requestsOf(null)).hasSize(1500).doesNotContain(2000L);
+        queries.tick();
+        assertThat(queries.requestsOf(null)).hasSize(1000);
+    }
+
+    @Test
+    void allMachinesTogetherGetFewerAnswersThanArteryKeeps() {
+        answerBytes = 1;
+        for (int i = 0; i < 2000; i++) {
+            queries.add(query(i, MachineAddress.put("m" + i % 4, new byte[1]), 60_000), () -> ready);
+        }
+        ready = true;
+
+        queries.applied();
+
+        assertThat(answers).isEqualTo(600);
+    }
+
+    @Test
+    void eachProcessHasItsOwnLimit() {
+        answerBytes = 1;
+        for (int i = 0; i < 1800; i++) {
+            process = new Address("pekko", "raft", "host", 7051 + i % 3);
+            queries.add(query(i, new byte[0], 60_000), () -> ready);
+        }
+        ready = true;
+
+        queries.applied();
+
+        assertThat(answers).isEqualTo(1500);
+    }
+
+    @Test
+    void aCrowdInThisProcessGetsTheSavedAnswersAtOnceAndThenThoseOfEachTick() {
+        answerBytes = 1;
+        process = new Address("pekko", "raft");
+
+        wake(3000);
+        assertThat(answers).isEqualTo(2000);
+
+        queries.tick();
+        assertThat(answers).isEqualTo(2500);
+    }
+
+    @Test
+    void quietTicksSaveAnswersAgainUpToTheLimit() {
+        answerBytes = 1;
+        process = new Address("pekko", "raft");
+        wake(2000);
+        ready = false;
+        for (int i = 0; i < 10; i++) {
+            queries.tick();
+        }
+
+        wake(3000);
+
+        assertThat(answers).isEqualTo(4000);
     }
 
     @Test
