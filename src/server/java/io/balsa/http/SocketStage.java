@@ -25,7 +25,8 @@ import scala.runtime.BoxedUnit;
  * arrived, and whether the client reads its answers.
  *
  * <p>The stage writes more only when the kernel has all earlier bytes. It keeps the place until then, so no socket with
- * an unread answer is left without a time limit.
+ * an unread answer is left without a time limit. It reads once more than the server has asked for: the server asks for
+ * nothing while a request waits, and would not notice that the client has closed the connection.
  */
 final class SocketStage extends GraphStage<FlowShape<ByteString, ByteString>> {
     /** The most bytes that the socket gets at once. Each piece that it takes shows that its client reads. */
@@ -75,6 +76,7 @@ final class SocketStage extends GraphStage<FlowShape<ByteString, ByteString>> {
     private final class Logic extends TimerGraphStageLogic {
         private final OpenConnection connection;
         private ByteString unsent = ByteString.emptyByteString();
+        private ByteString readAhead = ByteString.emptyByteString();
         private Duration withoutProgress = Duration.ZERO;
         private boolean writing;
         private boolean blocked;
@@ -104,7 +106,7 @@ final class SocketStage extends GraphStage<FlowShape<ByteString, ByteString>> {
 
             @Override
             public void onPull() {
-                tell(TcpMessage.resumeReading());
+                deliver();
             }
 
             @Override
@@ -123,12 +125,14 @@ final class SocketStage extends GraphStage<FlowShape<ByteString, ByteString>> {
             connection.onClose(() -> close.invoke(Done.getInstance()));
             connection.onAbort(() -> abort.invoke(Done.getInstance()));
             table.opened(connection);
+            setKeepGoing(true); // The server may end before the socket has its last answer.
             getStageActor(senderAndMessage -> {
                         onSocket(senderAndMessage._2());
                         return BoxedUnit.UNIT;
                     })
                     .watch(socket);
             tell(TcpMessage.register(stageActor().ref(), true, false));
+            tell(TcpMessage.resumeReading());
             pull(fromServer);
         }
 
@@ -154,7 +158,16 @@ final class SocketStage extends GraphStage<FlowShape<ByteString, ByteString>> {
         private void receive(ByteString bytes) {
             if (!isClosed(toServer)) {
                 connection.received(bytes.size());
-                push(toServer, bytes);
+                readAhead = bytes;
+                deliver();
+            }
+        }
+
+        private void deliver() {
+            if (readAhead.nonEmpty() && isAvailable(toServer)) {
+                push(toServer, readAhead);
+                readAhead = ByteString.emptyByteString();
+                tell(TcpMessage.resumeReading());
             }
         }
 
