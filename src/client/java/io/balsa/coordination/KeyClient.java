@@ -8,8 +8,12 @@ import io.balsa.client.MachineClient;
 import io.balsa.kv.KvCommand;
 import io.balsa.kv.KvQuery;
 import io.balsa.kv.KvReply;
+import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** Sends commands and queries to the key-value machine. */
 final class KeyClient {
@@ -18,6 +22,9 @@ final class KeyClient {
 
     private final Context context;
     private final MachineClient keys;
+
+    /** The open queries of {@link #awaitTogether}, by their bytes. */
+    private final Map<ByteBuffer, CompletionStage<Applied>> together = new ConcurrentHashMap<>();
 
     KeyClient(Context context) {
         this.context = context;
@@ -58,6 +65,19 @@ final class KeyClient {
         return query instanceof KvQuery.ChangesInGeneration changes
                 ? changes.ask(bytes -> keys.await(bytes, wait))
                 : keys.await(query.encode(), wait);
+    }
+
+    /**
+     * Does {@link #await}, or shares the answer of an equal query that is open. That answer may be older than this
+     * call, so the query must ask for the changes after an index that the caller knows.
+     */
+    CompletionStage<Applied> awaitTogether(KvQuery query, Duration wait) {
+        ByteBuffer bytes = ByteBuffer.wrap(query.encode());
+        CompletableFuture<Void> first = new CompletableFuture<>();
+        CompletionStage<Applied> answer = together.computeIfAbsent(bytes, absent -> first.thenCompose(go -> await(query, wait))
+                .whenComplete((applied, failure) -> together.remove(bytes)));
+        first.complete(null); // only now, because an answer at once must find its entry in the map
+        return answer;
     }
 
     /**

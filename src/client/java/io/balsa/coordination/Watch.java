@@ -149,7 +149,7 @@ public final class Watch implements AutoCloseable {
             keys.context().remove(activity);
             return;
         }
-        keys.await(query(), WAIT).whenComplete((answer, failure) -> {
+        keys.awaitTogether(query(), WAIT).whenComplete((answer, failure) -> {
             if (!closed) {
                 THREADS.execute(() -> onAnswer(answer, failure));
             }

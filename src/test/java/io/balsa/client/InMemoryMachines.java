@@ -128,6 +128,11 @@ public final class InMemoryMachines {
         return lastWait;
     }
 
+    /** Returns how many queries wait for a change. */
+    public synchronized int waitingQueries() {
+        return waiting.size();
+    }
+
     /** Waits until so many waiting queries have come since the last call. Returns false when they do not come. */
     public boolean isAsked(int times) throws InterruptedException {
         return asked.tryAcquire(times, 30, TimeUnit.SECONDS);

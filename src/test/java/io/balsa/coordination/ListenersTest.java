@@ -50,6 +50,26 @@ final class ListenersTest extends TwoPrograms {
     }
 
     @Test
+    void watchesOfOneKeyShareAQueryAndEachGetsEveryChange() throws InterruptedException {
+        BlockingQueue<String> first = new LinkedBlockingQueue<>();
+        BlockingQueue<String> second = new LinkedBlockingQueue<>();
+        Watch closed = one.map("m").watch("a", change -> first.add("closed"));
+        one.map("m").watch("a", change -> first.add(change.value().orElseThrow()));
+        one.map("m").watch("a", change -> second.add(change.value().orElseThrow()));
+        one.map("m").watch("b", change -> first.add("another key"));
+        closed.close();
+        assertThat(other.lock("behind the queries").tryAcquire()).isPresent();
+        assertThat(cluster.waitingQueries()).isEqualTo(2);
+
+        List.of("1", "2", "3").forEach(value -> other.map("m").put("a", value));
+
+        for (String value : List.of("1", "2", "3")) {
+            assertThat(first.poll(30, TimeUnit.SECONDS)).isEqualTo(value);
+            assertThat(second.poll(30, TimeUnit.SECONDS)).isEqualTo(value);
+        }
+    }
+
+    @Test
     void closeTellsAHolderBeforeOthersGetItsLock() {
         CompletableFuture<Optional<Held>> duringListener = new CompletableFuture<>();
         one.lock("a")

@@ -97,7 +97,8 @@ final class CrowdIT {
             for (int i = 0; i < WATCHERS; i++) {
                 List<Integer> own = new CopyOnWriteArrayList<>();
                 seen.add(own);
-                watches.add(map.watch(
+                // The watches of one Coordination would share a query.
+                watches.add(Coordination.of(connection).map("crowd").watch(
                         "key", change -> own.add(Integer.valueOf(change.value().orElseThrow()))));
             }
             for (int change = 1; change <= CHANGES; change++) {
