@@ -74,8 +74,9 @@ final class KeyClient {
     CompletionStage<Applied> awaitTogether(KvQuery query, Duration wait) {
         ByteBuffer bytes = ByteBuffer.wrap(query.encode());
         CompletableFuture<Void> first = new CompletableFuture<>();
-        CompletionStage<Applied> answer = together.computeIfAbsent(bytes, absent -> first.thenCompose(go -> await(query, wait))
-                .whenComplete((applied, failure) -> together.remove(bytes)));
+        CompletionStage<Applied> answer =
+                together.computeIfAbsent(bytes, absent -> first.thenCompose(go -> await(query, wait))
+                        .whenComplete((applied, failure) -> together.remove(bytes)));
         first.complete(null); // only now, because an answer at once must find its entry in the map
         return answer;
     }

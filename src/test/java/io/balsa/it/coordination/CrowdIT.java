@@ -98,8 +98,11 @@ final class CrowdIT {
                 List<Integer> own = new CopyOnWriteArrayList<>();
                 seen.add(own);
                 // The watches of one Coordination would share a query.
-                watches.add(Coordination.of(connection).map("crowd").watch(
-                        "key", change -> own.add(Integer.valueOf(change.value().orElseThrow()))));
+                watches.add(Coordination.of(connection)
+                        .map("crowd")
+                        .watch(
+                                "key",
+                                change -> own.add(Integer.valueOf(change.value().orElseThrow()))));
             }
             for (int change = 1; change <= CHANGES; change++) {
                 map.put("key", Integer.toString(change));
