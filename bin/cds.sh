@@ -102,8 +102,9 @@ for way in "actor 127.0.0.1:$port" "http http://127.0.0.1:$((port + 1000))"; do
         failed "the client has failed"
     }
 done
-# Newer versions of Java number the classes of each list.
-sed -e '/ source: /d' -e 's/ id: .*//' actor.classes http.classes >client.classes
+# Newer versions of Java number the classes of each list. Java 17 crashes when the joined list repeats lines.
+sed -e '/ source: /d' -e 's/ id: .*//' actor.classes http.classes |
+    cat -n | sort -s -u -k2 | sort -n | cut -f2- >client.classes
 # For the classes of HTTP. The archive works without them too.
 "$java" -cp "$lib/*" io.balsa.launcher.HealthCheck "http://127.0.0.1:$((port + 1000))/api/v1/kv/greeting" >/dev/null 2>&1 || true
 # Waits until the node has warmed up, some seconds after its start. Only then has it used all classes that nodes use.
