@@ -7,20 +7,21 @@
  * state machine extends {@code typed.TypedMachine} or implements {@code machine.StateMachine}; locks, elections and
  * shared values are in {@code coordination.Coordination}.
  *
- * <p>The sources have six modules. Packages are below {@code io.balsa}:
+ * <p>The sources have seven modules. Packages are below {@code io.balsa}:
  *
  * <pre>
  * src/client    what a program calls, and the way in over HTTP, without Pekko: client, coordination, and the values of
  *               other packages that they need. The core's jar has these classes too
  * src/core      consensus, log, host of the state machine, client actor, and {@link io.balsa.Raft}; packages model,
  *               protocol, role, journal, storage, machine, client, config, tls, transport, threads, trace, measure,
- *               warmup, node; typed (machines of records); and the machines kv and lock
+ *               monitor, warmup, node; typed (machines of records); and the machines kv and lock
  * src/server    the programs: command line (cli), HTTP, metrics and dashboard (http), node process (launcher), and what
  *               the command line and HTTP both show (show)
  * src/pekko     for Pekko applications (pekko): the extension, Pekko's Lease, streams, and examples
+ * src/spring    the starter for Spring Boot (spring), with its tests; no other module knows Spring
  * src/testkit   for the tests of programs (testkit): real nodes in one JVM, and the public face of the simulator (sim),
  *               which runs whole clusters in one thread and virtual time, repeated from a seed
- * src/test      the tests of all modules; paper has one class for each section of the paper
+ * src/test      the tests of all other modules; paper has one class for each section of the paper
  * </pre>
  *
  * <p>From "In Search of an Understandable Consensus Algorithm (Extended Version)" (the paper) and Ongaro's dissertation
@@ -131,7 +132,7 @@
  *   a peer's message is refused                 role.PeerAdmission: other cluster, other data folder, or forged sender
  *   an HTTP request finds its route             http.RouteTable; http.Authenticator checks tokens
  *   diagnose finds a problem                    show.diagnosis.Diagnosis
- *   a node is ready, or healthy                 http.Health, http.WriteCheck
+ *   a node is ready, or healthy                 monitor.Health, http.WriteCheck
  *   an operator verifies, refills or skips      client.ReplicaAdmin, for client.Admin, the verbs and the routes
  *   a test simulates a user's machine           testkit.Simulation, sim.MachineRun, sim.replay.ReplayChecks
  *   a test crashes or cuts off a real node      testkit.TestCluster, testkit.TestNode, testkit.MessageFilter
@@ -139,7 +140,7 @@
  * Changes; src/site/markdown/contributing.md has the steps
  *   add a verb to the command line              cli.Verbs has the list; cli.KeyValueVerbs is an example
  *   add a key-value operation                   kv.KvCommand
- *   add a metric                                http.NodeMeters; measure.Measures if the core must measure it
+ *   add a metric                                monitor.RaftMeters; measure.Measures if the core must measure it
  *   the wire format, or a new message           the package-info of protocol; balsa-pekko.conf binds Jackson's CBOR
  *   add a field to a message                    the records in protocol; protocol.GrowingMessagesTest has the rules
  *   add a kind of entry                         model.Payload, model.EntryCodec, model.FormatLevel
