@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class ShedLockTest extends TwoPrograms {
     private static final Instant TICK = Instant.parse("2025-01-01T00:00:00Z");
     private static final Duration LEAST = Duration.ofSeconds(30);
+    private static final Duration MOST = Duration.ofHours(1);
 
     @Test
     void aLockThatWasGrantedIsRemoved() throws InterruptedException {
@@ -45,6 +46,25 @@ final class ShedLockTest extends TwoPrograms {
         assertThat(lock(other, TICK.plusMillis(millisAfterTick)).isPresent()).isEqualTo(granted);
     }
 
+    @Test
+    void aLockThatItsTaskHasShortenedIsFreeAtOnce() {
+        Instant now = Instant.now();
+        SimpleLock longer = lock(one, now).orElseThrow().extend(MOST, LEAST).orElseThrow();
+
+        longer.extend(MOST, Duration.ZERO).orElseThrow().unlock();
+
+        assertThat(lock(other, now)).isPresent();
+    }
+
+    /** ShedLock's KeepAliveLockProvider extends a lock by what is left of the shortest time, or by none. */
+    @Test
+    void anExtensionAfterTheShortestTimeStillRefusesALateRequest() {
+        lock(one, TICK).orElseThrow().extend(MOST, Duration.ZERO).orElseThrow().unlock();
+
+        assertThat(one.map("shedlock").get("report")).isEmpty();
+        assertThat(lock(other, TICK)).isEmpty();
+    }
+
     private void lockWithoutAnAnswer(Coordination program) throws InterruptedException {
         cluster.forgetApplied();
         cluster.loseNextAnswer();
@@ -59,7 +79,6 @@ final class ShedLockTest extends TwoPrograms {
     }
 
     private static Optional<SimpleLock> lock(Coordination program, Instant askedAt) {
-        return new BalsaLockProvider(program)
-                .lock(new LockConfiguration(askedAt, "report", Duration.ofHours(1), LEAST));
+        return new BalsaLockProvider(program).lock(new LockConfiguration(askedAt, "report", MOST, LEAST));
     }
 }

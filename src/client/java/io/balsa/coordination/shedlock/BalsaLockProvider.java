@@ -6,6 +6,7 @@ import io.balsa.client.UnavailableException;
 import io.balsa.coordination.Coordination;
 import io.balsa.coordination.Transaction;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.UUID;
 import net.javacrumbs.shedlock.core.AbstractSimpleLock;
@@ -30,11 +31,13 @@ import net.javacrumbs.shedlock.support.Utils;
  *
  * <p>A request may reach the cluster late, for example during a change of its leader, when the lock of the same tick
  * has ended. Its task would then run that tick a second time. So the cluster remembers for a minute when a granted
- * request was made, and refuses every other one that was made within half of {@code lockAtLeastFor} of it. Only this
- * refusal depends on the clocks of the programs.
+ * request was made. It refuses another one that was made less than half of {@code lockAtLeastFor} before or after that,
+ * and may refuse one that is less than the whole of it away. Only this refusal depends on the clocks of the programs.
+ * It does not apply with a {@code lockAtLeastFor} of a minute or more, or after {@code extend} has shortened that time.
  *
  * <p>The lock {@code report} is the key {@code report} of the map {@code shedlock}. Its value names the machine that
- * holds it. An operator who is sure that the task does not run may remove the key.
+ * holds it. An operator who is sure that the task does not run may remove the key. A request that is made within
+ * {@code lockAtLeastFor} of the granted one may be refused all the same.
  */
 public final class BalsaLockProvider implements ExtensibleLockProvider {
     private static final String MAP = "shedlock/";
@@ -54,17 +57,18 @@ public final class BalsaLockProvider implements ExtensibleLockProvider {
      * Gets the lock if it is free. Like {@code unlock} and {@code extend}, it waits for the cluster's answer even when
      * the thread is interrupted, for at most {@code raft.client.timeout}.
      *
-     * @return empty when another task certainly has it
+     * @return empty when another task certainly has it, or has had it for the same tick
      * @throws LockException when the cluster does not answer or refuses, with the exception of the client as its cause.
      *     After an {@link OutcomeUnknownException} the provider tries to remove a lock that was granted; if that fails
      *     too, it is free again after {@code lockAtMostFor}
      */
     @Override
     public Optional<SimpleLock> lock(LockConfiguration wanted) {
-        Grant grant = new Grant(wanted, Utils.getHostname() + " " + UUID.randomUUID());
-        Transaction ifFree = shared.transaction().ifAbsent(grant.key);
+        Transaction ifFree = shared.transaction().ifAbsent(MAP + wanted.getName());
+        Optional<Mark> mark = oncePerTick(wanted, ifFree);
+        Grant grant = new Grant(wanted, Utils.getHostname() + " " + UUID.randomUUID(), mark);
         Transaction undo = grant.ifHeld().remove(grant.key);
-        oncePerTick(wanted, ifFree).ifPresent(undo::remove);
+        mark.map(Mark::key).ifPresent(undo::remove);
         try {
             return grant.store(ifFree, wanted.getLockAtMostFor()) ? Optional.of(grant) : Optional.empty();
         } catch (LockException failure) {
@@ -79,9 +83,9 @@ public final class BalsaLockProvider implements ExtensibleLockProvider {
      * Adds the refusal of late requests to a transaction. Time is cut into slots of half of {@code lockAtLeastFor}. A
      * grant marks the slot of its request, and needs that slot and its two neighbours unmarked.
      *
-     * @return the key of the mark, if the lock needs one
+     * @return the mark, if the lock needs one
      */
-    private static Optional<String> oncePerTick(LockConfiguration wanted, Transaction grant) {
+    private static Optional<Mark> oncePerTick(LockConfiguration wanted, Transaction grant) {
         Duration least = wanted.getLockAtLeastFor();
         if (least.compareTo(REMEMBERED) >= 0 || least.toMillis() < 2) {
             return Optional.empty();
@@ -91,19 +95,24 @@ public final class BalsaLockProvider implements ExtensibleLockProvider {
         String prefix = REQUESTS + wanted.getName() + "/" + width + "/";
         grant.ifAbsent(prefix + (slot - 1)).ifAbsent(prefix + slot).ifAbsent(prefix + (slot + 1));
         grant.put(prefix + slot, "", REMEMBERED);
-        return Optional.of(prefix + slot);
+        return Optional.of(new Mark(prefix + slot, Instant.ofEpochMilli((slot + 2) * width)));
     }
+
+    /** The key that marks a slot, and the time from which it refuses no request. */
+    private record Mark(String key, Instant end) {}
 
     /** A lock that was granted. Its owner is unique, so it changes nothing when another task has the lock by now. */
     private final class Grant extends AbstractSimpleLock {
         private final String key;
         private final String owner;
+        private final Optional<Mark> mark;
         private final long askedAt = System.nanoTime();
 
-        private Grant(LockConfiguration configuration, String owner) {
+        private Grant(LockConfiguration configuration, String owner, Optional<Mark> mark) {
             super(configuration);
             this.key = MAP + configuration.getName();
             this.owner = owner;
+            this.mark = mark;
         }
 
         @Override
@@ -116,10 +125,15 @@ public final class BalsaLockProvider implements ExtensibleLockProvider {
             }
         }
 
+        /** Removes a mark that would refuse new requests when the lock, with its new times, has ended. */
         @Override
         protected Optional<SimpleLock> doExtend(LockConfiguration longer) {
-            Grant extended = new Grant(longer, owner);
-            return store(ifHeld(), longer.getLockAtMostFor()) ? Optional.of(extended) : Optional.empty();
+            Grant extended = new Grant(longer, owner, mark);
+            Transaction extension = ifHeld();
+            mark.filter(own -> own.end().isAfter(longer.getLockAtLeastUntil()))
+                    .map(Mark::key)
+                    .ifPresent(extension::remove);
+            return store(extension, longer.getLockAtMostFor()) ? Optional.of(extended) : Optional.empty();
         }
 
         private Transaction ifHeld() {
