@@ -1,5 +1,6 @@
 package io.balsa.coordination;
 
+import io.balsa.InternalApi;
 import io.balsa.client.UnavailableException;
 import io.balsa.threads.Log;
 import io.balsa.threads.TimerThread;
@@ -68,6 +69,14 @@ public final class Candidacy implements AutoCloseable {
     public CompletionStage<Void> closeAsync() {
         CompletionStage<?> unused = leave();
         return context.ofProgram().handOver(TimerThread.completeAfter(ended.copy(), null, CLOSE_TIMEOUT));
+    }
+
+    /** Returns whether a term has begun and not ended. It may have ended before {@code lost} is called. */
+    @InternalApi
+    public boolean isLeading() {
+        synchronized (lock) {
+            return leadership != null && !leadership.hasEnded();
+        }
     }
 
     /** Returns what the caller can wait for. A callback of this candidacy cannot wait for its own end. */

@@ -102,6 +102,10 @@ final class Leadership {
         }
     }
 
+    boolean hasEnded() {
+        return end.isDone();
+    }
+
     synchronized boolean isTellingOnThisThread() {
         return telling != null && telling.isOnThisThread();
     }

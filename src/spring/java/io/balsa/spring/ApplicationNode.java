@@ -22,8 +22,11 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.LivenessState;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.PropertySource;
+import org.springframework.core.env.SystemEnvironmentPropertySource;
 
 /**
  * The node of an application, with its health. It starts with its bean and ends with it. It is no {@code Lifecycle},
@@ -57,15 +60,20 @@ final class ApplicationNode implements HealthReport.Source, AutoCloseable {
      * @throws StartFailure when a setting is wrong, or the node cannot use its port or its data folder
      */
     static ApplicationNode start(
-            ConfigurableEnvironment environment, StateMachine machine, ApplicationEventPublisher application) {
+            ConfigurableEnvironment environment, StateMachine machine, ApplicationContext application) {
         BalsaProperties properties = BalsaProperties.of(environment);
+        Map<String, String> variables = variables(environment);
+        if (properties.mode() == Mode.DEVELOPMENT && properties.automatic()) {
+            SignsOfACluster.requireNone(properties, variables.keySet(), application);
+        }
         Config settings = properties.config().withValue(BY_HOOK, ConfigValueFactory.fromAnyRef("off"));
         Optional<DevelopmentCluster> development =
                 properties.mode() == Mode.DEVELOPMENT ? Optional.of(new DevelopmentCluster()) : Optional.empty();
         try {
             NodeConfig config = development
-                    .map(alone -> NodeConfig.of(alone.settings(settings)))
-                    .orElseGet(() -> NodeConfig.of(settings, variables(environment)));
+                    .map(alone -> alone.settings(settings))
+                    .map(own -> properties.automatic() ? NodeConfig.of(own, variables) : NodeConfig.of(own))
+                    .orElseGet(() -> NodeConfig.of(settings, variables));
             ApplicationNode node = new ApplicationNode(config, development, machine);
             development.ifPresent(DevelopmentCluster::announce);
             node.reportFailureTo(application);
@@ -79,7 +87,11 @@ final class ApplicationNode implements HealthReport.Source, AutoCloseable {
     /** The node reports variables that look like a misspelt {@code RAFT_NODE_ID}. */
     private static Map<String, String> variables(ConfigurableEnvironment environment) {
         Map<String, String> variables = new HashMap<>();
-        environment.getSystemEnvironment().forEach((name, value) -> variables.put(name, value.toString()));
+        for (PropertySource<?> source : environment.getPropertySources()) {
+            if (source instanceof SystemEnvironmentPropertySource system) {
+                system.getSource().forEach((name, value) -> variables.putIfAbsent(name, value.toString()));
+            }
+        }
         return variables;
     }
 

@@ -1,7 +1,9 @@
 package io.balsa.spring;
 
 import io.balsa.coordination.Coordination;
+import java.util.List;
 import java.util.concurrent.locks.Lock;
+import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.support.RootBeanDefinition;
@@ -16,12 +18,19 @@ import org.springframework.integration.leader.event.DefaultLeaderEventPublisher;
 import org.springframework.integration.leader.event.LeaderEventPublisher;
 import org.springframework.integration.support.locks.ExpirableLockRegistry;
 import org.springframework.integration.support.locks.LockRegistry;
+import org.springframework.util.ClassUtils;
 
 /** The locks and the leader election of Spring Integration 6.5 and 7. */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnClass(LockRegistry.class)
 final class IntegrationConfiguration {
     private static final String REGISTRY = "balsaLockRegistry";
+
+    private static final List<String> OTHER_INITIATORS = List.of(
+            "org.springframework.integration.support.leader.LockRegistryLeaderInitiator",
+            "org.springframework.integration.zookeeper.leader.LeaderInitiator",
+            "org.springframework.integration.hazelcast.leader.LeaderInitiator",
+            "org.springframework.cloud.kubernetes.commons.leader.LeaderInitiator");
 
     @Bean(REGISTRY)
     @ConditionalOnMissingBean(LockRegistry.class)
@@ -47,13 +56,6 @@ final class IntegrationConfiguration {
 
     /** An application with an initiator of its own has given its candidates to that one. */
     @Bean
-    @ConditionalOnMissingBean(
-            type = {
-                "org.springframework.integration.support.leader.LockRegistryLeaderInitiator",
-                "org.springframework.integration.zookeeper.leader.LeaderInitiator",
-                "org.springframework.integration.hazelcast.leader.LeaderInitiator",
-                "org.springframework.cloud.kubernetes.commons.leader.LeaderInitiator"
-            })
     LeaderInitiator balsaLeaderInitiator(
             Coordination shared,
             ObjectProvider<Candidate> candidates,
@@ -61,7 +63,18 @@ final class IntegrationConfiguration {
             ApplicationContext context) {
         return new LeaderInitiator(
                 shared,
-                candidates.orderedStream().toList(),
+                hasOtherInitiator(context)
+                        ? List.of()
+                        : candidates.orderedStream().toList(),
                 publisher.getIfUnique(() -> new DefaultLeaderEventPublisher(context)));
+    }
+
+    /** A condition would miss the initiator of a later auto-configuration, such as that of Spring Cloud Kubernetes. */
+    private static boolean hasOtherInitiator(ApplicationContext context) {
+        return OTHER_INITIATORS.stream()
+                .filter(name -> ClassUtils.isPresent(name, context.getClassLoader()))
+                .map(name -> ClassUtils.resolveClassName(name, context.getClassLoader()))
+                .anyMatch(type ->
+                        BeanFactoryUtils.beanNamesForTypeIncludingAncestors(context, type, true, false).length > 0);
     }
 }

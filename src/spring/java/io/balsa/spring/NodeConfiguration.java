@@ -1,7 +1,8 @@
 package io.balsa.spring;
 
 import io.balsa.Raft;
-import io.balsa.client.Connection;
+import io.balsa.client.BalsaClient;
+import io.balsa.client.MachineClient;
 import io.balsa.kv.KeyValueMachine;
 import io.balsa.machine.StateMachine;
 import org.springframework.beans.factory.ObjectProvider;
@@ -18,7 +19,7 @@ import org.springframework.core.env.ConfigurableEnvironment;
 @Configuration(proxyBeanMethods = false)
 @InMode({Mode.NODE, Mode.DEVELOPMENT})
 @ConditionalOnClass(name = NodeConfiguration.RAFT)
-@ConditionalOnMissingBean(value = Connection.class, type = NodeConfiguration.RAFT)
+@ConditionalOnMissingBean(value = BalsaClient.class, ignored = MachineClient.class)
 final class NodeConfiguration {
     static final String RAFT = "io.balsa.Raft";
 

@@ -52,6 +52,11 @@ final class RoleCandidacy {
         }
     }
 
+    /** A term that ends during {@code onGranted} is revoked only later, and the candidate may swallow its interrupt. */
+    private synchronized boolean isLeading() {
+        return candidacy != null && candidacy.isLeading();
+    }
+
     private void publish(Runnable event) {
         try {
             event.run();
@@ -75,7 +80,7 @@ final class RoleCandidacy {
             } catch (InterruptedException ended) {
                 this.yield();
             }
-            if (leader) {
+            if (leader && isLeading()) {
                 publish(() -> events.publishOnGranted(candidate, this, getRole()));
             }
         }

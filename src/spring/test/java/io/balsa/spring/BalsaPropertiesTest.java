@@ -8,6 +8,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigValueType;
+import io.balsa.config.NodeConfig;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -85,6 +86,8 @@ final class BalsaPropertiesTest {
         expected.addAll(List.of("balsa.mode", "balsa.pekko", "management.health.balsa.enabled"));
 
         assertThat(described).containsOnlyKeys(expected);
+        assertThat(described.get("balsa.discovery.address").getString("description"))
+                .contains("{n}");
         assertThat(described.get("balsa.node-id").getString("description")).contains("one of balsa.peers");
         assertThat(described.get("balsa.storage.sync").getValue("defaultValue").unwrapped())
                 .isEqualTo(true);
@@ -174,6 +177,17 @@ final class BalsaPropertiesTest {
         yaml(text);
 
         assertThat(BalsaProperties.of(environment).mode()).isEqualTo(mode);
+    }
+
+    @Test
+    void thePagesSettingsForKubernetesAreThoseOfANode() throws IOException {
+        String page = Files.readString(Path.of("src/site/markdown/spring.md"));
+        int begin = page.indexOf("balsa:", page.indexOf("### Kubernetes"));
+        yaml(page.substring(begin, page.indexOf("```", begin)));
+        variables(Map.of("BALSA_NODE_ID", "shop-2"));
+
+        assertThat(BalsaProperties.of(environment).mode()).isEqualTo(Mode.NODE);
+        assertThat(NodeConfig.of(config()).settings().address()).contains("@shop-2.shop:7051");
     }
 
     @Test

@@ -10,15 +10,22 @@ import io.balsa.kv.KeyValueMachine;
 import io.balsa.testkit.TestCluster;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.locks.Lock;
 import net.javacrumbs.shedlock.core.LockProvider;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.FilteredClassLoader;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.annotation.Bean;
 import org.springframework.core.ResolvableType;
+import org.springframework.integration.leader.Candidate;
+import org.springframework.integration.leader.DefaultCandidate;
 import org.springframework.integration.support.leader.LockRegistryLeaderInitiator;
 import org.springframework.integration.support.locks.DefaultLockRegistry;
 import org.springframework.integration.support.locks.LockRegistry;
@@ -74,12 +81,40 @@ final class BeansTest {
                     .withBean(Coordination.class, () -> Coordination.of(cluster.client()))
                     .withBean(LockProvider.class, () -> wanted -> Optional.empty())
                     .withBean(DefaultLockRegistry.class, () -> registry)
-                    .withBean(LockRegistryLeaderInitiator.class, () -> new LockRegistryLeaderInitiator(registry))
                     .withPropertyValues("management.health.balsa.enabled=false")
                     .run(context -> assertThat(context.getBeanDefinitionNames())
                             .filteredOn(name -> name.startsWith("balsa"))
-                            .containsExactlyInAnyOrder("balsaShutdownOrder", "balsaLockRegistryType"));
+                            .containsExactlyInAnyOrder(
+                                    "balsaShutdownOrder", "balsaLockRegistryType", "balsaLeaderInitiator"));
         }
+    }
+
+    /** Sorts after the starter, as the auto-configuration of Spring Cloud Kubernetes does. */
+    @AutoConfiguration(after = BalsaAutoConfiguration.class)
+    static class LateInitiator {
+        @Bean
+        LockRegistryLeaderInitiator late(Candidate candidate) {
+            return new LockRegistryLeaderInitiator(new DefaultLockRegistry(), candidate);
+        }
+    }
+
+    @Test
+    void theCandidatesOfAnotherInitiatorTakePartInNoSecondElection() {
+        String role = UUID.randomUUID().toString();
+        ApplicationContextRunner runner = Apps.starter()
+                .withPropertyValues("balsa.client.endpoints=http://" + Apps.address())
+                .withBean(Candidate.class, () -> new DefaultCandidate("a", role));
+
+        runner.withConfiguration(AutoConfigurations.of(LateInitiator.class)).run(context -> {
+            assertThat(context).hasNotFailed();
+            assertThat(hasElection(role)).isFalse();
+        });
+        runner.run(context -> assertThat(hasElection(role)).isTrue());
+    }
+
+    private static boolean hasElection(String role) {
+        return Thread.getAllStackTraces().keySet().stream()
+                .anyMatch(thread -> thread.getName().equals("election " + role));
     }
 
     @Test

@@ -18,6 +18,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Configuration;
@@ -174,9 +176,11 @@ final class LeaderElectionIT {
         assertThat(next(terms).fence()).isGreaterThan(term.fence());
     }
 
-    @Test
-    void aCandidateThatWorksInOnGrantedIsInterruptedAndRevokedWhenTheClusterIsGone() throws InterruptedException {
-        start(new Worker(), Duration.ofSeconds(2));
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aCandidateThatWorksInOnGrantedIsInterruptedAndRevokedWhenTheClusterIsGone(boolean rethrows)
+            throws InterruptedException {
+        start(new Worker(rethrows), Duration.ofSeconds(2));
         expect("works");
 
         cluster.nodes().get(0).crash();
@@ -191,8 +195,11 @@ final class LeaderElectionIT {
     }
 
     private final class Worker extends AbstractCandidate {
-        Worker() {
+        private final boolean rethrows;
+
+        Worker(boolean rethrows) {
             super("worker", role);
+            this.rethrows = rethrows;
         }
 
         @Override
@@ -200,8 +207,11 @@ final class LeaderElectionIT {
             steps.add("works");
             try {
                 new CountDownLatch(1).await(Apps.LIMIT.toSeconds(), SECONDS);
-            } finally {
+            } catch (InterruptedException interrupted) {
                 steps.add("interrupted");
+                if (rethrows) {
+                    throw interrupted;
+                }
             }
         }
 

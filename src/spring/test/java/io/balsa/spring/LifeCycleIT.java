@@ -133,6 +133,23 @@ final class LifeCycleIT {
     }
 
     @Test
+    void aNodeStartsFromANameAndACountAndFindsItsOwnId() {
+        Apps.starter()
+                .withPropertyValues(
+                        "balsa.cluster-id=shop",
+                        "balsa.data-dir=" + data,
+                        "balsa.discovery.address=127.0.0.{n}:" + Apps.port(),
+                        "balsa.discovery.first=1",
+                        "balsa.discovery.count=1")
+                .run(context -> assertThat(context.getBean(Coordination.class)
+                                .counter("own")
+                                .increment())
+                        .isEqualTo(1));
+
+        assertThat(data.resolve("node-1")).isNotEmptyDirectory();
+    }
+
+    @Test
     void theNodeStartsAlthoughBeansAreLazy() {
         SpringApplicationBuilder lazy =
                 Apps.application().lazyInitialization(true).properties(Apps.onlyNode(data));
