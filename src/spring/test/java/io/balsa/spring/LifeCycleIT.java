@@ -133,20 +133,18 @@ final class LifeCycleIT {
     }
 
     @Test
-    void aNodeStartsFromANameAndACountAndFindsItsOwnId() {
+    void aNameAndACountGiveANodeOfThatCluster(CapturedOutput output) {
         Apps.starter()
-                .withPropertyValues(
-                        "balsa.cluster-id=shop",
-                        "balsa.data-dir=" + data,
-                        "balsa.discovery.address=127.0.0.{n}:" + Apps.port(),
-                        "balsa.discovery.first=1",
-                        "balsa.discovery.count=1")
-                .run(context -> assertThat(context.getBean(Coordination.class)
-                                .counter("own")
-                                .increment())
-                        .isEqualTo(1));
+                .withPropertyValues("balsa.cluster-id=test", "balsa.data-dir=" + data)
+                .withPropertyValues("balsa.discovery.address=127.0.0.{n}:" + Apps.port())
+                .withPropertyValues("balsa.discovery.first=1", "balsa.discovery.count=1")
+                .run(context -> {
+                    context.getBean(Coordination.class).counter("uses").increment();
+                    assertThat(context.getBean(ApplicationNode.class).report().details())
+                            .containsEntry("leader", "node-1");
+                });
 
-        assertThat(data.resolve("node-1")).isNotEmptyDirectory();
+        assertThat(output).doesNotContain("for development");
     }
 
     @Test
