@@ -179,7 +179,7 @@ final class LifeCycleIT {
     @Test
     void aNameAndACountGiveANodeOfThatCluster(CapturedOutput output) {
         Apps.starter()
-                .withPropertyValues("balsa.cluster-id=test", "balsa.node-id=node-1", "balsa.data-dir=" + data)
+                .withPropertyValues("balsa.cluster-id=test", "balsa.data-dir=" + data)
                 .withPropertyValues("balsa.discovery.address=127.0.0.{n}:" + Apps.port())
                 .withPropertyValues("balsa.discovery.first=1", "balsa.discovery.count=1")
                 .run(context -> {
