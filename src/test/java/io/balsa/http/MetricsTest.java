@@ -52,6 +52,7 @@ final class MetricsTest {
         meters.pendingBytes(() -> 100);
         meters.streams(() -> 2);
         meters.waiting(() -> 1);
+        meters.tunnels(() -> 1);
         meters.measures(measures);
         meters.answered("GET", "/alive", "ok", Duration.ofMillis(3));
     }
