@@ -1,7 +1,5 @@
 package io.balsa.config;
 
-import com.typesafe.config.ConfigValueFactory;
-import java.util.HashMap;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
@@ -9,6 +7,7 @@ import com.typesafe.config.ConfigList;
 import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigResolveOptions;
 import com.typesafe.config.ConfigValue;
+import com.typesafe.config.ConfigValueFactory;
 import io.balsa.InternalApi;
 import io.balsa.model.NodeId;
 import io.balsa.tls.ClientCredentials;
@@ -16,6 +15,7 @@ import io.balsa.tls.UnusableFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -117,10 +117,13 @@ public record HttpClientSettings(
         for (Map.Entry<String, ConfigValue> setting : DEFAULTS.entrySet()) {
             String name = ConfigReader.variable(setting.getKey());
             if (unread.containsKey(name)) {
-                config = config.withValue(setting.getKey(), ConfigValueFactory.fromAnyRef(unread.remove(name), "environment variable " + name));
+                config = config.withValue(
+                        setting.getKey(),
+                        ConfigValueFactory.fromAnyRef(unread.remove(name), "environment variable " + name));
             }
         }
-        boolean hasProperties = System.getProperties().stringPropertyNames().stream().anyMatch(name -> name.startsWith("raft.") || name.startsWith("pekko."));
+        boolean hasProperties = System.getProperties().stringPropertyNames().stream()
+                .anyMatch(name -> name.startsWith("raft.") || name.startsWith("pekko."));
         return unread.isEmpty() && !hasProperties ? Optional.of(config) : Optional.empty();
     }
 

@@ -22,8 +22,8 @@ import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /**
- * Opens connections that have an actor system of their own, whose only actor is a {@link RaftClient}. {@link Connection}
- * finds this class by its name, because {@code balsa-client} lacks it.
+ * Opens connections that have an actor system of their own, whose only actor is a {@link RaftClient}. {@link
+ * Connection} finds this class by its name, because {@code balsa-client} lacks it.
  */
 final class ClientSystem implements Transport.Actors {
     private static final String NAME = "client";

@@ -1,8 +1,8 @@
 package io.balsa.cli;
 
-import io.balsa.config.HttpEndpoint;
 import io.balsa.cli.offline.BackupSource;
 import io.balsa.config.ClientConfig;
+import io.balsa.config.HttpEndpoint;
 import io.balsa.config.InstalledFile;
 import io.balsa.config.host.NameCache;
 import io.balsa.config.host.Preloading;
@@ -52,8 +52,8 @@ public final class ClientMain implements Callable<Integer>, Console, BackupSourc
             names = "--endpoints",
             scope = ScopeType.INHERIT,
             paramLabel = "HOST:PORT,…",
-            description =
-                    "Nodes to ask, or http://HOST:PORT,… for their HTTP port or a load balancer; default: RAFT_ENDPOINTS, else conf/cluster.conf.")
+            description = "Nodes to ask, or http://HOST:PORT,… for their HTTP port or a load balancer;"
+                    + " default: RAFT_ENDPOINTS, else conf/cluster.conf.")
     private String endpoints;
 
     @Option(
@@ -125,7 +125,8 @@ public final class ClientMain implements Callable<Integer>, Console, BackupSourc
         NameCache.keepShort();
         if (!seemsHttp(args)) {
             Preloading.start();
-            // Before any other thread logs: otherwise SLF4J holds its lines back and prints a warning on standard error.
+            // Before any other thread logs: otherwise SLF4J holds its lines back and prints a warning on standard
+            // error.
             LoggerFactory.getILoggerFactory();
         }
         ClientMain client = ClientMain.of(TerminalContext.ofProcess());
@@ -139,7 +140,8 @@ public final class ClientMain implements Callable<Integer>, Console, BackupSourc
     private static boolean seemsHttp(String... args) {
         String line = String.join(" ", args);
         String variable = endpointsIn(System.getenv());
-        return line.contains("--endpoints") || line.contains("--config")
+        boolean named = line.contains("--endpoints") || line.contains("--config");
+        return named
                 ? line.contains("--endpoints http") || line.contains("--endpoints=http")
                 : variable != null && HttpEndpoint.isMeant(variable);
     }
@@ -254,7 +256,8 @@ public final class ClientMain implements Callable<Integer>, Console, BackupSourc
                 return ClusterAddresses.parse(endpointList, ClientConfig.load(resolve(config), environment));
             }
             boolean http = HttpEndpoint.isMeant(endpointList);
-            return ClusterAddresses.parse(endpointList, http ? ClientConfig.ofHttp(environment) : ClientConfig.of(environment));
+            return ClusterAddresses.parse(
+                    endpointList, http ? ClientConfig.ofHttp(environment) : ClientConfig.of(environment));
         }
         return config == null
                 ? ExampleCluster.orDevelopmentNode(

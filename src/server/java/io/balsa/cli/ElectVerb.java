@@ -1,8 +1,8 @@
 package io.balsa.cli;
 
-import io.balsa.config.ClassPath;
 import io.balsa.Consistency;
 import io.balsa.client.delivery.Freshness;
+import io.balsa.config.ClassPath;
 import io.balsa.config.host.NetworkSettings;
 import io.balsa.coordination.Candidacy;
 import io.balsa.coordination.Coordination;
@@ -100,7 +100,8 @@ final class ElectVerb extends Verb {
 
     private static String address(ClientMain client) {
         ClusterAddresses known = client.addresses();
-        return NetworkSettings.returnAddress(ClassPath.withDefaults(known.config().config()), known.routes())
+        return NetworkSettings.returnAddress(
+                        ClassPath.withDefaults(known.config().config()), known.routes())
                 .host();
     }
 

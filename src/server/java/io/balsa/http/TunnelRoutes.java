@@ -100,7 +100,8 @@ final class TunnelRoutes {
                 || routed.header(KEY).isEmpty()) {
             throw HttpProblem.of(
                     ProblemType.BAD_REQUEST,
-                    "this is a WebSocket for the Java client; let each proxy between pass the headers Upgrade and Connection on");
+                    "this is a WebSocket for the Java client; let each proxy between pass the headers"
+                            + " Upgrade and Connection on");
         }
         if (!lists(request, "Sec-WebSocket-Version", WebSocket.VERSION)
                 || !lists(request, PROTOCOL, WebSocket.PROTOCOL)) {

@@ -94,16 +94,19 @@ final class AdminCodec {
     static Frame readAnswer(long id, FieldReader in) {
         String name = in.text();
         byte[] json = in.bytes();
-        String problem = "is of a later version";
-        for (Class<?> kind : AdminReply.class.getPermittedSubclasses()) {
-            try {
-                if (kind.getSimpleName().equals(name)) {
-                    return new Frame.Answered(id, (AdminReply) Json.MAPPER.readValue(json, kind));
-                }
-            } catch (IOException unreadable) {
-                problem = "cannot be read: " + unreadable.getMessage();
-            }
+        Optional<Class<?>> kind = Arrays.stream(AdminReply.class.getPermittedSubclasses())
+                .filter(one -> one.getSimpleName().equals(name))
+                .findFirst();
+        try {
+            return kind.isPresent()
+                    ? new Frame.Answered(id, (AdminReply) Json.MAPPER.readValue(json, kind.get()))
+                    : unreadable(id, "is of a later version");
+        } catch (IOException malformed) {
+            return unreadable(id, "cannot be read: " + malformed.getMessage());
         }
+    }
+
+    private static Frame unreadable(long id, String problem) {
         return new Frame.Failed(id, true, Optional.empty(), "upgrade this client; the node's answer " + problem);
     }
 }

@@ -216,11 +216,7 @@ public final class TunnelSocket {
     private void write(OutputStream out, SecureRandom random) {
         try {
             while (!socket.isClosed()) {
-                if (signalled.getAndSet(false)) {
-                    writeQueued(out, random);
-                } else {
-                    LockSupport.park(this);
-                }
+                writeQueued(out, random);
             }
         } catch (IOException unused) {
             // The reader notices the closed socket, and reports it.
@@ -230,7 +226,12 @@ public final class TunnelSocket {
         }
     }
 
+    /** Without a signal it waits for one instead. */
     private void writeQueued(OutputStream out, SecureRandom random) throws IOException {
+        if (!signalled.getAndSet(false)) {
+            LockSupport.park(this);
+            return;
+        }
         if (called.getAndSet(false)) {
             listener.onCall();
         }

@@ -73,12 +73,10 @@ final class TunnelLimitsIT {
     void everyRequestWithExtremeNumbersIsAnswered() throws Exception {
         RawTunnel tunnel = open();
         long id = 0;
-        for (long one : EXTREMES) {
-            for (long other : EXTREMES) {
-                for (Frame frame : frames(++id, one, other)) {
-                    tunnel.send(frame);
-                    assertThat(tunnel.answerTo(id)).isNotInstanceOf(Frame.Unknown.class);
-                }
+        for (int i = 0; i < EXTREMES.length * EXTREMES.length; i++) {
+            for (Frame frame : frames(++id, EXTREMES[i / EXTREMES.length], EXTREMES[i % EXTREMES.length])) {
+                tunnel.send(frame);
+                assertThat(tunnel.answerTo(id)).isNotInstanceOf(Frame.Unknown.class);
             }
         }
     }
