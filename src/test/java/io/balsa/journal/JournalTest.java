@@ -222,7 +222,7 @@ final class JournalTest {
         log.keepFrom(1);
         journal.tell(new Journal.Compact(300, 0));
         disk.full(true);
-        append(301, 400, 1);
+        append(301, 800, 1); // more than fits into a spare segment, which may be ready or not
         raft.expectMessage(new Local.StorageFull(true));
         assertThat(log.base()).isEqualTo(EntryId.NONE);
 
