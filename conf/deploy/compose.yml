@@ -1,7 +1,8 @@
 # Three nodes on one machine, each with a volume of its own. Build the image as Dockerfile says, then in this folder:
 #   docker compose up
 #   docker compose exec node-1 /opt/balsa/bin/client.sh --config deploy/compose.conf status
-# Programs outside the containers use HTTP, because a node cannot open a connection to them.
+# Programs outside the containers use the HTTP ports, because a node cannot open a connection to them:
+#   bin/client.sh --endpoints http://127.0.0.1:8051,http://127.0.0.1:8052,http://127.0.0.1:8053 status
 name: balsa
 
 x-node: &node
