@@ -1,5 +1,6 @@
 package io.balsa.client.tunnel;
 
+import java.net.ConnectException;
 import io.balsa.client.delivery.Outcome.Refusal;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
@@ -31,6 +32,8 @@ final class ConnectFailure extends IOException {
             return new ConnectFailure("neither the hosts file nor a name server knows this host");
         } else if (failure instanceof SocketTimeoutException) {
             return new ConnectFailure("no answer in time");
+        } else if (failure instanceof ConnectException) {
+            return new ConnectFailure(failure.getMessage() + "; start the node, or check host and port");
         } else if (failure instanceof SSLException tls) {
             return ofTls(tls);
         }
@@ -45,7 +48,8 @@ final class ConnectFailure extends IOException {
                                 + " its authority, and use a host name that the certificate has",
                         Optional.of(Refusal.DENIED))
                 : new ConnectFailure("TLS has failed: " + failure.getMessage()
-                        + "; check that it speaks HTTPS, and that it trusts the certificate in raft.tls.key-store");
+                        + "; use http:// unless it has raft.http.tls = on, and otherwise check that it trusts the"
+ + " certificate in raft.tls.key-store");
     }
 
     Optional<Refusal> refusal() {
