@@ -118,7 +118,7 @@ record ClusterAddresses(SortedMap<String, String> addresses, Target target, Clie
             throw Failure.usage(
                     "'" + endpoint + "' is no endpoint",
                     "write --endpoints 127.0.0.1:7051,127.0.0.1:7052 or pekko://raft@127.0.0.1:7051/user/raft"
- + "; for the HTTP port, http://127.0.0.1:8051");
+                            + "; for the HTTP port, http://127.0.0.1:8051");
         }
         return address;
     }

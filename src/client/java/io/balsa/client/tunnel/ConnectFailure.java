@@ -1,8 +1,8 @@
 package io.balsa.client.tunnel;
 
-import java.net.ConnectException;
 import io.balsa.client.delivery.Outcome.Refusal;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.security.cert.CertificateException;
@@ -49,7 +49,7 @@ final class ConnectFailure extends IOException {
                         Optional.of(Refusal.DENIED))
                 : new ConnectFailure("TLS has failed: " + failure.getMessage()
                         + "; use http:// unless it has raft.http.tls = on, and otherwise check that it trusts the"
- + " certificate in raft.tls.key-store");
+                        + " certificate in raft.tls.key-store");
     }
 
     Optional<Refusal> refusal() {
