@@ -137,7 +137,7 @@ public final class TunnelSocket {
 
     private InputStream connect() throws IOException {
         String host = HostName.bare(endpoint.host());
-        connectToAny(InetAddress.getAllByName(host));
+        connectInTurn(InetAddress.getAllByName(host));
         socket.setTcpNoDelay(true);
         socket.setSoTimeout(CONNECT_TIMEOUT_MILLIS);
         Socket line = endpoint.secure() ? encrypted(host) : socket;
@@ -154,7 +154,7 @@ public final class TunnelSocket {
     }
 
     /** A name may stand for several nodes. Each round of attempts takes the next of its addresses. */
-    private void connectToAny(InetAddress[] addresses) throws IOException {
+    private void connectInTurn(InetAddress[] addresses) throws IOException {
         InetAddress address = addresses[Math.floorMod(turn, addresses.length)];
         socket.connect(new InetSocketAddress(address, endpoint.port()), CONNECT_TIMEOUT_MILLIS);
     }
