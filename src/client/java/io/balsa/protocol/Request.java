@@ -14,6 +14,11 @@ public sealed interface Request {
     /** The bytes by which a command may exceed {@code raft.max-command-size}. */
     int ROOM = 8 * 1024;
 
+    /** Returns whether the leader may keep this request until the state changes. */
+    default boolean mayWait() {
+        return this instanceof Query query && query.waitMillis().orElse(0L) > 0;
+    }
+
     /** Commands with consecutive sequences of one session. */
     record Submit(long session, long firstSequence, long firstUnacknowledged, byte[][] commands) implements Request {}
 

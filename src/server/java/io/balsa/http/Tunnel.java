@@ -124,10 +124,8 @@ final class Tunnel implements TunnelReader.Receiver {
 
     /** Without memory for its wait, a query is answered at once, as by a leader with too many of them. */
     private void onRelay(Frame.Relay relay, int bytes) {
-        boolean waits = relay.request() instanceof Request.Query query
-                && query.waitMillis().orElse(0L) > 0;
         long cost = TunnelMemory.cost(bytes);
-        if (waits && waiting.tryTake(cost, 0)) {
+        if (relay.request().mayWait() && waiting.tryTake(cost, 0)) {
             requests.relay(relay, bytes, true, answering(() -> waiting.release(cost)));
         } else {
             admit(relay, bytes).ifPresent(answer -> requests.relay(relay, bytes, false, answer));

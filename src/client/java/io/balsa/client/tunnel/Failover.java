@@ -123,9 +123,7 @@ public final class Failover extends Endpoint {
     @Override
     public void send(Target cluster, long number, Request request, long bytes, long deadline) {
         long now = System.nanoTime();
-        boolean waits =
-                request instanceof Request.Query query && query.waitMillis().orElse(0L) > 0;
-        if (!waits) {
+        if (!request.mayWait()) {
             due.put(number, now);
         }
         send(new Frame.Relay(number, timeoutMillis(deadline, now), request));
