@@ -96,8 +96,15 @@ public final class Journal extends AbstractBehavior<Journal.Command> {
      * {@link Local.Compacted} if any were dropped.
      *
      * @param keepBytes how many bytes of the log to keep in any case
+     * @param neededFrom the first entry that a member has not applied
+     * @param neededBytes how many bytes of the log to keep for that member, unless the disk is full
      */
-    public record Compact(long index, long keepBytes) implements Command {}
+    public record Compact(long index, long keepBytes, long neededFrom, long neededBytes) implements Command {
+        /** Keeps nothing more for a member. */
+        public Compact(long index, long keepBytes) {
+            this(index, keepBytes, Long.MAX_VALUE, 0);
+        }
+    }
 
     enum Signal implements Command {
         FLUSH,
@@ -189,10 +196,11 @@ public final class Journal extends AbstractBehavior<Journal.Command> {
     }
 
     private Behavior<Command> onCompact(Compact compact) {
-        lastCompact = Optional.of(compact);
+        lastCompact = Optional.of(new Compact(compact.index(), compact.keepBytes()));
         EntryId before = log.base();
         if (base.isEmpty()) {
-            log.compact(compact.index(), compact.keepBytes());
+            log.compact(Math.min(compact.index(), compact.neededFrom() - 1), compact.keepBytes());
+            log.compact(compact.index(), Math.max(compact.keepBytes(), compact.neededBytes()));
         }
         if (!log.base().equals(before)) {
             maintenance.tell(new SegmentMaintenance.RemoveDropped());

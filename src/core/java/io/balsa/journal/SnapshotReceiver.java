@@ -88,16 +88,19 @@ public final class SnapshotReceiver extends AbstractBehavior<SnapshotReceiver.Ta
         return incoming.isPresent()
                 && chunk.term() == term
                 && incoming.get().last().equals(chunk.snapshot())
-                && incoming.get().length() == chunk.offset()
+                && incoming.get().takes(chunk.offset())
                 && InstallSnapshot.checksum(chunk.data()) == chunk.checksum();
     }
 
     private boolean add(InstallSnapshot.Request chunk) {
         try {
-            incoming.orElseThrow().add(chunk.data());
+            incoming.orElseThrow().add(chunk.offset(), chunk.data());
             return true;
         } catch (StorageFullException full) {
             getContext().getLog().warn("no room for the leader's snapshot up to {}", chunk.snapshot());
+            return false;
+        } catch (CorruptionException damaged) {
+            getContext().getLog().warn("a part of the leader's snapshot is needed again: {}", damaged.getMessage());
             return false;
         }
     }

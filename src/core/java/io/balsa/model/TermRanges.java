@@ -74,6 +74,12 @@ public final class TermRanges {
         last = id;
     }
 
+    /** Adds all entries up to {@code id}, which have the term of the last one. */
+    public void extendTo(EntryId id) {
+        Invariant.check(id.index() >= last.index() && id.term() == last.term(), "%s cannot extend %s", id, last);
+        last = id;
+    }
+
     /** Removes the entry at {@code index} and all that follow it. */
     public void truncateFrom(long index) {
         if (index <= last.index()) {

@@ -3,8 +3,10 @@ package io.balsa.storage;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * One data folder. Names are paths relative to it, with {@code /} between their parts.
@@ -75,6 +77,39 @@ public interface Disk {
     void rename(String from, String to) throws IOException;
 
     void delete(String name) throws IOException;
+
+    /**
+     * Gives a file a second name, which must be free, and creates its folders when missing. The file must never change
+     * afterwards, so a disk without hard links may copy it.
+     */
+    default void link(String from, String to) throws IOException {
+        copy(from, to);
+    }
+
+    /** Copies a file to a free name, and makes the bytes of the copy durable. */
+    default void copy(String from, String to) throws IOException {
+        try (File source = open(from);
+                File target = open(to)) {
+            ByteBuffer piece = ByteBuffer.allocate((int) Math.min(source.size(), 256 << 10));
+            for (long at = 0; at < source.size(); at += piece.limit()) {
+                source.readFully(piece.clear(), at);
+                target.write(piece.flip(), at);
+            }
+            target.force();
+        }
+    }
+
+    /** Deletes all files in a folder. */
+    default void clear(String dir) throws IOException {
+        for (String plain : list(dir)) {
+            delete(dir + "/" + plain);
+        }
+    }
+
+    /** Returns the folder in the file system, for native code; empty when the files are elsewhere. */
+    default Optional<Path> path() {
+        return Optional.empty();
+    }
 
     /** Makes the names in a folder durable. {@code ""} is the data folder itself. */
     void forceDir(String dir) throws IOException;

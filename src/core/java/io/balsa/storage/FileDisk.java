@@ -107,6 +107,22 @@ public final class FileDisk implements Disk {
     }
 
     @Override
+    public void link(String from, String to) throws IOException {
+        Path link = folder.resolve(to);
+        try {
+            makeFolder(link.getParent());
+            Files.createLink(link, folder.resolve(from));
+        } catch (IOException e) {
+            throw detectFull(e, 0);
+        }
+    }
+
+    @Override
+    public Optional<Path> path() {
+        return Optional.of(folder);
+    }
+
+    @Override
     public void forceDir(String dir) throws IOException {
         sync(folder.resolve(dir));
     }

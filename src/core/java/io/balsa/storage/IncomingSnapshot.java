@@ -3,21 +3,24 @@ package io.balsa.storage;
 import io.balsa.model.EntryId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 
 /**
- * A snapshot that the leader is sending in chunks (Figure 13). It becomes valid only when {@link SnapshotStore#accept}
- * has checked it.
+ * A snapshot that the leader is sending in chunks (Figure 13): its file, or a {@link PackedSnapshot}. It becomes valid
+ * only when {@link SnapshotStore#accept} has checked it.
  */
 public final class IncomingSnapshot {
     private final Disk disk;
     private final String draft;
     private final EntryId last;
     private final PeriodicSyncFile file;
+    private final IncomingFiles files;
 
-    IncomingSnapshot(Disk disk, String draft, EntryId last) throws IOException {
+    IncomingSnapshot(Disk disk, String draft, EntryId last, IncomingFiles files) throws IOException {
         this.disk = disk;
         this.draft = draft;
         this.last = last;
+        this.files = files;
         Disk.File opened = disk.open(draft);
         opened.truncate(0);
         this.file = new PeriodicSyncFile(opened);
@@ -28,21 +31,38 @@ public final class IncomingSnapshot {
         return last;
     }
 
-    /** Returns how many bytes have arrived, which is the offset of the next chunk. */
+    /** Returns the offset of the next byte that is needed. It leaps over files that this server has already. */
     public long length() {
-        return file.position();
+        return files.position() + file.position();
+    }
+
+    /** Returns whether a chunk at this offset can be added. A leader may have sent it before it learnt of a leap. */
+    public boolean takes(long offset) {
+        return offset == length() || (isPacked() && offset < length());
+    }
+
+    private boolean isPacked() {
+        return files.position() > 0;
+    }
+
+    /** Adds the chunk at {@link #length}. */
+    public void add(byte[] chunk) throws StorageFullException {
+        add(length(), chunk);
     }
 
     /**
-     * Appends the next chunk. It is durable only when the whole snapshot has been accepted.
+     * Adds what is new in a chunk that this snapshot {@link #takes}. It is durable only when the whole snapshot has been
+     * accepted.
      *
-     * @throws StorageFullException when there is no room; nothing was added
+     * @throws StorageFullException when there is no room; {@link #length} says how much was added
+     * @throws CorruptionException when a file has arrived damaged; {@link #length} is then its beginning
      * @throws StorageException when the disk failed
      */
-    public void add(byte[] chunk) throws StorageFullException {
+    public void add(long offset, byte[] chunk) throws StorageFullException {
         try {
-            SnapshotDraft.requireRoom(disk, chunk.length);
-            file.write(ByteBuffer.wrap(chunk));
+            while (length() < offset + chunk.length) {
+                addSome(ByteBuffer.wrap(chunk).position((int) (length() - offset)));
+            }
         } catch (StorageFullException e) {
             throw e;
         } catch (IOException e) {
@@ -50,16 +70,32 @@ public final class IncomingSnapshot {
         }
     }
 
+    private void addSome(ByteBuffer bytes) throws IOException {
+        boolean begins = length() == 0 && bytes.get(0) == PackedSnapshot.MARK;
+        if (begins || (isPacked() && !files.isComplete())) {
+            files.add(bytes);
+        } else {
+            SnapshotDraft.requireRoom(disk, bytes.remaining());
+            file.write(bytes);
+        }
+    }
+
     String draft() {
         return draft;
     }
 
+    /** Returns the files that have all arrived, or were there. */
+    List<StoreFile> files() {
+        return files.isComplete() ? files.files() : List.of();
+    }
+
     void force() throws IOException {
         file.force();
-        file.close();
+        close();
     }
 
     void close() throws IOException {
         file.close();
+        files.close();
     }
 }

@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Reads and checks the whole log at startup, and makes it durable before the server uses it.
+ * Reads and checks the log at startup, and makes it durable before the server uses it. The log of a state on disk may be as long as that state, so segments that its snapshot covers are checked only when they are read.
  *
  * <p>The log ends at the first byte that is wrong. If the data from there on was never synced, it is a torn tail and is
  * cut off. If it was known to be synced, the log is corrupt. The highest {@link BatchHeader#syncedThrough} of all
@@ -27,6 +27,7 @@ import java.util.TreeMap;
 final class LogRecovery {
     private final Disk disk;
     private final long storageId;
+    private final long covered;
     private final List<Segment> segments = new ArrayList<>();
     private ByteBuffer buffer = ByteBuffer.allocate(0);
     private final NavigableMap<Long, Configuration> configurations = new TreeMap<>();
@@ -73,7 +74,9 @@ final class LogRecovery {
         }
     }
 
-    LogRecovery(Disk disk, long storageId) {
+    /** @param covered the index up to which segments may stay unread, because a verified snapshot has their state */
+    LogRecovery(Disk disk, long storageId, long covered) {
+        this.covered = covered;
         this.disk = disk;
         this.storageId = storageId;
     }
@@ -87,8 +90,12 @@ final class LogRecovery {
         finishedTruncation = Truncation.finish(disk, storageId);
         SegmentPool segmentPool = SegmentPool.find(disk, options);
         openAll();
-        for (Segment segment : List.copyOf(segments)) {
-            read(segment);
+        for (int i = 0; i < segments.size(); i++) {
+            if (mayDefer(i)) {
+                defer(segments.get(i), segments.get(i + 1).header());
+            } else {
+                read(segments.get(i));
+            }
         }
         if (damage != null) {
             cutTornTail();
@@ -136,6 +143,27 @@ final class LogRecovery {
                 .max()
                 .orElseThrow();
         buffer = ByteBuffer.allocate(largest);
+    }
+
+    /**
+     * Returns whether the headers say all that a start must know of a segment: it is synced, and its entries are of one
+     * term and covered. The next segment must be covered too, so that a batch with the newest epoch is always read.
+     */
+    private boolean mayDefer(int position) {
+        if (covered == 0 || damage != null || position + 2 >= segments.size()) {
+            return false;
+        }
+        Segment.Header next = segments.get(position + 1).header();
+        return follows(segments.get(position).header())
+                && segments.get(position + 2).header().base().index() <= covered
+                && next.base().term() == terms.last().term()
+                && next.syncedThrough() >= next.base().index();
+    }
+
+    private void defer(Segment segment, Segment.Header next) {
+        segment.defer(next.base().index());
+        terms.extendTo(next.base());
+        chain = next.previous();
     }
 
     private void read(Segment segment) throws IOException {

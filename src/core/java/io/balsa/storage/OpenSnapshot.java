@@ -3,21 +3,33 @@ package io.balsa.storage;
 import io.balsa.model.Snapshot;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /**
- * The file of a snapshot, which is read once from beginning to end and checked on the way. It stays readable when a
- * newer snapshot replaces it: the system frees its space when it is closed.
+ * A snapshot that is read once from beginning to end, as a {@link PackedSnapshot} if it has files, and is checked on
+ * the way. It stays readable when a newer snapshot replaces it: its space is freed after it is closed.
  */
 public final class OpenSnapshot implements AutoCloseable {
     private final SnapshotFile description;
     private final Disk.File file;
+    private final PackedSnapshot packed;
+    private final Runnable onClose;
     private final CRC32C checksum = new CRC32C();
+    private long packedPosition;
     private long position;
 
-    OpenSnapshot(SnapshotFile description, Disk.File file) {
+    OpenSnapshot(SnapshotFile description, Disk.File file, PackedSnapshot packed, Runnable onClose) {
         this.description = description;
         this.file = file;
+        this.packed = packed;
+        this.onClose = onClose;
+    }
+
+    /** Returns the files of the store that belong to it. */
+    public List<StoreFile> files() {
+        return description.files();
     }
 
     public Snapshot snapshot() {
@@ -35,6 +47,9 @@ public final class OpenSnapshot implements AutoCloseable {
      * @throws StorageException when the disk failed
      */
     public byte[] next(int maxBytes) {
+        if (packedPosition < packed.snapshotAt()) {
+            return nextOfFiles(maxBytes);
+        }
         long checked = description.bytes() - Integer.BYTES;
         byte[] piece = read(position, (int) Math.min(maxBytes, description.bytes() - position))
                 .array();
@@ -49,6 +64,31 @@ public final class OpenSnapshot implements AutoCloseable {
         return piece;
     }
 
+    /** Returns the bytes at any offset; nothing when a file of the store is damaged, which its pool reports. */
+    Optional<SnapshotStore.Chunk> chunk(long offset, int maxBytes) throws IOException {
+        long within = offset - packed.snapshotAt();
+        if (within >= 0) {
+            long left = Math.max(0, description.bytes() - within);
+            byte[] bytes = read(within, (int) Math.min(maxBytes, left)).array();
+            return Optional.of(new SnapshotStore.Chunk(bytes, left <= maxBytes));
+        }
+        try {
+            return Optional.of(new SnapshotStore.Chunk(packed.read(offset, maxBytes), false));
+        } catch (CorruptionException damaged) {
+            return Optional.empty();
+        }
+    }
+
+    private byte[] nextOfFiles(int maxBytes) {
+        try {
+            byte[] piece = packed.read(packedPosition, maxBytes);
+            packedPosition += piece.length;
+            return piece;
+        } catch (IOException e) {
+            throw new StorageException("cannot read a file of " + description.name(), e);
+        }
+    }
+
     private ByteBuffer read(long from, int length) {
         try {
             return SnapshotFile.read(file, from, length);
@@ -59,6 +99,7 @@ public final class OpenSnapshot implements AutoCloseable {
 
     @Override
     public void close() {
+        onClose.run();
         try {
             file.close();
         } catch (IOException e) {

@@ -16,7 +16,13 @@ final class PeriodicSyncFile implements Closeable {
     private long synced;
 
     PeriodicSyncFile(Disk.File file) {
+        this(file, 0);
+    }
+
+    /** Continues a file that has so many bytes already. */
+    PeriodicSyncFile(Disk.File file, long position) {
         this.file = file;
+        this.position = position;
     }
 
     /** Returns how many bytes were written. */

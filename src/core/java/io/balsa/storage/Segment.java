@@ -50,6 +50,9 @@ final class Segment implements Closeable {
     private volatile BatchIndex batchIndex;
     private volatile int end = BODY;
 
+    /** The last entry of a segment whose batches have not been found yet; 0 once they have. */
+    private volatile long unreadUpTo;
+
     /**
      * The header of a segment.
      *
@@ -262,6 +265,21 @@ final class Segment implements Closeable {
         }
     }
 
+    /** Leaves a segment that no longer changes unread, until one of its entries is needed. */
+    void defer(long lastIndex) {
+        unreadUpTo = lastIndex;
+    }
+
+    private synchronized void findBatches() throws IOException {
+        Cursor cursor = new Cursor(end, MAX_READ_AHEAD, header.size());
+        while (unreadUpTo > 0) {
+            BatchHeader batch = cursor.header();
+            extend(batch.firstIndex(), BatchHeader.SIZE + batch.bytes());
+            cursor.skip();
+            unreadUpTo = batch.lastIndex() < unreadUpTo ? unreadUpTo : 0;
+        }
+    }
+
     /** Records that a batch was written at the end. {@code bytes} includes its header. */
     void extend(long firstIndex, int bytes) {
         int position = end;
@@ -301,6 +319,9 @@ final class Segment implements Closeable {
      * of the segment. Returns at least one entry.
      */
     Entries read(long from, long to, int maxBytes) throws IOException {
+        if (unreadUpTo > 0) {
+            findBatches();
+        }
         List<Entries> parts = new ArrayList<>();
         Cursor cursor = new Cursor(positionBefore(from), Math.min(maxBytes, MAX_READ_AHEAD) + STRIDE);
         long next = from;
@@ -335,7 +356,7 @@ final class Segment implements Closeable {
 
     /** Reads from batch to batch, and reads ahead. */
     private final class Cursor {
-        private final int stop = end;
+        private final int stop;
         private final int ahead;
         private int at;
         private int start;
@@ -343,6 +364,11 @@ final class Segment implements Closeable {
         private BatchHeader header;
 
         Cursor(int at, int ahead) {
+            this(at, ahead, end);
+        }
+
+        Cursor(int at, int ahead, int stop) {
+            this.stop = stop;
             this.at = at;
             this.ahead = ahead;
         }

@@ -14,7 +14,7 @@ final class SnapshotDraft extends OutputStream {
     private static final long RESERVE = 2 << 20;
 
     private final Disk disk;
-    private final PeriodicSyncFile file;
+    private PeriodicSyncFile file;
     private final CRC32C crc = new CRC32C();
     private final ByteBuffer piece = ByteBuffer.allocate(PIECE);
 
@@ -48,6 +48,11 @@ final class SnapshotDraft extends OutputStream {
             piece.put(bytes, at, fits);
             at += fits;
         }
+    }
+
+    /** Continues in the same file, which was closed and opened again. */
+    void moveTo(Disk.File reopened) {
+        file = new PeriodicSyncFile(reopened, file.position());
     }
 
     /** Writes the checksum of all bytes, and makes the file durable. */

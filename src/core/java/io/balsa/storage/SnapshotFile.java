@@ -6,6 +6,7 @@ import io.balsa.model.Snapshot;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -19,6 +20,7 @@ import java.util.zip.CRC32C;
  * header             {@link SnapshotHeader}
  * sessions           the client sessions; their number of bytes is in the end
  * machine            the state machine's bytes; their number is in the end
+ * files              if the header says so, the list of the {@link StoreFile}s that hold the state on disk
  * long  sessions     number of bytes of the sessions
  * long  machine      number of bytes of the state machine
  * int   checksum     CRC32C of everything before it
@@ -30,8 +32,10 @@ import java.util.zip.CRC32C;
  * @param head size of the header
  * @param sessions size of the sessions
  * @param machine size of the state machine
+ * @param files the files of the store that belong to it
  */
-public record SnapshotFile(String name, Snapshot snapshot, long bytes, int head, long sessions, long machine) {
+public record SnapshotFile(
+        String name, Snapshot snapshot, long bytes, int head, long sessions, long machine, List<StoreFile> files) {
     static final String FOLDER = "snapshot";
 
     /** Size of the end, which follows the state machine. */
@@ -39,6 +43,11 @@ public record SnapshotFile(String name, Snapshot snapshot, long bytes, int head,
 
     private static final int PIECE = 256 << 10;
     private static final Pattern NAME = Pattern.compile("(\\d{20})-(\\d{20})\\.snapshot");
+
+    /** Returns the size of its {@link #files} together. */
+    public long fileBytes() {
+        return files.stream().mapToLong(StoreFile::size).sum();
+    }
 
     static String name(EntryId last) {
         return String.format(Locale.ROOT, "%s/%020d-%020d.snapshot", FOLDER, last.index(), last.term());
@@ -66,15 +75,20 @@ public record SnapshotFile(String name, Snapshot snapshot, long bytes, int head,
         try (Disk.File file = disk.open(name)) {
             ByteBuffer start = read(file, 0, SnapshotHeader.START);
             byte[] head = read(file, 0, SnapshotHeader.sizeOf(name, start)).array();
-            Snapshot snapshot = SnapshotHeader.decode(name, head).snapshot();
+            SnapshotHeader header = SnapshotHeader.decode(name, head);
             ByteBuffer end = read(file, Math.max(0, file.size() - END), END);
             boolean whole = end.limit() == END;
             long sessions = whole ? end.getLong(0) : -1;
             long machine = whole ? end.getLong(Long.BYTES) : -1;
-            if (sessions < 0 || machine < 0 || head.length + sessions + machine + END != file.size()) {
+            long listAt = head.length + sessions + machine;
+            long list = file.size() - END - listAt;
+            if (Math.min(sessions, machine) < 0 || listAt < 0 || list < 0 || list > header.largestList()) {
                 throw new CorruptionException(name, file.size(), "the end of the snapshot is missing or wrong");
             }
-            return new SnapshotFile(name, snapshot, file.size(), head.length, sessions, machine);
+            List<StoreFile> files = header.listsFiles()
+                    ? StoreFile.decode(name, read(file, listAt, (int) list).array())
+                    : List.of();
+            return new SnapshotFile(name, header.snapshot(), file.size(), head.length, sessions, machine, files);
         }
     }
 

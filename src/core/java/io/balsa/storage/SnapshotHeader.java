@@ -25,7 +25,10 @@ import java.util.zip.CRC32C;
  * int   length, and the newest included entry with a configuration, encoded as in the log
  * </pre>
  */
-record SnapshotHeader(String clusterId, String group, Snapshot snapshot) {
+record SnapshotHeader(String clusterId, String group, Snapshot snapshot, boolean listsFiles) {
+    /** The format version of a snapshot that lists {@link StoreFile}s. Others have the version of the folder. */
+    private static final int WITH_FILES = 3;
+
     /** Number of bytes from which {@link #sizeOf} can read the size of the header. */
     static final int START = 12;
 
@@ -33,13 +36,18 @@ record SnapshotHeader(String clusterId, String group, Snapshot snapshot) {
     private static final int CHECKED_FROM = 8;
     private static final int LARGEST = 1 << 20;
 
+    /** Returns how many bytes the list of files may have. */
+    int largestList() {
+        return listsFiles ? StoreFile.LARGEST_LIST : 0;
+    }
+
     byte[] encode() {
         byte[] cluster = clusterId.getBytes(StandardCharsets.UTF_8);
         byte[] name = group.getBytes(StandardCharsets.UTF_8);
         byte[] entry = Entries.of(snapshot.configuration()).toByteArray();
         int size = START + 4 * Integer.BYTES + 3 * Long.BYTES + cluster.length + name.length + entry.length;
         ByteBuffer out = ByteBuffer.allocate(size);
-        out.putInt(MAGIC).putInt(0).putInt(size).putInt(StorageIdentity.FORMAT_VERSION);
+        out.putInt(MAGIC).putInt(0).putInt(size).putInt(listsFiles ? WITH_FILES : StorageIdentity.FORMAT_VERSION);
         put(out, cluster);
         put(out, name);
         out.putLong(snapshot.last().index()).putLong(snapshot.last().term()).putLong(snapshot.time());
@@ -72,7 +80,7 @@ record SnapshotHeader(String clusterId, String group, Snapshot snapshot) {
             throw new CorruptionException(file, CHECKED_FROM, "the checksum of the header does not match");
         }
         int version = in.position(START).getInt();
-        if (version > StorageIdentity.FORMAT_VERSION) {
+        if (version > StorageIdentity.FORMAT_VERSION && version != WITH_FILES) {
             throw new FolderRefusedException(file + " was written by a newer version (format " + version + ")");
         }
         try {
@@ -86,7 +94,7 @@ record SnapshotHeader(String clusterId, String group, Snapshot snapshot) {
             }
             Snapshot snapshot = new Snapshot(
                     last, time, configuration.entry(configuration.first().index()));
-            return new SnapshotHeader(clusterId, group, snapshot);
+            return new SnapshotHeader(clusterId, group, snapshot, version == WITH_FILES);
         } catch (BufferUnderflowException | IllegalArgumentException | CorruptEntryException e) {
             throw new CorruptionException(file, in.position(), "the header cannot be decoded: " + e.getMessage());
         }

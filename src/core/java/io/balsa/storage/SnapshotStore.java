@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * The snapshots of a data folder (§7). Any thread may use it, but only one snapshot may be written at a time, and only
@@ -24,12 +25,15 @@ public final class SnapshotStore {
     private final Disk disk;
     private final String clusterId;
     private final String group;
-    private EntryId sent = EntryId.NONE;
+    private final FilePool pool;
+    private final SnapshotRetention retention;
 
     public SnapshotStore(Disk disk, String clusterId, String group) {
         this.disk = disk;
         this.clusterId = clusterId;
         this.group = group;
+        this.pool = new FilePool(disk);
+        this.retention = new SnapshotRetention(disk, pool);
     }
 
     /**
@@ -38,6 +42,24 @@ public final class SnapshotStore {
      * @param isLast whether the file ends with it
      */
     public record Chunk(byte[] bytes, boolean isLast) {}
+
+    /** A draft that has all but the list of its files, which another thread may add by {@link #finish}. */
+    public static final class Unfinished {
+        private final SnapshotDraft bytes;
+        private final long sessions;
+        private final long machine;
+
+        private Unfinished(SnapshotDraft bytes, long sessions, long machine) {
+            this.bytes = bytes;
+            this.sessions = sessions;
+            this.machine = machine;
+        }
+    }
+
+    /** Returns the files that snapshots share. */
+    public FilePool pool() {
+        return pool;
+    }
 
     private interface DiskOperation<T> {
         T run() throws IOException;
@@ -106,10 +128,47 @@ public final class SnapshotStore {
      * @throws StorageException when the disk failed
      */
     public void write(Snapshot snapshot, SnapshotPart sessions, SnapshotPart machine) throws StorageFullException {
-        try {
-            writeDraft(snapshot, sessions, machine);
+        finish(begin(snapshot, sessions, machine, false), List.of());
+    }
+
+    /**
+     * Does the first half of {@link #write}, and fails like it.
+     *
+     * @param withFiles whether {@link #finish} will get any
+     */
+    public Unfinished begin(Snapshot snapshot, SnapshotPart sessions, SnapshotPart machine, boolean withFiles)
+            throws StorageFullException {
+        try (Disk.File file = disk.open(OWN)) {
+            file.truncate(0);
+            SnapshotDraft draft = new SnapshotDraft(disk, file);
+            draft.write(new SnapshotHeader(clusterId, group, snapshot, withFiles).encode());
+            long head = draft.length();
+            sessions.write(draft);
+            long sessionsEnd = draft.length();
+            machine.write(draft);
+            return new Unfinished(draft, sessionsEnd - head, draft.length() - sessionsEnd);
         } catch (IOException | UncheckedIOException e) {
-            handleFailure(e);
+            throw discardIfFull(e);
+        }
+    }
+
+    /**
+     * Does the second half of {@link #write}, and fails like it.
+     *
+     * @param files that are in the {@link #pool}
+     */
+    public void finish(Unfinished draft, List<StoreFile> files) throws StorageFullException {
+        try (Disk.File file = disk.open(OWN)) {
+            draft.bytes.moveTo(file);
+            if (!files.isEmpty()) {
+                pool.force();
+                draft.bytes.write(StoreFile.encode(files));
+            }
+            ByteBuffer end = ByteBuffer.allocate(SnapshotFile.END - Integer.BYTES);
+            draft.bytes.write(end.putLong(draft.sessions).putLong(draft.machine).array());
+            draft.bytes.seal();
+        } catch (IOException e) {
+            throw discardIfFull(e);
         }
     }
 
@@ -121,8 +180,10 @@ public final class SnapshotStore {
      */
     public synchronized SnapshotFile publish(EntryId last, int keep) {
         return attempt("publish a snapshot", () -> {
-            publishDraft(OWN, last, keep);
-            return SnapshotFile.describe(disk, SnapshotFile.name(last));
+            retention.passed(last.index());
+            SnapshotFile published = publishDraft(OWN, last, keep);
+            pool.endDraft();
+            return published;
         });
     }
 
@@ -136,17 +197,25 @@ public final class SnapshotStore {
             if (disk.exists(OWN)) {
                 disk.delete(OWN);
             }
+            pool.endDraft();
+            sweep();
             return OWN;
         });
     }
 
     /**
-     * Starts receiving a snapshot. Discards what was received of another one.
+     * Starts receiving a snapshot. Discards what was received of another one, except the files that both have.
      *
      * @throws StorageException when the disk failed
      */
     public synchronized IncomingSnapshot receive(EntryId last) {
-        return attempt("receive a snapshot", () -> new IncomingSnapshot(disk, RECEIVED, last));
+        IncomingFiles files = new IncomingFiles(disk, pool, list -> expect(last, list));
+        return attempt("receive a snapshot", () -> new IncomingSnapshot(disk, RECEIVED, last, files));
+    }
+
+    private synchronized void expect(EntryId last, List<StoreFile> files) throws IOException {
+        retention.expect(last, files);
+        sweep();
     }
 
     /**
@@ -160,24 +229,34 @@ public final class SnapshotStore {
         return attempt("accept a snapshot", () -> {
             incoming.force();
             try {
-                verified(incoming.draft(), incoming.last());
+                requireFiles(verified(incoming.draft(), incoming.last()), incoming.files());
             } catch (CorruptionException | FolderRefusedException e) {
                 disk.delete(incoming.draft());
                 throw new CorruptionException(incoming.draft(), 0, e.getMessage());
             }
-            publishDraft(incoming.draft(), incoming.last(), keep);
-            return SnapshotFile.describe(disk, SnapshotFile.name(incoming.last()));
+            retention.endReceiving();
+            return publishDraft(incoming.draft(), incoming.last(), keep);
         });
     }
 
+    private void requireFiles(SnapshotFile received, List<StoreFile> arrived) throws IOException {
+        if (!received.files().equals(arrived)) {
+            throw new CorruptionException(received.name(), 0, "it lists other files than those that have arrived");
+        }
+        if (!arrived.isEmpty()) {
+            pool.force();
+        }
+    }
+
     /**
-     * Deletes what was received so far.
+     * Deletes what was received so far, except the files of the store.
      *
      * @throws StorageException when the disk failed
      */
     public synchronized void abandon(IncomingSnapshot incoming) {
         attempt("abandon a snapshot", () -> {
             incoming.close();
+            retention.endReceiving();
             if (disk.exists(incoming.draft())) {
                 disk.delete(incoming.draft());
             }
@@ -186,26 +265,42 @@ public final class SnapshotStore {
     }
 
     /**
-     * Returns a chunk of a snapshot's file, which is sent to a follower unchanged. It is empty after the end of the
-     * file. The snapshot of the last call stays on disk even when newer ones exist, so that a slow follower can receive
-     * all of it.
+     * Returns a chunk of a snapshot for a follower: of its file, or of its {@link PackedSnapshot}. It is empty after the
+     * end. The snapshot stays on disk even when newer ones exist, so that a slow follower can receive all of it. Only
+     * one thread may call this.
      *
-     * @return nothing when the snapshot was deleted
+     * @return nothing when the snapshot was deleted, or one of its files is damaged
      * @throws StorageException when the disk failed
      */
-    public synchronized Optional<Chunk> chunk(EntryId last, long offset, int maxBytes) {
-        String name = SnapshotFile.name(last);
+    public Optional<Chunk> chunk(EntryId last, long offset, int maxBytes) {
         return attempt("read a snapshot", () -> {
-            if (!disk.exists(name)) {
+            Optional<OpenSnapshot> found = openToSend(last);
+            if (found.isEmpty()) {
                 return Optional.empty();
             }
-            sent = last;
-            try (Disk.File file = disk.open(name)) {
-                long left = Math.max(0, file.size() - offset);
-                ByteBuffer chunk = SnapshotFile.read(file, offset, (int) Math.min(maxBytes, left));
-                return Optional.of(new Chunk(chunk.array(), left <= maxBytes));
+            try (OpenSnapshot snapshot = found.get()) {
+                return snapshot.chunk(offset, maxBytes);
             }
         });
+    }
+
+    private synchronized Optional<OpenSnapshot> openToSend(EntryId last) throws IOException {
+        if (!disk.exists(SnapshotFile.name(last))) {
+            return Optional.empty();
+        }
+        Optional<SnapshotFile> known = retention.beingSent(last);
+        SnapshotFile file = known.isPresent() ? known.get() : SnapshotFile.describe(disk, SnapshotFile.name(last));
+        return Optional.of(open(file, retention.send(file)));
+    }
+
+    private OpenSnapshot open(SnapshotFile file, PackedSnapshot packed) throws IOException {
+        OpenSnapshot opened = new OpenSnapshot(file, disk.open(file.name()), packed, () -> closed(file));
+        retention.opened(file);
+        return opened;
+    }
+
+    private synchronized void closed(SnapshotFile file) {
+        retention.closed(file);
     }
 
     /**
@@ -217,7 +312,7 @@ public final class SnapshotStore {
         return list().stream()
                 .filter(file -> file.snapshot().last().index() <= upTo)
                 .findFirst()
-                .map(file -> attempt("open a snapshot", () -> new OpenSnapshot(file, disk.open(file.name()))));
+                .map(file -> attempt("open a snapshot", () -> open(file, new PackedSnapshot(pool, file.files()))));
     }
 
     /**
@@ -228,7 +323,8 @@ public final class SnapshotStore {
      * @throws StorageException when the disk failed
      */
     public void adopt(SnapshotFile foreign) throws StorageFullException {
-        write(foreign.snapshot(), foreign.sessionsOn(disk), foreign.machineOn(disk));
+        List<StoreFile> files = foreign.files();
+        finish(begin(foreign.snapshot(), foreign.sessionsOn(disk), foreign.machineOn(disk), !files.isEmpty()), files);
         publish(foreign.snapshot().last(), 1);
     }
 
@@ -242,6 +338,48 @@ public final class SnapshotStore {
         SnapshotFile file = SnapshotFile.describe(disk, SnapshotFile.name(last));
         file.read(disk, sessions, machine);
         return file.bytes();
+    }
+
+    /**
+     * Returns the files of the store that a verified snapshot has. They stay until {@link #restored}.
+     *
+     * @throws StorageException when the disk failed
+     */
+    public List<StoreFile> filesOf(EntryId last) {
+        return attempt("read a snapshot", () -> SnapshotFile.describe(disk, SnapshotFile.name(last))
+                .files());
+    }
+
+    /**
+     * The applier has restored a snapshot, and needs no older one. Deletes files that no snapshot has.
+     *
+     * @throws StorageException when the disk failed
+     */
+    public synchronized void restored(EntryId last) {
+        attempt("delete old snapshots", () -> {
+            retention.passed(last.index());
+            if (!pool.isEmpty()) {
+                deleteObsolete(last, 1);
+            }
+            return last;
+        });
+    }
+
+    /**
+     * Reads one file of the newest snapshot that this process has not read yet.
+     *
+     * @return its size in bytes; empty when all have been read
+     * @throws CorruptionException when it is damaged
+     * @throws StorageException when the disk failed
+     */
+    public OptionalLong checkNextFile() {
+        Optional<OpenSnapshot> newest = openNewest(Long.MAX_VALUE);
+        if (newest.isEmpty()) {
+            return OptionalLong.empty();
+        }
+        try (OpenSnapshot snapshot = newest.get()) {
+            return attempt("check a file of a snapshot", () -> pool.checkOneOf(snapshot.files()));
+        }
     }
 
     private SnapshotFile verified(String name, EntryId last) throws IOException {
@@ -267,44 +405,42 @@ public final class SnapshotStore {
         }
     }
 
-    private void writeDraft(Snapshot snapshot, SnapshotPart sessions, SnapshotPart machine) throws IOException {
-        try (Disk.File file = disk.open(OWN)) {
-            file.truncate(0);
-            SnapshotDraft snapshotDraft = new SnapshotDraft(disk, file);
-            snapshotDraft.write(new SnapshotHeader(clusterId, group, snapshot).encode());
-            long head = snapshotDraft.length();
-            sessions.write(snapshotDraft);
-            long sessionsEnd = snapshotDraft.length();
-            machine.write(snapshotDraft);
-            ByteBuffer end = ByteBuffer.allocate(SnapshotFile.END - Integer.BYTES);
-            end.putLong(sessionsEnd - head).putLong(snapshotDraft.length() - sessionsEnd);
-            snapshotDraft.write(end.array());
-            snapshotDraft.seal();
-        }
-    }
-
     /**
      * Deletes the draft if the disk is full; the state machine may have wrapped that exception. Any other failure
      * becomes a {@link StorageException}.
      */
-    private void handleFailure(Exception failure) throws StorageFullException {
+    private StorageFullException discardIfFull(Exception failure) {
         Throwable cause = failure instanceof UncheckedIOException ? failure.getCause() : failure;
         if (cause instanceof StorageFullException full) {
             discard();
-            throw full;
+            return full;
         }
         throw new StorageException("cannot write a snapshot", cause);
     }
 
-    private void publishDraft(String draft, EntryId last, int keep) throws IOException {
+    private SnapshotFile publishDraft(String draft, EntryId last, int keep) throws IOException {
         disk.rename(draft, SnapshotFile.name(last));
         disk.forceDir(SnapshotFile.FOLDER);
-        List<EntryId> old = ids();
-        List<EntryId> obsolete = new ArrayList<>(old.subList(Math.min(Math.max(1, keep), old.size()), old.size()));
-        obsolete.removeAll(List.of(sent, last));
-        for (EntryId one : obsolete) {
+        deleteObsolete(last, keep);
+        return SnapshotFile.describe(disk, SnapshotFile.name(last));
+    }
+
+    private void deleteObsolete(EntryId added, int keep) throws IOException {
+        for (EntryId one : retention.obsolete(ids(), added, keep)) {
             disk.delete(SnapshotFile.name(one));
             disk.forceDir(SnapshotFile.FOLDER);
+        }
+        sweep();
+    }
+
+    /** Deletes nothing while a snapshot is damaged, because its files are not known then. */
+    private void sweep() throws IOException {
+        if (pool.isEmpty()) {
+            return;
+        }
+        List<SnapshotFile> valid = list();
+        if (valid.size() == ids().size()) {
+            retention.sweep(valid);
         }
     }
 

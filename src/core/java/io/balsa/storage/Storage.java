@@ -54,12 +54,12 @@ public final class Storage implements AutoCloseable {
         identity = StorageIdentity.read(disk);
         identity.checkBelongsTo(options);
         hardStateStore = HardStateStore.reopen(disk);
-        LogRecovery recovery = new LogRecovery(disk, identity.storageId());
+        snapshots = new SnapshotStore(disk, options.clusterId(), options.group());
+        LogRecovery recovery = new LogRecovery(disk, identity.storageId(), coveredByFiles(snapshots));
         log = recovery.recover(options);
         tornTail = recovery.tornTail();
         syncedThrough = recovery.syncedThrough();
         finishedTruncation = recovery.finishedTruncation();
-        snapshots = new SnapshotStore(disk, options.clusterId(), options.group());
         SnapshotRecovery snapshotRecovery = new SnapshotRecovery(snapshots, log);
         snapshot = snapshotRecovery.find();
         damagedSnapshot = snapshotRecovery.warning();
@@ -230,6 +230,19 @@ public final class Storage implements AutoCloseable {
                 .begin(disk, storageId, first)
                 .close();
         StorageIdentity.of(options, storageId).write(disk);
+    }
+
+    /** Returns the index of the newest snapshot if that has files of the store and is intact itself, otherwise 0. */
+    private static long coveredByFiles(SnapshotStore snapshots) throws IOException {
+        if (snapshots.pool().isEmpty() || snapshots.ids().isEmpty()) {
+            return 0;
+        }
+        try {
+            SnapshotFile newest = snapshots.verified(snapshots.ids().get(0));
+            return newest.files().isEmpty() ? 0 : newest.snapshot().last().index();
+        } catch (CorruptionException reportedLater) {
+            return 0;
+        }
     }
 
     private static void release(Disk.Lock lock) {

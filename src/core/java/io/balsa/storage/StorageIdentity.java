@@ -21,7 +21,7 @@ import java.util.zip.CRC32C;
 public record StorageIdentity(int formatVersion, String clusterId, String group, NodeId nodeId, long storageId) {
     /**
      * The format version of all files, except the identity of a folder whose cluster has reached a newer format level.
-     * The next version is 3, because 2 marks a segment in a reused file.
+     * The next version is 4, because 2 marks a segment in a reused file, and 3 a snapshot that lists files.
      */
     public static final int FORMAT_VERSION = 1;
 

@@ -17,7 +17,9 @@ import io.balsa.storage.Storage;
 import io.balsa.storage.StorageException;
 import io.balsa.storage.StorageIdentity;
 import io.balsa.storage.StorageOptions;
+import io.balsa.storage.StoreFile;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -42,7 +44,7 @@ public final class FolderCheck implements AutoCloseable {
     }
 
     /**
-     * Reads and checks every byte of the folder.
+     * Reads and checks what a start would. {@link #contents} and {@link #storeFiles} check the rest.
      *
      * @throws FolderRefusedException when it is not a data folder, is in use, or was written by a newer version
      * @throws CorruptionException when data that was known to be synced is missing or damaged
@@ -157,6 +159,23 @@ public final class FolderCheck implements AutoCloseable {
     /** Returns the newest intact snapshot, every byte of which was checked. */
     public Optional<Snapshot> snapshot() {
         return storage.snapshot().map(SnapshotFile::snapshot);
+    }
+
+    /**
+     * Reads the files of the store that the snapshot lists, and returns them.
+     *
+     * @throws CorruptionException when one is missing or damaged
+     */
+    public List<StoreFile> storeFiles() {
+        List<StoreFile> files = storage.snapshot().map(SnapshotFile::files).orElse(List.of());
+        try {
+            for (StoreFile file : files) {
+                storage.snapshots().pool().check(file);
+            }
+        } catch (IOException e) {
+            throw new StorageException("cannot read the files of the snapshot", e);
+        }
+        return files;
     }
 
     /** Returns the damaged snapshot that a start would skip: see {@link Storage#damagedSnapshot}. */

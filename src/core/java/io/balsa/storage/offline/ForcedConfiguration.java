@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Gives a stopped server a new configuration without the agreement of a quorum, after a quorum was lost or from a
@@ -125,7 +126,8 @@ public final class ForcedConfiguration {
         SnapshotStore backupStore = new SnapshotStore(folder, head.cluster(), head.group());
         IncomingSnapshot arriving = backupStore.receive(head.base());
         try {
-            backup.read(piece -> add(arriving, piece), block -> {});
+            AtomicLong offset = new AtomicLong();
+            backup.read(piece -> add(arriving, offset.getAndAdd(piece.length), piece), block -> {});
             SnapshotFile whole = backupStore.accept(arriving, 1);
             new SnapshotStore(folder, options.clusterId(), options.group()).adopt(whole);
         } catch (IOException full) {
@@ -133,9 +135,9 @@ public final class ForcedConfiguration {
         }
     }
 
-    private static void add(IncomingSnapshot arriving, byte[] piece) {
+    private static void add(IncomingSnapshot arriving, long offset, byte[] piece) {
         try {
-            arriving.add(piece);
+            arriving.add(offset, piece);
         } catch (IOException full) {
             throw new StorageException("cannot write the snapshot", full);
         }

@@ -1,0 +1,159 @@
+package io.balsa.storage;
+
+import io.balsa.model.EntryId;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Decides which snapshots stay on disk, and deletes the others with the files that only they have. The monitor of the
+ * {@link SnapshotStore} guards it.
+ *
+ * <p>An older snapshot with {@link StoreFile}s shares most of them with the newest, so it is no help against damage,
+ * and it holds files that the engine has replaced. It stays only while it is read: by a follower, by a backup, or by
+ * the applier that has yet to restore it.
+ */
+final class SnapshotRetention {
+    /** The list of the files that are being received. They stay over restarts and terms. */
+    private static final String EXPECTED = "store/expected";
+
+    /** A snapshot stays for a follower until so many newer ones have come without a chunk being read. */
+    private static final int PATIENCE = 4;
+
+    private final Disk disk;
+    private final FilePool pool;
+    private final Map<EntryId, Transfer> transfers = new HashMap<>();
+    private final List<SnapshotFile> open = new ArrayList<>();
+
+    /** The snapshot without files that was read last for a follower. */
+    private EntryId sent = EntryId.NONE;
+
+    /** The index that the applier is known to have reached. It will restore no snapshot up to there. */
+    private long passed;
+
+    /** The files of the snapshot that this process is receiving. */
+    private List<StoreFile> receiving = List.of();
+
+    private static final class Transfer {
+        private final SnapshotFile snapshot;
+        private final PackedSnapshot packed;
+        private int patience;
+
+        Transfer(SnapshotFile snapshot, PackedSnapshot packed) {
+            this.snapshot = snapshot;
+            this.packed = packed;
+        }
+    }
+
+    SnapshotRetention(Disk disk, FilePool pool) {
+        this.disk = disk;
+        this.pool = pool;
+    }
+
+    /** Returns the description of a snapshot with files that is being sent, so that its list is decoded only once. */
+    Optional<SnapshotFile> beingSent(EntryId last) {
+        return Optional.ofNullable(transfers.get(last)).map(transfer -> transfer.snapshot);
+    }
+
+    /** Keeps a snapshot of which a chunk is read for a follower, and returns its layout. */
+    PackedSnapshot send(SnapshotFile snapshot) throws IOException {
+        EntryId last = snapshot.snapshot().last();
+        if (snapshot.files().isEmpty()) {
+            sent = last;
+            return new PackedSnapshot(pool, List.of());
+        }
+        Transfer transfer = transfers.get(last);
+        if (transfer == null) {
+            transfer = new Transfer(snapshot, new PackedSnapshot(pool, snapshot.files()));
+            transfers.put(last, transfer);
+        }
+        transfer.patience = PATIENCE;
+        return transfer.packed;
+    }
+
+    /** Keeps the files of a snapshot until {@link #closed}. */
+    void opened(SnapshotFile snapshot) {
+        open.add(snapshot);
+    }
+
+    void closed(SnapshotFile snapshot) {
+        open.remove(snapshot);
+    }
+
+    /** The applier has restored a snapshot up to this index, or has taken one. */
+    void passed(long index) {
+        passed = Math.max(passed, index);
+    }
+
+    /** Keeps the files of a snapshot that begins to arrive, in place of those of the one before. */
+    void expect(EntryId last, List<StoreFile> files) throws IOException {
+        byte[] list = StoreFile.encode(files);
+        disk.replace(
+                EXPECTED,
+                ByteBuffer.allocate(Long.BYTES + list.length)
+                        .putLong(last.index())
+                        .put(list)
+                        .flip());
+        receiving = files;
+    }
+
+    /** The snapshot that was arriving is accepted or given up. */
+    void endReceiving() {
+        receiving = List.of();
+    }
+
+    /**
+     * Returns the snapshots that may be deleted now that one more is valid.
+     *
+     * @param all newest first
+     */
+    List<EntryId> obsolete(List<EntryId> all, EntryId added, int keep) throws IOException {
+        transfers.remove(added); // its file may have been replaced
+        transfers.values().removeIf(transfer -> transfer.patience-- == 0);
+        boolean shared = !pool.isEmpty();
+        int kept = Math.min(shared ? 1 : Math.max(1, keep), all.size());
+        List<EntryId> obsolete = new ArrayList<>(all.subList(kept, all.size()));
+        obsolete.removeAll(transfers.keySet());
+        obsolete.remove(added);
+        obsolete.removeIf(last -> shared ? last.index() > passed : last.equals(sent));
+        return obsolete;
+    }
+
+    /** Deletes the files that belong to none of these snapshots, and are neither read nor expected. */
+    void sweep(List<SnapshotFile> valid) throws IOException {
+        List<StoreFile> wanted = new ArrayList<>(receiving);
+        wanted.addAll(expected());
+        Stream.concat(valid.stream(), open.stream()).forEach(snapshot -> wanted.addAll(snapshot.files()));
+        pool.retain(wanted);
+    }
+
+    /** Returns the files of a snapshot that has begun to arrive, unless this server has got past it. */
+    private List<StoreFile> expected() throws IOException {
+        if (!disk.exists(EXPECTED)) {
+            return List.of();
+        }
+        ByteBuffer content = disk.content(EXPECTED);
+        List<StoreFile> files = content.limit() > Long.BYTES && content.getLong(0) > passed
+                ? decode(Arrays.copyOfRange(content.array(), Long.BYTES, content.limit()))
+                : List.of();
+        if (files.isEmpty()) {
+            disk.delete(EXPECTED);
+        }
+        return files;
+    }
+
+    /** A damaged list costs only the files that have arrived. */
+    private static List<StoreFile> decode(byte[] list) {
+        try {
+            return StoreFile.decode(EXPECTED, list);
+        } catch (CorruptionException damaged) {
+            return List.of();
+        }
+    }
+}
