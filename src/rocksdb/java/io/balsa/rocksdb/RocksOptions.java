@@ -1,0 +1,87 @@
+package io.balsa.rocksdb;
+
+import java.util.List;
+import org.rocksdb.AbstractNativeReference;
+import org.rocksdb.BlockBasedTableConfig;
+import org.rocksdb.BloomFilter;
+import org.rocksdb.CompressionType;
+import org.rocksdb.IndexType;
+import org.rocksdb.InfoLogLevel;
+import org.rocksdb.LRUCache;
+import org.rocksdb.Options;
+import org.rocksdb.WriteBufferManager;
+import org.rocksdb.WriteOptions;
+
+/** The options of RocksDB for one amount of memory, with the native objects that they name. */
+final class RocksOptions implements AutoCloseable {
+    /** A newer library must write tables that the members with an older one can read. 6 has a checksum in its footer. */
+    private static final int TABLE_FORMAT = 6;
+
+    private static final long MIB = 1 << 20;
+
+    private final LRUCache cache;
+    private final WriteBufferManager buffers;
+    private final BloomFilter filter = new BloomFilter(10);
+    private final Options database;
+
+    /** No log of its own: the Raft log has every write since the last checkpoint. */
+    private final WriteOptions writing = new WriteOptions().setDisableWAL(true);
+
+    /** The write buffers, the indexes and the filters all count towards the one cache. */
+    RocksOptions(long memoryBytes) {
+        long buffer = Math.min(memoryBytes / 8, 128 * MIB);
+        this.cache = new LRUCache(memoryBytes, 4, false, 0.5);
+        this.buffers = new WriteBufferManager(4 * buffer, cache);
+        this.database = new Options()
+                .setCreateIfMissing(true)
+                .setTableFormatConfig(tables())
+                .setCompressionType(CompressionType.LZ4_COMPRESSION)
+                .setWriteBufferManager(buffers)
+                .setWriteBufferSize(buffer)
+                .setMaxWriteBufferNumber(3)
+                .setTargetFileSizeBase(Math.min(2 * buffer, 64 * MIB))
+                .setMaxBytesForLevelBase(8 * buffer)
+                .setLevelCompactionDynamicLevelBytes(true)
+                .setMaxBackgroundJobs(2)
+                .setBytesPerSync(MIB) // a large sync would make those of the Raft log wait
+                .setMaxManifestFileSize(MIB) // each checkpoint copies it
+                .setMaxOpenFiles(512)
+                .setSkipStatsUpdateOnDbOpen(true)
+                .setAvoidFlushDuringShutdown(true)
+                .setStatsDumpPeriodSec(0)
+                .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
+                .setMaxLogFileSize(MIB)
+                .setKeepLogFileNum(2);
+    }
+
+    /** Indexes and filters are in small parts, so that a state whose filters exceed the cache only gets slower. */
+    private BlockBasedTableConfig tables() {
+        return new BlockBasedTableConfig()
+                .setFormatVersion(TABLE_FORMAT)
+                .setBlockCache(cache)
+                .setBlockSize(8 << 10)
+                .setFilterPolicy(filter)
+                .setIndexType(IndexType.kTwoLevelIndexSearch)
+                .setPartitionFilters(true)
+                .setCacheIndexAndFilterBlocks(true)
+                .setCacheIndexAndFilterBlocksWithHighPriority(true)
+                .setPinTopLevelIndexAndFilter(true);
+    }
+
+    Options database() {
+        return database;
+    }
+
+    WriteOptions writing() {
+        return writing;
+    }
+
+    long usedMemory() {
+        return cache.getUsage();
+    }
+
+    @Override
+    public void close() {
+        List.of(writing, database, filter, buffers, cache).forEach(AbstractNativeReference::close);
+    }
+}
