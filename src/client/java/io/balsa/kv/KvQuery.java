@@ -56,10 +56,6 @@ public sealed interface KvQuery {
             return Arrays.copyOf(after.get(), after.get().length + 1);
         }
 
-        boolean covers(byte[] key) {
-            return startsWith(key, prefix);
-        }
-
         @Override
         public byte[] encode() {
             return Kind.SCAN

@@ -16,10 +16,16 @@ import java.util.TreeMap;
  * @param restored whether the log was restored or recovered by force, and no leader has chosen the next generation yet
  * @param skipped the indexes of the last {@value #MAX_SKIPPED} commands that an operator had skipped, oldest first
  * @param versions the version that the cluster plays of each state machine, by its name; it has none of version 1
+ * @param diskQuota how large the state on disk may grow
  */
 @LowLevel
 public record Decisions(
-        long quotaBytes, long generation, boolean restored, List<Long> skipped, SortedMap<String, Integer> versions) {
+        long quotaBytes,
+        long generation,
+        boolean restored,
+        List<Long> skipped,
+        SortedMap<String, Integer> versions,
+        DiskQuota diskQuota) {
     /** The decisions of a new cluster, and of every cluster below format level 4. */
     public static final Decisions NONE = new Decisions(0, 0, false, List.of());
 
@@ -32,9 +38,9 @@ public record Decisions(
         versions = Collections.unmodifiableSortedMap(above);
     }
 
-    /** Decisions with version 1 of all state machines. */
+    /** Decisions with version 1 of all state machines, and no state on disk. */
     public Decisions(long quotaBytes, long generation, boolean restored, List<Long> skipped) {
-        this(quotaBytes, generation, restored, skipped, Collections.emptySortedMap());
+        this(quotaBytes, generation, restored, skipped, Collections.emptySortedMap(), DiskQuota.NONE);
     }
 
     /** Returns the version that the cluster plays of a state machine. */
@@ -46,20 +52,24 @@ public record Decisions(
     public Decisions playing(String machine, int version) {
         SortedMap<String, Integer> next = new TreeMap<>(versions);
         next.put(machine, version);
-        return new Decisions(quotaBytes, generation, restored, skipped, next);
+        return new Decisions(quotaBytes, generation, restored, skipped, next, diskQuota);
     }
 
     public Decisions withQuota(long bytes) {
-        return new Decisions(bytes, generation, restored, skipped, versions);
+        return new Decisions(bytes, generation, restored, skipped, versions, diskQuota);
+    }
+
+    public Decisions withDiskQuota(DiskQuota next) {
+        return new Decisions(quotaBytes, generation, restored, skipped, versions, next);
     }
 
     /** The same decisions in a log that was restored or recovered by force. */
     public Decisions afterRestore() {
-        return new Decisions(quotaBytes, generation, true, skipped, versions);
+        return new Decisions(quotaBytes, generation, true, skipped, versions, diskQuota);
     }
 
     public Decisions inGeneration(long next) {
-        return new Decisions(quotaBytes, next, false, skipped, versions);
+        return new Decisions(quotaBytes, next, false, skipped, versions, diskQuota);
     }
 
     /** The same decisions, with one more command that no replica applies. */
@@ -67,6 +77,6 @@ public record Decisions(
         List<Long> more = new ArrayList<>(skipped);
         more.add(index);
         List<Long> last = more.subList(Math.max(0, more.size() - MAX_SKIPPED), more.size());
-        return new Decisions(quotaBytes, generation, restored, last, versions);
+        return new Decisions(quotaBytes, generation, restored, last, versions, diskQuota);
     }
 }

@@ -208,7 +208,7 @@ final class EntryCodec {
         for (String machine : configuration.decisions().versions().keySet()) {
             bound += 2 * MAX_VARINT_BYTES + 3 * machine.length();
         }
-        return bound + (8 + configuration.decisions().skipped().size()) * MAX_VARINT_BYTES;
+        return bound + (10 + configuration.decisions().skipped().size()) * MAX_VARINT_BYTES;
     }
 
     private static void writeConfiguration(Configuration configuration, ByteBuffer out) {
@@ -239,13 +239,18 @@ final class EntryCodec {
         writeNumber(decisions.restored() ? 1 : 0, out);
         writeNumber(decisions.skipped().size(), out);
         decisions.skipped().forEach(index -> writeNumber(index, out));
-        if (!decisions.versions().isEmpty()) {
+        boolean onDisk = !decisions.diskQuota().equals(DiskQuota.NONE);
+        if (onDisk || !decisions.versions().isEmpty()) {
             writeNumber(decisions.versions().size(), out);
         }
         decisions.versions().forEach((machine, version) -> {
             writeText(machine, out);
             writeNumber(version, out);
         });
+        if (onDisk) {
+            writeNumber(decisions.diskQuota().bytes(), out);
+            writeNumber(decisions.diskQuota().keyValues() ? 1 : 0, out);
+        }
     }
 
     private static Decisions readDecisions(ByteBuffer in) {
@@ -263,7 +268,8 @@ final class EntryCodec {
         for (long left = in.hasRemaining() ? readNumber(in) : 0; left > 0; left--) {
             versions.put(readText(in), (int) readNumber(in));
         }
-        return new Decisions(quotaBytes, generation, restored, skipped, versions);
+        DiskQuota onDisk = in.hasRemaining() ? new DiskQuota(readNumber(in), readNumber(in) != 0) : DiskQuota.NONE;
+        return new Decisions(quotaBytes, generation, restored, skipped, versions, onDisk);
     }
 
     private static Configuration readConfiguration(ByteBuffer in) {

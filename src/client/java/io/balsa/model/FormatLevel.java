@@ -25,7 +25,7 @@ public final class FormatLevel {
 
     /**
      * Adds {@link Decisions} to configurations, entries that ask for a comparison of the replicas, and commands that
-     * are refused by a quota or skipped.
+     * are refused by a quota or skipped. A snapshot may list files that hold the state on disk.
      */
     public static final int FOURTH = 4;
 

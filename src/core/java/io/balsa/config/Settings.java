@@ -36,7 +36,8 @@ public record Settings(
         Membership membership,
         Tracing tracing,
         boolean tls,
-        Replica replica) {
+        Replica replica,
+        Store store) {
 
     /**
      * Returns the configuration of a server without a log: {@code raft.peers}, or {@link Configuration#NONE} if it
@@ -224,4 +225,21 @@ public record Settings(
      */
     @InternalApi
     public record Replica(long quotaBytes, Duration verifyInterval, boolean trustSnapshots) {}
+
+    /**
+     * @param keyValuesOnDisk {@code raft.store.key-values}: whether this server has the key-value store on disk
+     * @param memoryBytes {@code raft.store.memory}: for the engine
+     * @param bufferBytes heap for the writes that the engine does not have yet
+     * @param quotaBytes {@code raft.store.quota}: how large this server lets the state on disk grow; 0 for no limit
+     * @param readers {@code raft.store.readers}: queries that may read the store at once
+     * @param checkInterval {@code raft.store.check-interval}: pause between two checks of all files; 0 for no check
+     */
+    @InternalApi
+    public record Store(
+            boolean keyValuesOnDisk,
+            long memoryBytes,
+            long bufferBytes,
+            long quotaBytes,
+            int readers,
+            Duration checkInterval) {}
 }

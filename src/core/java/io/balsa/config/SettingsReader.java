@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,12 +55,13 @@ final class SettingsReader {
         String group = group();
         Members members = members(host);
         NodeId nodeId = members.self();
+        Path dataDir = dataDir(Path.of(nodeId.name(), group));
         return new Settings(
                 clusterId,
                 group,
                 nodeId,
                 Configuration.of(members.peers()),
-                dataDir(Path.of(nodeId.name(), group)),
+                dataDir,
                 timing(),
                 storage(),
                 replication(),
@@ -70,7 +72,8 @@ final class SettingsReader {
                 membership(members),
                 tracing(nodeId),
                 configReader.read("raft.tls.enabled", ValueType.SWITCH),
-                replica());
+                replica(),
+                store(dataDir));
     }
 
     /** Returns the settings of a client; valid only if the reader has no problems. */
@@ -334,17 +337,38 @@ final class SettingsReader {
 
     private Settings.Replica replica() {
         return new Settings.Replica(
-                quotaBytes(),
+                quotaBytes("raft.quota", heap::quota),
                 configReader.read("raft.verify.interval", ValueType.DURATION, Duration.ZERO, Duration.ofDays(365)),
                 configReader.read("raft.verify.trust-snapshots", ValueType.SWITCH));
     }
 
-    private long quotaBytes() {
-        String key = "raft.quota";
+    private Settings.Store store(Path dataDir) {
+        long memory = configReader.size("raft.store.memory", 16 * MIB, MIB * MIB);
+        return new Settings.Store(
+                configReader.oneOf("raft.store.key-values", "heap", "disk").equals("disk"),
+                memory,
+                Math.min(memory / 16, heap.buffer(16 * MIB)),
+                quotaBytes("raft.store.quota", () -> diskQuota(dataDir)),
+                configReader.count("raft.store.readers", 16),
+                configReader.read(
+                        "raft.store.check-interval", ValueType.DURATION, Duration.ZERO, Duration.ofDays(200)));
+    }
+
+    /** Returns a third of the file system in whole MiB, or no limit when the system does not report its size. */
+    private static long diskQuota(Path dataDir) {
+        Path existing = dataDir.toAbsolutePath();
+        while (!Files.exists(existing) && existing.getParent() != null) {
+            existing = existing.getParent();
+        }
+        long third = existing.toFile().getTotalSpace() / 3 / MIB * MIB;
+        return third == 0 ? Long.MAX_VALUE : third;
+    }
+
+    private long quotaBytes(String key, LongSupplier auto) {
         ValueType<Long> quota = new ValueType<>(
                 "auto, off, or a size such as 512 MiB",
                 (config, path) -> switch (config.getString(path)) {
-                    case "auto" -> heap.quota();
+                    case "auto" -> auto.getAsLong();
                     case "off", "false" -> Long.MAX_VALUE;
                     default -> config.getBytes(path);
                 },

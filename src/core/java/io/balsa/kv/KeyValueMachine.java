@@ -13,16 +13,22 @@ import io.balsa.machine.SessionMachine;
 import io.balsa.machine.Sized;
 import io.balsa.machine.StateHash;
 import io.balsa.machine.StateMachine;
+import io.balsa.machine.Stored;
 import io.balsa.machine.Watchable;
+import io.balsa.machine.codec.SnapshotOutput;
 import io.balsa.model.FormatLevel;
 import io.balsa.model.Holding;
+import io.balsa.store.FrozenStore;
+import io.balsa.store.Space;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -31,6 +37,9 @@ import java.util.stream.Stream;
  *
  * <p>It applies {@link KvCommand}s, answers {@link KvQuery}s, and replies to both with a {@link KvReply}. Invalid bytes
  * get a reply too, and the same one on every server. {@code raft.max-command-size} limits the size of values.
+ *
+ * <p>A node has the pairs on the heap, or on disk if {@code raft.store.key-values} says so. Clients and the other
+ * members see no difference.
  *
  * <p>Below {@link FormatLevel#THIRD}, replies and snapshots are those of older versions, because all servers must have
  * the same ones. These versions do not know values that expire, transactions, and queries for changes.
@@ -46,16 +55,18 @@ public final class KeyValueMachine
                 GenerationAware,
                 Sized,
                 QuotaAware,
-                Holdings {
-    private KvState state = new KvState(new Store(), new Expiries(), 0);
+                Holdings,
+                Stored {
+    private Placement placement = new Placement.OnHeap(Optional.empty());
+    private KvState state = placement.begin();
     private int formatLevel = FormatLevel.FIRST;
     private long generation;
     private long newestIndex = NewestIndexAware.UNKNOWN;
     private long changeBytes = Long.MAX_VALUE;
 
-    /** Returns the number of keys. */
+    /** Returns the number of keys, up to {@link Integer#MAX_VALUE}. */
     public int size() {
-        return state.size();
+        return (int) Math.min(Integer.MAX_VALUE, state.sizes().count());
     }
 
     @Override
@@ -163,7 +174,9 @@ public final class KeyValueMachine
     public byte[] query(byte[] bytes) {
         try {
             KvQuery query = withinLog(KvQuery.decode(bytes));
-            return isKnown(query) ? new KvQueries(state).answer(query) : KvReply.bytes(Status.MALFORMED);
+            return isKnown(query)
+                    ? new KvQueries(state.pairs(), state.changes()).answer(query)
+                    : KvReply.bytes(Status.MALFORMED);
         } catch (MalformedException e) {
             return KvReply.bytes(Status.MALFORMED);
         }
@@ -180,25 +193,76 @@ public final class KeyValueMachine
 
     @Override
     public Consumer<OutputStream> freeze() {
-        KvState.Frozen frozen = state.freeze();
-        int level = formatLevel;
-        return out -> {
-            try {
-                KvSnapshot.write(frozen, level, out);
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-        };
+        try {
+            return SnapshotOutput.unchecked(placement.freeze(state, formatLevel));
+        } catch (IOException e) {
+            throw new UncheckedIOException("writing to an array cannot fail", e);
+        }
     }
 
     @Override
     public void snapshot(OutputStream out) throws IOException {
-        KvSnapshot.write(state.now(), formatLevel, out);
+        placement.freeze(state, formatLevel).write(out);
     }
 
     @Override
     public void restore(InputStream in) throws IOException {
-        state = KvSnapshot.read(in, state.changes().last());
+        state = placement.restore(in, state.changes().last());
+    }
+
+    @InternalApi
+    @Override
+    public void attach(Host host) {
+        if (host.wantsDisk()) {
+            placement = new Placement.OnDisk(host);
+            state = placement.begin();
+        } else if (placement instanceof Placement.OnHeap heap) {
+            placement = heap.at(host);
+        }
+    }
+
+    @InternalApi
+    @Override
+    public boolean isMovable() {
+        return true;
+    }
+
+    @InternalApi
+    @Override
+    public long storedBytes() {
+        return state.storedBytes();
+    }
+
+    @InternalApi
+    @Override
+    public boolean mayGrow(Origin origin, byte[] command) {
+        return mayGrow(origin.session(), command);
+    }
+
+    @InternalApi
+    @Override
+    public Optional<Function<FrozenStore, byte[]>> queryInBackground(byte[] bytes) {
+        try {
+            if (placement instanceof Placement.OnDisk disk) {
+                Space space = disk.host().space();
+                ChangeLog changes = state.changes();
+                return Optional.of(KvQuery.decode(bytes))
+                        .filter(KvQueries::readsOnlyPairs)
+                        .map(query -> all ->
+                                new KvQueries(KvTables.inView(space.in(all)).pairs(), changes).answer(query));
+            }
+            return Optional.empty();
+        } catch (MalformedException e) {
+            return Optional.empty();
+        }
+    }
+
+    @InternalApi
+    @Override
+    public ContentHash contentHash() {
+        ContentHash tables = placement.tableHash();
+        long lastChange = state.changes().last();
+        return pace -> tables.compute(pace) + lastChange;
     }
 
     /** Returns a hash of the content. Machines with the same content have the same hash; others almost never do. */

@@ -37,9 +37,9 @@ final class KvGrowth {
     private static long bytesAfter(KvCommand write) {
         byte[] key = write.key();
         return switch (KvCommand.Kind.of(write)) {
-            case PUT -> Store.bytesOf(key, ((KvCommand.Put) write).value());
-            case COMPARE_AND_SET -> Store.bytesOf(key, ((KvCommand.CompareAndSet) write).value());
-            case PUT_EXPIRING -> Store.bytesOf(key, ((KvCommand.PutExpiring) write).value()) + Expiries.bytesOf(key);
+            case PUT -> KvSizes.ofPair(key, ((KvCommand.Put) write).value());
+            case COMPARE_AND_SET -> KvSizes.ofPair(key, ((KvCommand.CompareAndSet) write).value());
+            case PUT_EXPIRING -> KvSizes.ofPair(key, ((KvCommand.PutExpiring) write).value()) + KvSizes.ofExpiry(key);
             case DELETE, APPEND -> 0;
             case INCREMENT, TRANSACTION -> throw new IllegalStateException("no single write: " + write);
         };

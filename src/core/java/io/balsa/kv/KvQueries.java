@@ -4,6 +4,9 @@ import io.balsa.kv.KvReply.Change;
 import io.balsa.kv.KvReply.Page;
 import io.balsa.kv.KvReply.Pair;
 import io.balsa.kv.KvReply.Status;
+import io.balsa.store.KeyRange;
+import io.balsa.store.SortedPairs;
+import io.balsa.store.StoreView;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -17,10 +20,17 @@ final class KvQueries {
      */
     private static final int MAX_ENTRY_BYTES = 2 * 1024 * 1024;
 
-    private final KvState state;
+    private final SortedPairs pairs;
+    private final ChangeLog changeLog;
 
-    KvQueries(KvState state) {
-        this.state = state;
+    /** @param changeLog is not used for a query that {@link #readsOnlyPairs}, so another thread may answer that */
+    KvQueries(SortedPairs pairs, ChangeLog changeLog) {
+        this.pairs = pairs;
+        this.changeLog = changeLog;
+    }
+
+    static boolean readsOnlyPairs(KvQuery query) {
+        return query instanceof KvQuery.Get || query instanceof KvQuery.Scan;
     }
 
     /** Returns the encoded reply. */
@@ -41,7 +51,7 @@ final class KvQueries {
         if (fault != Status.OK) {
             return KvReply.bytes(fault);
         }
-        return state.get(key)
+        return Optional.ofNullable(pairs.find(key))
                 .map(value -> new KvReply(Status.OK, value).encode())
                 .orElse(KvReply.bytes(Status.NOT_FOUND));
     }
@@ -50,12 +60,12 @@ final class KvQueries {
         int limit = limit(scan.limit());
         List<Pair> page = new ArrayList<>();
         long bytes = 0;
-        Iterator<Pair> rest = state.from(scan.firstKey());
+        KeyRange keys =
+                new KeyRange(scan.firstKey(), KeyRange.withPrefix(scan.prefix()).to(), false);
+        Iterator<StoreView.Entry> rest = pairs.iterate(keys);
         while (rest.hasNext()) {
-            Pair pair = rest.next();
-            if (!scan.covers(pair.key())) {
-                break;
-            }
+            StoreView.Entry entry = rest.next();
+            Pair pair = new Pair(entry.key(), entry.value());
             bytes += pair.bytes();
             boolean full = page.size() == limit || bytes > KvQuery.Scan.MAX_BYTES;
             if (full && !page.isEmpty()) {
@@ -71,7 +81,7 @@ final class KvQueries {
         if (fault != Status.OK) {
             return KvReply.bytes(fault);
         }
-        KvReply.Changes page = state.changes()
+        KvReply.Changes page = changeLog
                 .find(query)
                 .flatMap(changes -> firstPage(changes, query))
                 .orElseGet(() -> presentPairs(query));
@@ -98,7 +108,7 @@ final class KvQueries {
             }
             count = end;
         }
-        long next = Math.max(query.after(), state.changes().last());
+        long next = Math.max(query.after(), changeLog.last());
         return Optional.of(new KvReply.Changes(changes, next, false, false));
     }
 
@@ -117,7 +127,7 @@ final class KvQueries {
         Page page = query.prefix()
                 ? scan(new KvQuery.Scan(query.key(), Optional.empty(), query.limit()))
                 : new Page(presentPair(query.key()), Optional.empty());
-        long last = state.changes().last();
+        long last = changeLog.last();
         List<Change> changes = page.pairs().stream()
                 .map(pair -> new Change(last, pair.key(), Optional.of(pair.value())))
                 .toList();
@@ -125,7 +135,8 @@ final class KvQueries {
     }
 
     private List<Pair> presentPair(byte[] key) {
-        return state.get(key).map(value -> new Pair(key, value)).stream().toList();
+        return Optional.ofNullable(pairs.find(key)).map(value -> new Pair(key, value)).stream()
+                .toList();
     }
 
     private static int limit(int requested) {

@@ -2,9 +2,7 @@ package io.balsa.kv;
 
 import io.balsa.kv.Expiries.Expiry;
 import io.balsa.kv.KvReply.Change;
-import io.balsa.kv.KvReply.Pair;
-import java.util.Iterator;
-import java.util.List;
+import io.balsa.store.SortedPairs;
 import java.util.Optional;
 
 /**
@@ -12,48 +10,54 @@ import java.util.Optional;
  * through this class, so that the three agree.
  */
 final class KvState {
-    private final Store pairs;
+    private final SortedPairs.Mutable pairs;
+    private final KvSizes sizes;
     private final Expiries expiries;
     private ChangeLog changes;
 
-    /**
-     * The replicated state at one index.
-     *
-     * @param lastChange index of the entry that was the last one to change a key
-     */
-    record Frozen(Store.Frozen pairs, List<Expiry> expiries, long lastChange) {}
+    /** Creates an empty state in empty tables. */
+    KvState(KvTables<? extends SortedPairs.Mutable> tables) {
+        this(tables, new KvSizes(), new Expiries.Totals(), 0);
+    }
 
     /**
+     * @param sizes of the pairs in the tables
      * @param lastChange index of the last change; the state knows all changes after it
      */
-    KvState(Store pairs, Expiries expiries, long lastChange) {
-        this.pairs = pairs;
-        this.expiries = expiries;
+    KvState(KvTables<? extends SortedPairs.Mutable> tables, KvSizes sizes, Expiries.Totals expiring, long lastChange) {
+        this.pairs = tables.pairs();
+        this.sizes = sizes;
+        this.expiries = new Expiries(tables, expiring);
         this.changes = new ChangeLog(lastChange);
     }
 
-    int size() {
-        return pairs.size();
+    /** Returns the sizes of the pairs, without their expiries. */
+    KvSizes sizes() {
+        return sizes;
     }
 
     /** Returns an upper estimate of the heap of the pairs and expiries. The changes are not replicated state. */
     long usedBytes() {
-        return pairs.usedBytes() + expiries.usedBytes();
+        return sizes.heapBytes() + expiries.totals().sizes().heapBytes();
+    }
+
+    /** Returns what the pairs and expiries count towards the quota on disk. */
+    long storedBytes() {
+        return sizes.diskBytes() + expiries.totals().sizes().diskBytes();
     }
 
     /** Returns the part of one key in {@link #usedBytes()}. */
     long usedBytes(byte[] key) {
-        long expiry = expiries.has(key) ? Expiries.bytesOf(key) : 0;
-        return expiry + pairs.get(key).map(value -> Store.bytesOf(key, value)).orElse(0L);
+        return (expiries.has(key) ? KvSizes.ofExpiry(key) : 0) + KvSizes.ofPair(key, pairs.find(key));
     }
 
     Optional<byte[]> get(byte[] key) {
-        return pairs.get(key);
+        return Optional.ofNullable(pairs.find(key));
     }
 
-    /** Returns the pairs from key {@code first} on, sorted. The state must not change during the iteration. */
-    Iterator<Pair> from(byte[] first) {
-        return pairs.from(first);
+    /** Returns the pairs for reading. The state must not change during an iteration. */
+    SortedPairs pairs() {
+        return pairs;
     }
 
     Expiries expiries() {
@@ -83,15 +87,25 @@ final class KvState {
 
     /** Stores a value that expires when the present one would. Returns whether the key had none. */
     boolean replace(long index, byte[] key, byte[] value) {
-        int before = pairs.size();
-        pairs.put(key, value);
+        boolean created = load(key, value);
         changes.add(new Change(index, key, Optional.of(value)));
-        return pairs.size() > before;
+        return created;
+    }
+
+    /**
+     * Sets a value without recording a change. Returns whether the key had none.
+     *
+     * @param value null to remove the key
+     */
+    boolean load(byte[] key, byte[] value) {
+        byte[] before = pairs.exchange(key, value);
+        sizes.changePair(key, before, value);
+        return before == null;
     }
 
     /** Removes a key. Returns whether it had a value. */
     boolean remove(long index, byte[] key) {
-        if (!pairs.remove(key)) {
+        if (load(key, null)) {
             return false;
         }
         expiries.remove(key);
@@ -101,21 +115,11 @@ final class KvState {
 
     /** Removes the values that expire up to log time {@code now}. */
     void expire(long index, long now) {
-        expiries.takeUntil(now).forEach(key -> remove(index, key));
+        expiries.takeUntil(now, key -> remove(index, key));
     }
 
     /** Removes the values that expire with a session. */
     void endSession(long index, long session) {
-        expiries.takeOf(session).forEach(key -> remove(index, key));
-    }
-
-    /** Returns the current state, which stays the same when this one changes. */
-    Frozen freeze() {
-        return new Frozen(pairs.freeze(), expiries.all(), changes.last());
-    }
-
-    /** Returns the current state. It must be read before this one changes. */
-    Frozen now() {
-        return new Frozen(pairs.now(), expiries.all(), changes.last());
+        expiries.takeOf(session, key -> remove(index, key));
     }
 }

@@ -1,6 +1,8 @@
 package io.balsa.machine;
 
 import io.balsa.InternalApi;
+import io.balsa.store.Engine;
+import java.util.Optional;
 
 /**
  * How far a server has applied its log, and when something will expire. The {@link Applier} updates it once per batch;
@@ -12,6 +14,7 @@ public final class AppliedIndex {
     private volatile long generation;
     private volatile long nextExpiry = SessionMachine.NEVER;
     private volatile Usage usage = Usage.NONE;
+    private volatile Optional<Engine.Stats> engine = Optional.empty();
 
     /** Returns the last applied index, 0 before the first. */
     public long get() {
@@ -29,6 +32,15 @@ public final class AppliedIndex {
     /** Returns how much of its limits the state uses. */
     public Usage usage() {
         return usage;
+    }
+
+    /** Returns the figures of this server's engine; empty when it has no state on disk. */
+    public Optional<Engine.Stats> engine() {
+        return engine;
+    }
+
+    void engineHas(Engine.Stats now) {
+        engine = Optional.of(now);
     }
 
     void uses(Usage now) {

@@ -5,7 +5,6 @@ import io.balsa.config.Settings;
 import io.balsa.machine.snapshot.SnapshotWriter;
 import io.balsa.model.Entries;
 import io.balsa.model.EntryId;
-import io.balsa.model.FormatLevel;
 import io.balsa.model.Invariant;
 import io.balsa.model.LogEntry;
 import io.balsa.model.Payload;
@@ -16,10 +15,13 @@ import io.balsa.protocol.FrameLimit;
 import io.balsa.protocol.Local;
 import io.balsa.protocol.LogRead;
 import io.balsa.protocol.Subscription;
+import io.balsa.storage.Disk;
 import io.balsa.storage.ReplicaFiles;
 import io.balsa.storage.SnapshotStore;
+import io.balsa.store.Engine;
 import io.balsa.threads.ActorLog;
 import io.balsa.threads.SharingExecutor;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -27,6 +29,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -56,12 +59,13 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
     private final MachineSnapshots snapshots;
     private final Digester digester;
     private final PoisonCommands poison;
-    private final Generations generations;
-    private final VersionChanges versions;
+    private final StoreHost store;
+    private final StoreFileCheck fileCheck;
+    private final ReplicatedState state;
+    private final Runnable suspend;
     private final Deque<Committed> backlog = new ArrayDeque<>();
     private long commitIndex;
     private long lastApplied;
-    private int formatLevel;
     private boolean ticksForWaiting;
 
     /** First index of the entries that are being read from disk; 0 when none are. */
@@ -150,6 +154,9 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
     /** Repeats a read of entries that were not on disk yet. */
     record ReadAgain(LogPageReader.PageRequest request) implements Command {}
 
+    /** The result of work on another thread. */
+    record Resume(Runnable action) implements Command {}
+
     /** Timers of the applier. */
     enum Tick implements Command {
         /** Time to look for silent subscribers. */
@@ -161,7 +168,13 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
         /** The digests in progress are done. */
         DIGESTED,
         /** Time to try a command again that the machine has failed on. */
-        POISON
+        POISON,
+        /** The store has written something, or has failed. */
+        STORE_NEWS,
+        /** Time to look how much room the disk has for the store. */
+        STORE_ROOM,
+        /** Time to check another file of the store. */
+        STORE_CHECK
     }
 
     /**
@@ -181,7 +194,17 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
             UnansweredQueries queries,
             Settings.Subscriptions subscriptions,
             SnapshotParts snapshots,
+            DiskParts disk,
             EntryId recovered) {}
+
+    /**
+     * The dependencies of an applier for state on disk.
+     *
+     * @param heapQuota this server's {@code raft.quota}; 0 for none
+     * @param fullRetry interval between attempts on a full disk
+     */
+    public record DiskParts(
+            Disk disk, Engine.Provider engines, Settings.Store settings, long heapQuota, Duration fullRetry) {}
 
     /**
      * The dependencies of an applier for snapshots.
@@ -204,19 +227,38 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
         Logger log = ActorLog.unlessOff(context.getLog(), context);
         FrameLimit limit = FrameLimit.of(context.getSystem());
         this.replies = new PendingReplies(limit);
-        this.queries = new QueriesAwaitingApply(parts.machine(), sessions, parts.queries(), limit, log);
+        Background background = new Background(context);
+        this.store = new StoreHost(parts, background);
+        this.fileCheck = new StoreFileCheck(parts, background, timers);
+        this.queries = new QueriesAwaitingApply(parts, sessions, store, background, limit, log);
+        this.suspend = () -> queries.setSuspended(true);
         this.logPageReader =
                 new LogPageReader(parts.reader(), context.messageAdapter(LogRead.Found.class, PageFound::new), timers);
         this.subscriptions = new Subscriptions(
                 parts, logPageReader, timers, context.messageAdapter(Subscription.Processed.class, Confirmed::new));
         this.digester = new Digester(parts, sessions, context.getSelf(), log);
-        this.versions = new VersionChanges(parts.machine(), log);
-        this.poison = new PoisonCommands(parts, sessions, versions, timers, log);
-        this.snapshots = new MachineSnapshots(parts, sessions, poison, digester);
-        this.generations = new Generations(parts.machine(), sessions, parts.applied());
+        VersionChanges versions = new VersionChanges(parts.machine(), log);
+        this.poison = new PoisonCommands(parts, sessions, versions, store, timers, log);
+        this.snapshots = new MachineSnapshots(parts, sessions, poison, digester, store);
+        this.state = new ReplicatedState(parts, sessions, replies, poison, versions, store);
         this.timers = timers;
-        useFormats(FormatLevel.FIRST, 0);
-        parts.snapshots().newest().ifPresent(this::restore);
+    }
+
+    /** An actor that fails in its start gets no {@link PostStop}, so the engine is closed here then. */
+    private Behavior<Command> start() {
+        try {
+            store.start();
+            parts.snapshots().newest().ifPresent(this::restore);
+            store.poll(lastApplied);
+        } catch (RuntimeException | Error failure) {
+            store.close();
+            throw failure;
+        }
+        if (store.isInUse()) {
+            fileCheck.start();
+            watchRoom();
+        }
+        return this;
     }
 
     /**
@@ -224,7 +266,7 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
      * one.
      */
     public static Behavior<Command> create(Parts parts) {
-        return Behaviors.setup(context -> Behaviors.withTimers(timers -> new Applier(context, timers, parts)));
+        return Behaviors.setup(context -> Behaviors.withTimers(timers -> new Applier(context, timers, parts).start()));
     }
 
     @Override
@@ -244,6 +286,11 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
                 .onMessageEquals(Tick.WAITING_QUERIES, this::onWaitingTick)
                 .onMessageEquals(Tick.DIGESTED, this::onDigested)
                 .onMessageEquals(Tick.POISON, () -> advanceAfter(poison::allowRetry))
+                .onMessage(Resume.class, resume -> run(resume.action()))
+                .onMessageEquals(Tick.STORE_NEWS, () -> advanceAfter(this::pollStore))
+                .onMessageEquals(Tick.STORE_ROOM, () -> advanceAfter(this::retryStore))
+                .onMessageEquals(Tick.STORE_CHECK, () -> run(fileCheck::next))
+                .onSignal(PostStop.class, stop -> run(store::close))
                 .onMessage(Inspect.class, inspect -> run(inspect.action()))
                 .onMessage(Skip.class, skip -> advanceAfter(() -> poison.announce(skip.indexes(), lastApplied)))
                 .onMessage(Suspended.class, replica -> run(() -> queries.setSuspended(replica.suspended())))
@@ -284,16 +331,31 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
     }
 
     private void restore(Snapshot snapshot) {
-        useFormats(snapshot.members().formatLevel(), snapshot.last().index());
-        generations.use(snapshot.members().decisions(), snapshot.last().index());
-        snapshots.restore(snapshot, versions);
-        sessions.use(snapshot.members());
+        state.restore(snapshot, snapshots);
+        if (store.awaited().isPresent()) {
+            watchRoom();
+        }
         parts.applied().uses(sessions.usage());
         lastApplied = snapshot.last().index();
         poison.restored(lastApplied, snapshot.members());
         commitIndex = Math.max(commitIndex, lastApplied);
         parts.applied().advance(lastApplied);
         subscriptions.skipTo(lastApplied);
+    }
+
+    private void watchRoom() {
+        store.measure();
+        timers.startTimerWithFixedDelay(Tick.STORE_ROOM, parts.disk().fullRetry());
+    }
+
+    private void pollStore() {
+        store.poll(lastApplied);
+        store.measure();
+    }
+
+    private void retryStore() {
+        store.awaited().ifPresentOrElse(this::restore, store::retry);
+        pollStore();
     }
 
     private Behavior<Command> advanceAfter(Runnable action) {
@@ -348,7 +410,7 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
 
     /** Applies the backlog until it is empty, entries must be read from disk, or a command cannot be applied. */
     private void advance() {
-        while (!backlog.isEmpty() && fetching == 0 && !poison.isHeld()) {
+        while (!backlog.isEmpty() && fetching == 0 && !isHeld()) {
             Committed first = backlog.getFirst();
             for (Entries block : first.blocks()) {
                 apply(block.upTo(first.commitIndex()));
@@ -357,10 +419,14 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
             if (lastApplied >= first.commitIndex()) {
                 backlog.removeFirst();
                 parts.raft().tell(new Local.Applied(lastApplied));
-            } else if (!poison.isHeld()) {
+            } else if (!isHeld()) {
                 fetch(first);
             }
         }
+    }
+
+    private boolean isHeld() {
+        return poison.isHeld() || store.isHeld();
     }
 
     /** Reads the entries between the last applied one and the next one in memory. */
@@ -386,7 +452,7 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
         Invariant.check(!entries.isEmpty(), "entry %s is committed but not in the log", from, "");
         fetching = 0;
         apply(entries);
-        if (poison.isHeld()) {
+        if (isHeld()) {
             publish(false);
         }
         advance();
@@ -394,6 +460,16 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
 
     /** Applies the entries of the block that are next. Does nothing when entries before them are missing. */
     private void apply(Entries block) {
+        try {
+            if (store.isUsable()) {
+                applyPastSuspect(block);
+            }
+        } catch (RuntimeException e) {
+            store.requireDamage(e); // the block is half applied, and only a snapshot can follow
+        }
+    }
+
+    private void applyPastSuspect(Entries block) {
         long suspect = poison.suspect();
         if (suspect != 0) {
             applyNext(block.upTo(suspect - 1));
@@ -428,54 +504,13 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
      */
     private void applyOrStop(LogEntry entry, Entries block) {
         try {
-            apply(entry);
+            snapshots.applied(entry);
+            state.apply(entry, suspend);
             if (entry.payload() instanceof Payload.Verify) {
                 digester.digest(entry.id(), block, snapshots.isInProgress());
             }
         } catch (Error fatal) {
             throw new IllegalStateException("the state machine has failed at index " + entry.index(), fatal);
-        }
-    }
-
-    private void apply(LogEntry entry) {
-        sessions.begin(entry.index(), entry.time());
-        snapshots.applied(entry);
-        Payload payload = entry.payload();
-        if (payload instanceof Payload.Command command) {
-            replies.command(entry.id(), poison.apply(entry.index(), command));
-        } else if (payload instanceof Payload.OpenSession open) {
-            long session = open.idAt(entry.index());
-            if (sessions.open(session, open)) {
-                replies.opened(entry.id(), session, expiryFor(open));
-            } else {
-                replies.refused(entry.id());
-            }
-        } else if (payload instanceof Payload.CloseSession close) {
-            sessions.close(close.session());
-            replies.closed(entry.id());
-        } else if (payload instanceof Payload.Reconfigure change) {
-            useFormats(change.configuration().formatLevel(), entry.index());
-            sessions.use(change.configuration());
-            poison.applied(entry, change.configuration(), () -> queries.setSuspended(true));
-            generations.apply(change.configuration().decisions(), entry.index());
-            versions.apply(change.configuration().decisions(), entry.index());
-            replies.passed(entry.id());
-        } else {
-            replies.passed(entry.id());
-        }
-    }
-
-    /** Returns the lifetime for the answer to a client; empty when commands can't name a machine. */
-    private Optional<Long> expiryFor(Payload.OpenSession open) {
-        return formatLevel >= FormatLevel.THIRD && parts.machine() instanceof NamedMachines
-                ? Optional.of(open.expireAfterMillis())
-                : Optional.empty();
-    }
-
-    private void useFormats(int level, long index) {
-        formatLevel = level;
-        if (parts.machine() instanceof FormatLevelAware machine) {
-            machine.formatLevel(level, index);
         }
     }
 
@@ -488,6 +523,7 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
         parts.applied().advance(lastApplied);
         parts.applied().expiresAt(sessions.nextExpiry());
         parts.applied().uses(sessions.usage());
+        store.poll(lastApplied);
         if (last && queries.isEmpty() && !snapshots.isDue()) {
             SharingExecutor.userCodeHasEnded();
         }

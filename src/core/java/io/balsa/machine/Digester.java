@@ -131,6 +131,10 @@ final class Digester {
 
     /** @param now receives the snapshot of a machine whose state cannot be captured */
     private static Hash capture(StateMachine machine, StateHash now) throws IOException {
+        if (machine instanceof Stored stored) {
+            Stored.ContentHash content = stored.contentHash();
+            return pace -> content.compute(pace.apply(OutputStream.nullOutputStream()));
+        }
         if (machine instanceof Digestible digestible) {
             Supplier<byte[]> digest = digestible.digest();
             return later(out -> out.write(digest.get()));
@@ -151,7 +155,7 @@ final class Digester {
     }
 
     private static boolean isExact(StateMachine machine) {
-        return machine instanceof Digestible || machine instanceof CanonicalSnapshot;
+        return machine instanceof Digestible || machine instanceof CanonicalSnapshot || machine instanceof Stored;
     }
 
     private Digests hash(Capture capture, UnaryOperator<OutputStream> pace) {

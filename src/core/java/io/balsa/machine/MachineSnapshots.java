@@ -8,6 +8,7 @@ import io.balsa.model.LogEntry;
 import io.balsa.model.Snapshot;
 import io.balsa.protocol.Local;
 import io.balsa.storage.SnapshotPart;
+import io.balsa.store.Checkpoint;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -31,11 +32,14 @@ final class MachineSnapshots {
     private final SnapshotPolicy policy;
     private final PoisonCommands poison;
     private final Digester digester;
+    private final StoreHost store;
     private boolean postponed;
     private boolean inProgress;
     private boolean waitsAfterFailure;
 
-    MachineSnapshots(Applier.Parts applier, Sessions sessions, PoisonCommands poison, Digester digester) {
+    MachineSnapshots(
+            Applier.Parts applier, Sessions sessions, PoisonCommands poison, Digester digester, StoreHost store) {
+        this.store = store;
         this.poison = poison;
         this.digester = digester;
         this.machine = applier.machine();
@@ -58,7 +62,7 @@ final class MachineSnapshots {
     /** Returns whether enough was applied since the last snapshot, and the next one may begin. */
     boolean isDue() {
         boolean wanted = postponed || (policy.isDue() && !waitsAfterFailure && poison.allowsSnapshot());
-        return wanted && !inProgress && !digester.holdsUsersView();
+        return wanted && !inProgress && !digester.holdsUsersView() && store.isUsable();
     }
 
     boolean isInProgress() {
@@ -78,19 +82,25 @@ final class MachineSnapshots {
         if (inProgress || postponed) {
             return; // the request is answered when that snapshot ends
         }
-        if (next.isEmpty() || !poison.allowsSnapshot()) {
+        if (next.isEmpty() || !poison.allowsSnapshot() || !store.isUsable()) {
             raft.tell(new Local.SnapshotRefused("there is nothing that a snapshot could include"));
             return;
         }
         inProgress = true;
         policy.cover(next.get().last());
+        write(next.get());
+    }
+
+    private void write(Snapshot snapshot) {
         SnapshotPart frozenSessions = sessions.freeze();
+        Optional<Checkpoint> checkpoint = store.checkpoint();
         if (machine instanceof Freezable freezable) {
             Consumer<OutputStream> frozen = freezable.freeze();
-            parts.writer().tell(new SnapshotWriter.Write(next.get(), frozenSessions, frozen::accept));
+            parts.writer().tell(new SnapshotWriter.Write(snapshot, frozenSessions, frozen::accept, checkpoint));
         } else {
-            SnapshotWriter.Write write = new SnapshotWriter.Write(next.get(), frozenSessions, machine::snapshot);
-            raft.tell(SnapshotWriter.attempt(parts.store(), write));
+            SnapshotWriter.Write write =
+                    new SnapshotWriter.Write(snapshot, frozenSessions, machine::snapshot, checkpoint);
+            SnapshotWriter.writeHere(parts.store(), write, parts.writer()).ifPresent(raft::tell);
         }
     }
 
@@ -116,7 +126,7 @@ final class MachineSnapshots {
         EntryId last = snapshot.last();
         try {
             long size = parts.store().restore(last, in -> sessions.read(new DataInputStream(in)), versions::restore);
-            policy.begin(snapshot, size);
+            policy.begin(snapshot, size, store.takeMoved());
         } catch (IOException e) {
             throw new IllegalStateException("the state machine rejects its snapshot up to " + last, e);
         }

@@ -7,6 +7,7 @@ import io.balsa.model.Payload;
 import io.balsa.protocol.Local;
 import io.balsa.protocol.reply.Digests;
 import io.balsa.storage.ReplicaFiles;
+import io.balsa.store.BufferedStore;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.time.Duration;
@@ -44,6 +45,7 @@ final class PoisonCommands {
     private final ReplicaFiles files;
     private final Sessions sessions;
     private final VersionChanges versions;
+    private final StoreHost store;
     private final Logger log;
 
     /** The commands to skip that this server has not reached yet. */
@@ -65,6 +67,7 @@ final class PoisonCommands {
             Applier.Parts parts,
             Sessions sessions,
             VersionChanges versions,
+            StoreHost store,
             TimerScheduler<Applier.Command> timers,
             Logger log) {
         this.timers = timers;
@@ -72,6 +75,7 @@ final class PoisonCommands {
         this.files = parts.snapshots().replicaFiles();
         this.sessions = sessions;
         this.versions = versions;
+        this.store = store;
         this.log = log;
         this.suspect = files.poisonIndex();
         files.deleteState();
@@ -107,6 +111,7 @@ final class PoisonCommands {
         } catch (OutOfMemoryError notOfTheCommand) {
             throw notOfTheCommand;
         } catch (Throwable failure) {
+            store.requireSound();
             files.savePoisonIndex(index);
             throw new PoisonCommandException(index, machineOf(command.command()), failure);
         }
@@ -134,10 +139,18 @@ final class PoisonCommands {
     }
 
     private void retry(Runnable apply, long copySize) {
+        try (BufferedStore.Trial writes = store.trial()) {
+            retry(apply, copySize, writes);
+        }
+    }
+
+    /** The copy has only the summary of the state on disk, whose writes are taken back instead. */
+    private void retry(Runnable apply, long copySize, BufferedStore.Trial writes) {
         try {
             apply.run();
             release();
         } catch (PoisonCommandException again) {
+            writes.rollBack();
             log.error("The state machine has failed again at index {}", suspect, again.getCause());
             files.restoreState(copySize, in -> {
                 sessions.read(new DataInputStream(in));
@@ -156,6 +169,7 @@ final class PoisonCommands {
         } catch (OutOfMemoryError fatal) {
             throw fatal;
         } catch (Throwable e) {
+            store.requireSound();
             log.warn("The state cannot be copied, so the command at index {} is tried at the next start", suspect, e);
             return OptionalLong.empty();
         }

@@ -1,16 +1,15 @@
 package io.balsa.machine;
 
 import io.balsa.Consistency;
-import io.balsa.model.Invariant;
 import io.balsa.protocol.ClientRequest;
 import io.balsa.protocol.FrameLimit;
 import io.balsa.protocol.WaitingList;
-import io.balsa.protocol.reply.ClientReply;
 import io.balsa.protocol.reply.ClientReply.Reason;
 import io.balsa.protocol.reply.WaitingListReply;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.PriorityQueue;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 
 /** Queries that wait until the state machine has applied their read index (thesis §6.4). */
@@ -18,6 +17,8 @@ final class QueriesAwaitingApply {
     private final StateMachine machine;
     private final Sessions sessions;
     private final UnansweredQueries open;
+    private final StoreHost store;
+    private final BackgroundQueries inBackground;
     private final FrameLimit limit;
     private final Logger log;
     private final QueriesAwaitingChange waitingForChange;
@@ -33,12 +34,15 @@ final class QueriesAwaitingApply {
     private boolean suspended;
 
     QueriesAwaitingApply(
-            StateMachine machine, Sessions sessions, UnansweredQueries open, FrameLimit limit, Logger log) {
+            Applier.Parts parts, Sessions sessions, StoreHost store, Background threads, FrameLimit limit, Logger log) {
         this.limit = limit;
-        this.machine = machine;
+        this.machine = parts.machine();
         this.sessions = sessions;
-        this.open = open;
+        this.open = parts.queries();
+        this.store = store;
         this.log = log;
+        this.inBackground =
+                new BackgroundQueries(store, threads, parts.disk().settings().readers(), new Readers());
         this.waitingForChange = new QueriesAwaitingChange(
                 open, this::answer, client -> client.ref().path().address());
     }
@@ -90,7 +94,9 @@ final class QueriesAwaitingApply {
             serveWhenReady(query, watchable);
         } else if (WaitingList.isQuestion(query)) {
             byte[] list = WaitingListReply.encode(waitingForChange.requestsOf(query.client()));
-            reply(query, new byte[][] {list}, list.length);
+            QueryAnswers answers = new QueryAnswers(query, applied, limit);
+            answers.fill(question -> true, question -> list);
+            answers.send(log);
             open.answered(query);
         } else {
             answer(query);
@@ -103,33 +109,66 @@ final class QueriesAwaitingApply {
             tellNewestIndex(query);
             waitingForChange.add(query, watchable.readyFor(query.queries()[0]));
         } catch (RuntimeException | StackOverflowError | LinkageError e) {
-            log.warn("The state machine does not know what a query waits for, which is refused", e);
-            reject(query, Reason.REFUSED);
+            if (isAnswerable(query, true)) {
+                log.warn("The state machine does not know what a query waits for, which is refused", e);
+                QueryAnswers.reject(query, Reason.REFUSED);
+            }
         }
     }
 
-    /** Returns the bytes of the answer. */
+    /** Returns the bytes of the answer; 0 when another thread will give it. */
     private long answer(ClientRequest.Query query) {
-        if (suspended) {
-            reject(query, Reason.NOT_LEADER);
+        if (inBackground.isNeededFor(query)) {
+            open.take(query);
+            inBackground.add(query);
             return 0;
         }
-        byte[][] answers = new byte[query.queries().length][];
-        long bytes = 0;
-        try {
-            tellNewestIndex(query);
-            for (int i = 0; i < answers.length && bytes <= limit.bytes(); i++) {
-                answers[i] = sessions.query(query.queries()[i]);
-                Invariant.check(answers[i] != null, "%s answered null to a query %s", machine.getClass(), i);
-                bytes += answers[i].length;
+        Optional<QueryAnswers> answers = answerHere(query, one -> true);
+        if (answers.isEmpty()) {
+            return 0;
+        }
+        answers.get().send(log);
+        return answers.get().bytes();
+    }
+
+    /** Answers some of the queries on this thread. Rejects all if the state is wrong, or turns out to be damaged. */
+    private Optional<QueryAnswers> answerHere(ClientRequest.Query query, Predicate<byte[]> wanted) {
+        if (!isAnswerable(query, true)) {
+            return Optional.empty();
+        }
+        QueryAnswers answers = new QueryAnswers(query, applied, limit);
+        tellNewestIndex(query);
+        answers.fill(wanted, sessions::query);
+        return isAnswerable(query, true) ? Optional.of(answers) : Optional.empty();
+    }
+
+    /** If not, tells the client to ask another server. */
+    private boolean isAnswerable(ClientRequest.Query query, boolean soundView) {
+        if (suspended || !soundView || !store.isUsable()) {
+            QueryAnswers.reject(query, Reason.NOT_LEADER);
+            return false;
+        }
+        return true;
+    }
+
+    /** A query that another thread answers counts as open until it is answered. */
+    private final class Readers implements BackgroundQueries.OnApplier {
+        @Override
+        public Optional<QueryAnswers> begin(ClientRequest.Query query, Predicate<byte[]> later) {
+            Optional<QueryAnswers> answers = answerHere(query, later.negate());
+            if (answers.isEmpty()) {
+                open.answered(query);
             }
-        } catch (RuntimeException | StackOverflowError | LinkageError e) {
-            log.warn("The state machine failed to answer a query, which is refused", e);
-            reject(query, Reason.REFUSED);
-            return 0;
+            return answers;
         }
-        reply(query, answers, bytes);
-        return bytes;
+
+        @Override
+        public void end(QueryAnswers answers, boolean sound) {
+            if (isAnswerable(answers.query(), sound)) {
+                answers.send(log);
+            }
+            open.answered(answers.query());
+        }
     }
 
     /**
@@ -140,20 +179,5 @@ final class QueriesAwaitingApply {
         if (machine instanceof NewestIndexAware aware) {
             aware.newestIndex(query.consistency() == Consistency.LINEARIZABLE ? applied : NewestIndexAware.UNKNOWN);
         }
-    }
-
-    private void reply(ClientRequest.Query query, byte[][] answers, long bytes) {
-        // Also for a client in this process: a few bytes of queries could fill the heap. It asks one by one then.
-        if (!limit.allows(bytes, query.client().bulk()) || (answers.length > 1 && bytes > limit.bytes())) {
-            log.info("{} answers of {} bytes are too large to be sent: {} fit", answers.length, bytes, limit.bytes());
-            reject(query, Reason.TOO_LARGE);
-            return;
-        }
-        ClientReply.Queried reply = new ClientReply.Queried(query.request(), query.consistency(), applied, answers);
-        query.client().answer(reply, bytes);
-    }
-
-    private static void reject(ClientRequest.Query query, Reason reason) {
-        query.client().answer(new ClientReply.Rejected(query.request(), reason, Optional.empty()));
     }
 }

@@ -163,13 +163,18 @@ final class Sessions {
     void use(Configuration configuration) {
         fair = configuration.formatLevel() >= FormatLevel.FOURTH;
         quota.limit(fair ? configuration.decisions().quotaBytes() : 0);
+        quota.limitDisk(configuration.decisions().diskQuota());
     }
 
     /** Returns how much of its limits the state uses. */
     Usage usage() {
         UsageReport.Room room = hasAllHolders() ? UsageReport.Room.NO_HOLDER : UsageReport.Room.ENOUGH;
         return report.of(
-                quota.used(), quota.limit(), table.size(), refusesOpening ? UsageReport.Room.NO_SESSION : room);
+                quota.used(),
+                quota.limit(),
+                table.size(),
+                refusesOpening ? UsageReport.Room.NO_SESSION : room,
+                quota.usedOnDisk());
     }
 
     /** Answers a query: an operator's for the sessions here, any other by the machine. */
@@ -448,6 +453,10 @@ final class Sessions {
         }
         if (quota.refuses(command)) {
             return CommandResult.refused(new RefusedCommand(Cause.QUOTA, quota.used(), quota.limit()), index);
+        }
+        if (quota.isDiskFull() && quota.mayGrowOnDisk(origin(command.session()), command.command())) {
+            StoreUsage full = quota.usedOnDisk();
+            return CommandResult.refused(new RefusedCommand(Cause.QUOTA, full.usedBytes(), full.quotaBytes()), index);
         }
         if (command.session() != 0 && table.size() > maxHolders() && holders.mayAdd(command) && hasAllHolders()) {
             return CommandResult.refused(new RefusedCommand(Cause.SESSIONS_FULL, holders.count(), maxHolders()), index);

@@ -11,8 +11,9 @@ import java.util.List;
  * @param quotaBytes its limit; 0 for none
  * @param sessions the number of open sessions
  * @param alarms the limits that are near or reached
+ * @param onDisk the state on disk, which has its own quota
  */
 @InternalApi
-public record Usage(long usedBytes, long quotaBytes, int sessions, List<Alarm> alarms) {
-    static final Usage NONE = new Usage(0, 0, 0, List.of());
+public record Usage(long usedBytes, long quotaBytes, int sessions, List<Alarm> alarms, StoreUsage onDisk) {
+    static final Usage NONE = new Usage(0, 0, 0, List.of(), StoreUsage.NONE);
 }

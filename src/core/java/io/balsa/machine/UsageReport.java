@@ -33,27 +33,46 @@ final class UsageReport {
         NO_SESSION
     }
 
-    Usage of(long used, long limit, int sessions, Room room) {
-        long percent = limit == 0 ? 0 : 100 * used / limit;
-        boolean sameAlarms = percent == lastPercent && limit == last.quotaBytes() && room == lastRoom;
-        if (!sameAlarms || used != last.usedBytes() || sessions != last.sessions()) {
-            last = new Usage(used, limit, sessions, sameAlarms ? last.alarms() : alarms(percent, limit, room));
+    Usage of(long used, long limit, int sessions, Room room, StoreUsage onDisk) {
+        long percent = percent(used, limit);
+        boolean sameOnDisk =
+                onDisk.quotaBytes() == last.onDisk().quotaBytes() && percent(onDisk) == percent(last.onDisk());
+        boolean sameAlarms = percent == lastPercent && limit == last.quotaBytes() && room == lastRoom && sameOnDisk;
+        if (!sameAlarms || used != last.usedBytes() || sessions != last.sessions() || !onDisk.equals(last.onDisk())) {
+            List<Alarm> alarms = sameAlarms ? last.alarms() : alarms(percent, limit, room, onDisk);
+            last = new Usage(used, limit, sessions, alarms, onDisk);
             lastPercent = percent;
             lastRoom = room;
         }
         return last;
     }
 
-    private static List<Alarm> alarms(long percent, long limit, Room room) {
+    private static long percent(StoreUsage onDisk) {
+        return percent(onDisk.usedBytes(), onDisk.quotaBytes());
+    }
+
+    private static long percent(long used, long limit) {
+        return limit == 0 ? 0 : 100 * used / limit;
+    }
+
+    private static Alarm ofQuota(String state, long percent, long limit) {
+        boolean full = percent >= 100;
+        return new Alarm(
+                full ? Alarm.QUOTA_EXCEEDED : Alarm.QUOTA_WARNING,
+                full,
+                state + " takes " + percent + " % of its quota of " + RefusedCommand.size(limit)
+                        + (full ? ", so" : "; at 100 %") + " writes that make it grow are refused",
+                RefusedCommand.Cause.QUOTA.nextStep());
+    }
+
+    /** Of the two quotas, the one that is nearer to its limit raises the alarm. */
+    private static List<Alarm> alarms(long percent, long limit, Room room, StoreUsage onDisk) {
         List<Alarm> alarms = new ArrayList<>();
-        if (percent >= WARNING_PERCENT) {
-            boolean full = percent >= 100;
-            alarms.add(new Alarm(
-                    full ? Alarm.QUOTA_EXCEEDED : Alarm.QUOTA_WARNING,
-                    full,
-                    "the state takes " + percent + " % of its quota of " + RefusedCommand.size(limit)
-                            + (full ? ", so" : "; at 100 %") + " writes that make it grow are refused",
-                    RefusedCommand.Cause.QUOTA.nextStep()));
+        if (Math.max(percent, percent(onDisk)) >= WARNING_PERCENT) {
+            alarms.add(
+                    percent >= percent(onDisk)
+                            ? ofQuota("the state", percent, limit)
+                            : ofQuota("the state on disk", percent(onDisk), onDisk.quotaBytes()));
         }
         if (room != Room.ENOUGH) {
             alarms.add(room == Room.NO_HOLDER ? HOLDERS : NO_SESSION);

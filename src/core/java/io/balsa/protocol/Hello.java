@@ -1,6 +1,7 @@
 package io.balsa.protocol;
 
 import io.balsa.InternalApi;
+import io.balsa.model.DiskQuota;
 import io.balsa.model.FormatLevel;
 import io.balsa.model.Sender;
 import io.balsa.protocol.reply.Digests;
@@ -54,6 +55,7 @@ public record Hello(
      * @param refillAfter if it wants the leader's state, the index that the snapshot must exceed; otherwise -1
      * @param skipped the commands that its committed configuration names as skipped
      * @param versions of its state machines that have versions
+     * @param diskQuota how large the sender lets the state on disk grow
      */
     public record Replica(
             long quotaBytes,
@@ -63,7 +65,8 @@ public record Hello(
             long poisonIndex,
             long refillAfter,
             List<Long> skipped,
-            List<MachineVersion> versions) {}
+            List<MachineVersion> versions,
+            DiskQuota diskQuota) {}
 
     /**
      * Two {@link FormatLevel}s of a server.

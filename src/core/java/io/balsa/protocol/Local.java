@@ -121,6 +121,17 @@ public sealed interface Local extends RaftMessage {
     record SkippedCommandApplied(long index, long foundAt) implements Finding {}
 
     /**
+     * A file of the state on disk is damaged. The applier does nothing until a snapshot replaces the state.
+     *
+     * @param appliedIndex of the damaged state
+     * @param damage what was found, as the exception with which a server ends that no other can refill
+     */
+    record StoreDamaged(long appliedIndex, RuntimeException damage) implements Finding {}
+
+    /** The disk has too little room for the state on disk and its compactions, or has enough again. */
+    record StoreFull(boolean full) implements Finding {}
+
+    /**
      * Asks a leader to transfer its leadership, because its process is about to stop. Answered by {@link Resigned} as
      * soon as this server does not lead, which may be at once.
      */

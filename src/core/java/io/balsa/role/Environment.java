@@ -11,6 +11,7 @@ import io.balsa.protocol.link.ArteryLink;
 import io.balsa.protocol.link.Link;
 import io.balsa.storage.Disk;
 import io.balsa.storage.FileDisk;
+import io.balsa.store.Engine;
 import io.balsa.tls.AuthenticatedLink;
 import io.balsa.trace.Fields;
 import io.balsa.trace.Trace;
@@ -38,6 +39,7 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
  * @param observer is called when the server has recovered
  * @param trace records what the server does; {@link Trace#NONE} costs nothing
  * @param wallMillis the wall clock in ms since 1970, which only names the generation after a restore
+ * @param engines opens the engine for state on disk
  */
 @LowLevel
 public record Environment(
@@ -50,7 +52,8 @@ public record Environment(
         NodeView view,
         Observer observer,
         Trace trace,
-        LongSupplier wallMillis) {
+        LongSupplier wallMillis,
+        Engine.Provider engines) {
 
     /** The environment of a real node: files, Artery and the system's clock. */
     public static Environment production(Settings settings, StateMachine machine) {
@@ -73,7 +76,8 @@ public record Environment(
                 new NodeView(),
                 inspection -> {},
                 trace(settings),
-                System::currentTimeMillis);
+                System::currentTimeMillis,
+                Engine.Provider.onClassPath());
     }
 
     /** Links over Artery, with TLS if the configuration says so. */

@@ -6,14 +6,17 @@ import io.balsa.machine.Applier;
 import io.balsa.machine.snapshot.SnapshotWriter;
 import io.balsa.model.EntryId;
 import io.balsa.model.Invariant;
+import io.balsa.model.NodeId;
 import io.balsa.model.Snapshot;
 import io.balsa.protocol.AdminRequest;
+import io.balsa.protocol.Hello;
 import io.balsa.protocol.Local;
 import io.balsa.protocol.reply.AdminReply;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.SortedMap;
 
 /**
  * Decides when a snapshot becomes valid and which part of the log it replaces (§7). A snapshot of this server's own
@@ -117,11 +120,39 @@ final class LogCompaction {
         if (snapshot.last().index() > last().index()) {
             newest = Optional.of(snapshot);
         }
+        compact();
+    }
+
+    /**
+     * Drops the entries that the newest snapshot covers. A state on disk takes long to send, so its log is kept for a
+     * member that lags, up to the size of that state. Every server does so, because any may lead when the member is
+     * back. That also outlasts the transfer of a snapshot, unless clients write faster than a follower can receive.
+     */
+    void compact() {
         long covered = last().index() - limits.retainEntries();
         if (covered >= node.log().firstIndex()) {
             Invariant.check(covered <= last().index(), "%s would be dropped, the snapshot ends at %s", covered, last());
-            parts.journal().tell(new Journal.Compact(covered, limits.retainBytes()));
+            parts.journal().tell(compaction(covered));
         }
+    }
+
+    private Journal.Compact compaction(long covered) {
+        long stateBytes = node.usage().onDisk().usedBytes();
+        return stateBytes == 0 || node.replica().isStoreFull()
+                ? new Journal.Compact(covered, limits.retainBytes())
+                : new Journal.Compact(
+                        covered, limits.retainBytes(), leastApplied() + 1, stateBytes + limits.maxLogBytes());
+    }
+
+    /** The lowest index that another member has applied; 0 while one has not said. */
+    private long leastApplied() {
+        SortedMap<NodeId, Hello.Replica> others = node.peers().replicas();
+        return node.configuration().members().keySet().stream()
+                .filter(member -> !member.equals(node.id()))
+                .mapToLong(member ->
+                        others.containsKey(member) ? others.get(member).appliedIndex() : 0)
+                .min()
+                .orElse(last().index());
     }
 
     private void answerAll(Optional<String> refusal) {

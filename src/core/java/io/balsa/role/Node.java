@@ -306,7 +306,7 @@ final class Node implements Observer.Inspection {
     }
 
     boolean isStorageFull() {
-        return storageFull;
+        return storageFull || replica.isStoreFull();
     }
 
     void storageFull(boolean full) {

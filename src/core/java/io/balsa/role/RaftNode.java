@@ -142,6 +142,12 @@ public final class RaftNode {
                 archive.narrow(),
                 settings.snapshots(),
                 new ReplicaFiles(environment.disk()));
+        Applier.DiskParts disk = new Applier.DiskParts(
+                environment.disk(),
+                environment.engines(),
+                settings.store(),
+                settings.replica().quotaBytes(),
+                settings.storage().fullRetry());
         return new Applier.Parts(
                 environment.machine(),
                 archive,
@@ -150,6 +156,7 @@ public final class RaftNode {
                 queries,
                 settings.subscriptions(),
                 snapshots,
+                disk,
                 storage.log().last());
     }
 

@@ -4,6 +4,7 @@ import io.balsa.config.Settings;
 import io.balsa.machine.PlayableVersions;
 import io.balsa.model.Configuration;
 import io.balsa.model.Decisions;
+import io.balsa.model.DiskQuota;
 import io.balsa.model.FormatLevel;
 import io.balsa.model.NodeId;
 import io.balsa.model.Payload;
@@ -17,6 +18,7 @@ import io.balsa.protocol.reply.AdminReply.MembersChanged.Refusal;
 import io.balsa.role.membership.CatchUp;
 import io.balsa.role.membership.CatchUp.Verdict;
 import io.balsa.role.membership.MembershipChange;
+import io.balsa.role.replica.DiskQuotas;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -172,7 +174,10 @@ final class Reconfiguration {
                 .filter(bytes -> bytes > 0)
                 .min()
                 .orElse(0);
-        return now.with(now.decisions().withQuota(smallest));
+        List<DiskQuota> onDisk = new ArrayList<>(List.of(node.replica().diskQuota()));
+        others.values().forEach(other -> onDisk.add(other.diskQuota()));
+        DiskQuota agreed = DiskQuotas.agreed(onDisk, allKnown, now.decisions().diskQuota(), node.usage());
+        return now.with(now.decisions().withQuota(smallest).withDiskQuota(agreed));
     }
 
     /** Whether the log is below this format level, and no member has said that it must stay there. */

@@ -7,6 +7,7 @@ import io.balsa.machine.PlayedShapes;
 import io.balsa.machine.StateMachine;
 import io.balsa.machine.Usage;
 import io.balsa.model.Decisions;
+import io.balsa.model.DiskQuota;
 import io.balsa.model.FormatLevel;
 import io.balsa.model.NodeId;
 import io.balsa.protocol.AdminRequest;
@@ -18,6 +19,7 @@ import io.balsa.protocol.reply.Alarm;
 import io.balsa.protocol.reply.Digests;
 import io.balsa.role.replica.Comparison;
 import io.balsa.role.replica.Differences;
+import io.balsa.role.replica.DiskQuotas;
 import io.balsa.storage.ReplicaFiles;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,6 +36,7 @@ import org.slf4j.event.Level;
  *       lead, also after a restart. Its log is sound, so it still votes and stores entries.
  *   <li>It is <em>refilling</em> while it waits for the leader's snapshot. It applies nothing meanwhile, so that any
  *       newer snapshot replaces its state, and it behaves as if suspended.
+ *   <li>It is <em>damaged</em> when a file of its state on disk is. It then refills itself, and never gives that up.
  *   <li>It is <em>held</em> while its machine fails on a command. As a leader it hands over to a voter that got past
  *       it.
  * </ul>
@@ -43,12 +46,15 @@ final class Replica {
     private final ReplicaFiles files;
     private final PlayableVersions versions;
     private final PlayedShapes shapes;
+    private final DiskQuota diskQuota;
     private final Differences differences = new Differences();
     private final Set<String> loggedAlarms = new TreeSet<>();
     private Local.Digested digested = new Local.Digested(Digests.NONE, 0);
     private Local.Held held = Local.Held.NO_MORE;
     private Optional<String> suspension;
     private boolean suspensionSaved = true;
+    private Optional<RuntimeException> damage = Optional.empty();
+    private boolean storeFull;
 
     /** The index of the last snapshot from a leader. Late findings about the state before it do not count. */
     private long replacedAt;
@@ -59,6 +65,7 @@ final class Replica {
         this.files = files;
         this.versions = versions;
         this.suspension = files.suspension();
+        this.diskQuota = DiskQuotas.of(node.settings().store(), machine);
         node.log()
                 .configurationsFrom(node.logCompaction().last().index())
                 .forEach(next -> versions.require(next.decisions()));
@@ -79,6 +86,16 @@ final class Replica {
     /** Whether this server must answer no read, because its state is wrong or is being replaced. */
     boolean isSuspended() {
         return suspension.isPresent() || isRefilling();
+    }
+
+    /** Whether the disk has too little room for the state on disk. */
+    boolean isStoreFull() {
+        return storeFull;
+    }
+
+    /** How large this server lets the state on disk grow. */
+    DiskQuota diskQuota() {
+        return diskQuota;
     }
 
     boolean isRefilling() {
@@ -138,8 +155,27 @@ final class Replica {
             held = now;
         } else if (finding instanceof Local.SkippedCommandApplied applied && applied.foundAt() > replacedAt) {
             suspend("it has applied the command at index " + applied.index() + ", which the others skip");
+        } else if (finding instanceof Local.StoreDamaged found && found.appliedIndex() >= replacedAt) {
+            onDamage(found.damage());
+        } else if (finding instanceof Local.StoreFull room) {
+            storeFull = room.full();
+            node.logCompaction().compact();
         }
         node.admission().greet();
+    }
+
+    /** A server that no other can refill ends. Its next start succeeds if only the working folder was damaged. */
+    private void onDamage(RuntimeException found) {
+        if (!canBeRefilled()) {
+            throw found;
+        }
+        damage = Optional.of(found);
+        node.commitQueue().pause();
+        logAlarms(alarms());
+    }
+
+    private boolean canBeRefilled() {
+        return !node.memberStatus().isAlone() && node.configuration().formatLevel() >= FormatLevel.FOURTH;
     }
 
     /** Compares with the other members' newest digests. */
@@ -179,7 +215,7 @@ final class Replica {
 
     /** Gives a refill up, so that a server whose state is sound may lead again. */
     void cancelRefill() {
-        if (isRefilling()) {
+        if (isRefilling() && damage.isEmpty()) {
             node.logger().warn("{} gives its refill up, because it has lost its leader", node.id());
             node.commitQueue().resume();
         }
@@ -188,6 +224,7 @@ final class Replica {
     /** The leader's snapshot up to this index is durable and replaces the state. */
     void installed(long index) {
         replacedAt = index;
+        damage = Optional.empty();
         digested = new Local.Digested(Digests.NONE, 0);
         if (isRefilling()) {
             node.logger().info("{} is refilled with the leader's state at index {}", node.id(), index);
@@ -225,6 +262,9 @@ final class Replica {
      * cluster is not suspended, because no other could refill it.
      */
     void tick() {
+        if (damage.isPresent() && !canBeRefilled()) {
+            throw damage.get();
+        }
         if (suspension.isPresent() && node.memberStatus().isAlone()) {
             endSuspension();
         } else if (suspension.isPresent() && !suspensionSaved) {
@@ -270,13 +310,33 @@ final class Replica {
             alarms.add(new Alarm(
                     Alarm.REPLICA_SUSPENDED,
                     true,
-                    node.id() + " answers no reads and does not lead: " + suspension.orElse("it is being refilled"),
-                    isRefilling() ? "wait for the leader's snapshot" : "run client.sh refill " + node.id()));
+                    node.id() + " answers no reads and does not lead: " + whySuspended(),
+                    suspensionHint()));
+        }
+        if (storeFull) {
+            alarms.add(new Alarm(
+                    Alarm.STORE_FULL,
+                    true,
+                    node.id() + " takes no entries, because its disk has too little room for the state on disk",
+                    "free space in " + node.settings().dataDir() + ", or make the disk larger"));
         }
         if (held.index() != 0) {
             alarms.add(new Alarm(Alarm.POISON_COMMAND, true, held.problem(), poisonHint()));
         }
         return alarms;
+    }
+
+    private String whySuspended() {
+        return damage.map(found -> "its state on disk is damaged (" + found.getMessage() + ")")
+                .or(() -> suspension)
+                .orElse("it is being refilled");
+    }
+
+    private String suspensionHint() {
+        if (damage.isPresent()) {
+            return "wait for the leader's snapshot, which replaces the state, and check this disk";
+        }
+        return isRefilling() ? "wait for the leader's snapshot" : "run client.sh refill " + node.id();
     }
 
     /** Snapshots that differ may only have another order, which an upgraded cluster must be able to live with. */
@@ -302,7 +362,8 @@ final class Replica {
                 held.index(),
                 isRefilling() ? node.commitQueue().sentIndex() : -1,
                 committedDecisions().skipped(),
-                versions.playing(committedDecisions()));
+                versions.playing(committedDecisions()),
+                diskQuota);
     }
 
     /** What operators see. */

@@ -2,6 +2,7 @@ package io.balsa.role;
 
 import io.balsa.machine.Applier;
 import io.balsa.model.Configuration;
+import io.balsa.model.DiskQuota;
 import io.balsa.model.FormatLevel;
 import io.balsa.model.NodeId;
 import io.balsa.model.Payload;
@@ -84,11 +85,14 @@ final class ReplicaUpkeep {
 
     private void changeQuota(Configuration next) {
         if (entries.append(new Payload.Reconfigure(next))) {
+            DiskQuota onDisk = next.decisions().diskQuota();
+            String what = onDisk.keyValues() ? " bytes with the key-value store" : " bytes";
             node.logger()
                     .info(
-                            "{} changes the quota to {} bytes",
+                            "{} changes the quota to {} bytes{}",
                             node.id(),
-                            next.decisions().quotaBytes());
+                            next.decisions().quotaBytes(),
+                            onDisk.equals(DiskQuota.NONE) ? "" : ", and that on disk to " + onDisk.bytes() + what);
         }
     }
 

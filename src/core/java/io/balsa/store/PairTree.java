@@ -1,11 +1,12 @@
-package io.balsa.kv;
+package io.balsa.store;
 
-import io.balsa.machine.Sized;
+import io.balsa.InternalApi;
+import io.balsa.store.StoreView.Entry;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.Iterator;
-import java.util.Optional;
+import java.util.NoSuchElementException;
 
 /**
  * A sorted map of byte arrays that can be frozen in constant time. It is a balanced binary tree (AVL) that is changed
@@ -13,13 +14,13 @@ import java.util.Optional;
  *
  * <p>One thread changes the map; any thread may iterate over a frozen view. Keys are sorted as unsigned bytes.
  */
-final class Store {
-    /** The heap of a node in bytes, with pointers of eight bytes. */
-    private static final int NODE_BYTES = 64;
-
+@InternalApi
+public final class PairTree implements SortedPairs.Mutable {
     private Node root;
-    private int size;
-    private long bytes;
+
+    /** The value that the running {@link #exchange} has replaced. */
+    private byte[] replaced;
+
     /**
      * Identifies nodes that were created after the last freeze. A node with another mark may be part of a frozen view.
      */
@@ -49,21 +50,30 @@ final class Store {
         }
     }
 
-    /** The content of a store at the time when it was frozen. */
-    record Frozen(int size, Iterable<KvReply.Pair> pairs) {}
+    /** The content of a tree at the time when it was frozen. */
+    public static final class Frozen implements SortedPairs {
+        private final Node top;
 
-    int size() {
-        return size;
-    }
+        private Frozen(Node top) {
+            this.top = top;
+        }
 
-    /** Returns the sum of {@link #bytesOf} for all pairs. */
-    long usedBytes() {
-        return bytes;
-    }
+        @Override
+        public byte[] find(byte[] key) {
+            return PairTree.find(top, key);
+        }
 
-    /** Returns an upper estimate of the heap of a pair. Replicas decide by it, so it must not change. */
-    static long bytesOf(byte[] key, byte[] value) {
-        return NODE_BYTES + Sized.ofArray(key.length) + Sized.ofArray(value.length);
+        @Override
+        public Iterator<Entry> iterate(KeyRange range) {
+            return new Walk(top, range);
+        }
+
+        /** Returns a new tree with this content, in constant time. */
+        PairTree thaw() {
+            PairTree tree = new PairTree();
+            tree.root = top;
+            return tree;
+        }
     }
 
     /** Returns the number of nodes on the longest path from the root. */
@@ -71,47 +81,44 @@ final class Store {
         return height(root);
     }
 
-    Optional<byte[]> get(byte[] key) {
-        Node node = root;
+    @Override
+    public byte[] find(byte[] key) {
+        return find(root, key);
+    }
+
+    private static byte[] find(Node top, byte[] key) {
+        Node node = top;
         while (node != null) {
             int order = Arrays.compareUnsigned(key, node.key);
             if (order == 0) {
-                return Optional.of(node.value);
+                return node.value;
             }
             node = order < 0 ? node.left : node.right;
         }
-        return Optional.empty();
+        return null;
     }
 
-    void put(byte[] key, byte[] value) {
-        root = put(root, key, value);
-    }
-
-    /** Removes a key. Returns whether it had a value. */
-    boolean remove(byte[] key) {
-        if (get(key).isEmpty()) {
-            return false;
+    @Override
+    public byte[] exchange(byte[] key, byte[] value) {
+        if (value != null) {
+            root = put(root, key, value);
+        } else if (find(key) != null) {
+            root = remove(root, key);
         }
-        root = remove(root, key);
-        size--;
-        return true;
+        byte[] before = replaced;
+        replaced = null;
+        return before;
     }
 
-    /** Returns the pairs from key {@code first} on, sorted. The store must not change during the iteration. */
-    Iterator<KvReply.Pair> from(byte[] first) {
-        return new Walk(root, first);
+    @Override
+    public Iterator<Entry> iterate(KeyRange range) {
+        return new Walk(root, range);
     }
 
-    /** Returns the current content, which stays the same when the store changes. */
-    Frozen freeze() {
+    /** Returns the current content, which stays the same when the tree changes. */
+    public Frozen freeze() {
         mark = new Object();
-        return now();
-    }
-
-    /** Returns the current content. It must be read before the store changes. */
-    Frozen now() {
-        Node top = root;
-        return new Frozen(size, () -> new Walk(top, new byte[0]));
+        return new Frozen(root);
     }
 
     /** Returns the node itself if no frozen view may use it, otherwise a copy. */
@@ -121,14 +128,12 @@ final class Store {
 
     private Node put(Node at, byte[] key, byte[] value) {
         if (at == null) {
-            size++;
-            bytes += bytesOf(key, value);
             return new Node(mark, key, value);
         }
         Node node = writable(at);
         int order = Arrays.compareUnsigned(key, node.key);
         if (order == 0) {
-            bytes += Sized.ofArray(value.length) - Sized.ofArray(node.value.length);
+            replaced = node.value;
             node.value = value;
             return node;
         }
@@ -143,7 +148,7 @@ final class Store {
     private Node remove(Node at, byte[] key) {
         int order = Arrays.compareUnsigned(key, at.key);
         if (order == 0) {
-            bytes -= bytesOf(at.key, at.value);
+            replaced = at.value;
             return withoutRoot(at);
         }
         Node node = writable(at);
@@ -227,34 +232,48 @@ final class Store {
         return node == null ? 0 : node.height;
     }
 
-    /** Iterates over the pairs in order, from a given key on. */
-    private static final class Walk implements Iterator<KvReply.Pair> {
+    /** Iterates over the pairs of a range. */
+    private static final class Walk implements Iterator<Entry> {
         private final Deque<Node> path = new ArrayDeque<>();
+        private final KeyRange range;
 
-        Walk(Node root, byte[] first) {
+        Walk(Node root, KeyRange range) {
+            this.range = range;
             Node node = root;
             while (node != null) {
-                if (Arrays.compareUnsigned(first, node.key) <= 0) {
+                if (range.descending() ? range.endsAfter(node.key) : !range.beginsAfter(node.key)) {
                     path.push(node);
-                    node = node.left;
+                    node = earlier(node);
                 } else {
-                    node = node.right;
+                    node = later(node);
                 }
             }
         }
 
-        @Override
-        public boolean hasNext() {
-            return !path.isEmpty();
+        private Node earlier(Node node) {
+            return range.descending() ? node.right : node.left;
+        }
+
+        private Node later(Node node) {
+            return range.descending() ? node.left : node.right;
         }
 
         @Override
-        public KvReply.Pair next() {
-            Node node = path.pop();
-            for (Node later = node.right; later != null; later = later.left) {
-                path.push(later);
+        public boolean hasNext() {
+            Node next = path.peek();
+            return next != null && (range.descending() ? !range.beginsAfter(next.key) : range.endsAfter(next.key));
+        }
+
+        @Override
+        public Entry next() {
+            if (!hasNext()) {
+                throw new NoSuchElementException();
             }
-            return new KvReply.Pair(node.key, node.value);
+            Node node = path.pop();
+            for (Node following = later(node); following != null; following = earlier(following)) {
+                path.push(following);
+            }
+            return new Entry(node.key, node.value);
         }
     }
 }

@@ -14,6 +14,7 @@ import io.balsa.protocol.link.Link;
 import io.balsa.role.Environment;
 import io.balsa.role.NodeView;
 import io.balsa.role.RaftNode;
+import io.balsa.store.Engine;
 import io.balsa.trace.Trace;
 import java.util.Comparator;
 import java.util.List;
@@ -124,7 +125,8 @@ final class WarmupCluster {
                 view,
                 inspection -> {},
                 Trace.NONE,
-                System::currentTimeMillis);
+                System::currentTimeMillis,
+                Engine.Provider.onClassPath());
     }
 
     /** Returns a link that encodes and decodes each message, as between processes. */

@@ -19,6 +19,7 @@ import io.balsa.role.IdleDrivenTime;
 import io.balsa.sim.SimDisk;
 import io.balsa.storage.ReplicaFiles;
 import io.balsa.storage.SnapshotStore;
+import io.balsa.store.Engine;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -83,8 +84,11 @@ final class ApplierHarness {
                 new Settings.Snapshots(1000, 2, 4000, 1000, 0, 0, 2, 1000, 1, TIMEOUT, Long.MAX_VALUE);
         Applier.SnapshotParts snapshots =
                 new Applier.SnapshotParts(store, Optional.empty(), writer.getRef(), rare, files);
+        Settings.Store onHeap = new Settings.Store(false, 1 << 20, 1 << 16, 0, 2, Duration.ZERO);
+        Applier.DiskParts disk =
+                new Applier.DiskParts(new SimDisk(), Engine.Provider.onClassPath(), onHeap, 0, TIMEOUT);
         this.applier = kit.spawn(Applier.create(new Applier.Parts(
-                hosted, reader.getRef(), raft.getRef(), applied, queries, limits, snapshots, recovered)));
+                hosted, reader.getRef(), raft.getRef(), applied, queries, limits, snapshots, disk, recovered)));
     }
 
     static ApplierHarness of(ActorTestKit kit) {

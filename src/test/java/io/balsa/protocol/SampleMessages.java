@@ -1,6 +1,7 @@
 package io.balsa.protocol;
 
 import io.balsa.Consistency;
+import io.balsa.model.DiskQuota;
 import io.balsa.model.EntryId;
 import io.balsa.model.NodeId;
 import io.balsa.model.Sender;
@@ -112,7 +113,8 @@ final class SampleMessages {
     }
 
     private List<Object> replicas() {
-        Hello.Replica replica = new Hello.Replica(1L << 40, DIGESTS, true, 9, 10, -1, List.of(), List.of());
+        Hello.Replica replica =
+                new Hello.Replica(1L << 40, DIGESTS, true, 9, 10, -1, List.of(), List.of(), DiskQuota.NONE);
         Hello.Standing standing = new Hello.Standing(false, true, List.of("n1"));
         return List.of(
                 new Hello(

@@ -22,6 +22,7 @@ import io.balsa.protocol.reply.ClientReply;
 import io.balsa.sim.SimDisk;
 import io.balsa.storage.ReplicaFiles;
 import io.balsa.storage.Storage;
+import io.balsa.store.Engine;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -69,6 +70,8 @@ final class RestoredStore {
                         writer.getRef(),
                         SETTINGS.snapshots(),
                         new ReplicaFiles(new SimDisk())),
+                new Applier.DiskParts(
+                        new SimDisk(), Engine.Provider.onClassPath(), SETTINGS.store(), 0, Duration.ofSeconds(1)),
                 EntryId.NONE)));
         long end = storage.log().last().index();
         last = storage.log().read(end, end, 1).entry(end);

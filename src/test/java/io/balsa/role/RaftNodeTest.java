@@ -17,6 +17,7 @@ import io.balsa.protocol.link.ArteryLink;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.protocol.reply.ClientReply;
 import io.balsa.sim.SimDisk;
+import io.balsa.store.Engine;
 import io.balsa.trace.Trace;
 import java.security.SecureRandom;
 import java.util.List;
@@ -133,6 +134,7 @@ final class RaftNodeTest {
                 new NodeView(),
                 observer,
                 Trace.NONE,
-                System::currentTimeMillis);
+                System::currentTimeMillis,
+                Engine.Provider.onClassPath());
     }
 }

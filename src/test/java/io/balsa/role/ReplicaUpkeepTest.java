@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.balsa.Consistency;
+import io.balsa.model.DiskQuota;
 import io.balsa.model.EntryId;
 import io.balsa.model.FormatLevel;
 import io.balsa.model.NodeId;
@@ -106,7 +107,9 @@ final class ReplicaUpkeepTest {
     void snapshotsThatDifferAreOnlyAWarning() {
         List.of(N2, N3)
                 .forEach(peer -> server.announceReplica(
-                        peer, new Hello.Replica(32 * MIB, digests(2, false), false, 0, 0, -1, List.of(), List.of())));
+                        peer,
+                        new Hello.Replica(
+                                32 * MIB, digests(2, false), false, 0, 0, -1, List.of(), List.of(), DiskQuota.NONE)));
 
         server.tell(new Local.Digested(digests(1, false), 0));
 
@@ -120,7 +123,8 @@ final class ReplicaUpkeepTest {
         assertThat(skip(2).reason()).contains("no member waits");
         server.tell(new Local.Held(2, "it has failed"));
         server.announceReplica(N2, held(2));
-        server.announceReplica(N3, new Hello.Replica(32 * MIB, Digests.NONE, false, 2, 0, -1, List.of(), List.of()));
+        server.announceReplica(
+                N3, new Hello.Replica(32 * MIB, Digests.NONE, false, 2, 0, -1, List.of(), List.of(), DiskQuota.NONE));
         assertThat(skip(2).reason()).contains("n3] applied the command");
         server.tell(new Local.Held(9, "it has failed"));
         assertThat(skip(9).reason()).contains("only [n1] failed");
@@ -147,7 +151,8 @@ final class ReplicaUpkeepTest {
 
     @Test
     void aTransferToASuspendedMemberIsRefusedAtOnceWithTheReason() {
-        server.announceReplica(N2, new Hello.Replica(32 * MIB, Digests.NONE, true, 0, 0, -1, List.of(), List.of()));
+        server.announceReplica(
+                N2, new Hello.Replica(32 * MIB, Digests.NONE, true, 0, 0, -1, List.of(), List.of(), DiskQuota.NONE));
 
         server.tell(new AdminRequest.Transfer(TARGET, 1, operator.ref(), Optional.of("n2")));
 
@@ -198,14 +203,15 @@ final class ReplicaUpkeepTest {
     }
 
     private static Hello.Replica withDigests(long value) {
-        return new Hello.Replica(32 * MIB, digests(value), false, 0, 0, -1, List.of(), List.of());
+        return new Hello.Replica(32 * MIB, digests(value), false, 0, 0, -1, List.of(), List.of(), DiskQuota.NONE);
     }
 
     private static Hello.Replica withQuota(long bytes) {
-        return new Hello.Replica(bytes, Digests.NONE, false, 0, 0, -1, List.of(), List.of());
+        return new Hello.Replica(bytes, Digests.NONE, false, 0, 0, -1, List.of(), List.of(), DiskQuota.NONE);
     }
 
     private static Hello.Replica held(long index) {
-        return new Hello.Replica(32 * MIB, Digests.NONE, false, index - 1, index, -1, List.of(), List.of());
+        return new Hello.Replica(
+                32 * MIB, Digests.NONE, false, index - 1, index, -1, List.of(), List.of(), DiskQuota.NONE);
     }
 }

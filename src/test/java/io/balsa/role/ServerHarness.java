@@ -20,6 +20,7 @@ import io.balsa.protocol.Target;
 import io.balsa.protocol.link.Link;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.sim.SimDisk;
+import io.balsa.store.Engine;
 import io.balsa.trace.Trace;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -135,7 +136,8 @@ final class ServerHarness implements AutoCloseable {
                 view,
                 inspection -> {},
                 Trace.NONE,
-                () -> WALL_MILLIS);
+                () -> WALL_MILLIS,
+                Engine.Provider.onClassPath());
         server = KIT.spawn(RaftNode.create(environment));
         peers.get(N2).receiveMessage(); // its Hello, which shows that it has recovered
         greet();

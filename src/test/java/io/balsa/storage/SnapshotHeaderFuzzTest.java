@@ -39,7 +39,7 @@ final class SnapshotHeaderFuzzTest {
         Payload payload = new Payload.Reconfigure(Configuration.of(members));
         LogEntry configuration = new LogEntry(new EntryId(2, 1), 5, payload);
         Snapshot snapshot = new Snapshot(new EntryId(7, 3), 5, configuration);
-        return List.of(new SnapshotHeader("c", "main", snapshot).encode());
+        return List.of(new SnapshotHeader("c", "main", snapshot, false).encode());
     }
 
     @Test

@@ -15,6 +15,7 @@ import io.balsa.role.RaftNode;
 import io.balsa.sim.SimDisk.Operation;
 import io.balsa.sim.SimEnvironment.Tuning;
 import io.balsa.sim.SimNetwork.Transmission;
+import io.balsa.store.Engine;
 import io.balsa.trace.Trace;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
@@ -130,7 +131,8 @@ final class BareCluster {
                 servers.get(id).view,
                 inspection -> {},
                 Trace.NONE,
-                () -> SimServer.WALL_CLOCK_AT_START));
+                () -> SimServer.WALL_CLOCK_AT_START,
+                Engine.Provider.onClassPath()));
     }
 
     private Behavior<RaftClient.Command> client(SimProcess process) {

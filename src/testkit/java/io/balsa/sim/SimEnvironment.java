@@ -310,7 +310,8 @@ final class SimEnvironment {
                         join, priority(node), 5, Duration.ofSeconds(2), 4, formatLevel(node), discovery),
                 new Settings.Tracing(Optional.empty(), 0, 0),
                 false,
-                replicas.apply(node));
+                replicas.apply(node),
+                new Settings.Store(false, 1 << 20, 1 << 16, 0, 2, Duration.ZERO));
     }
 
     private Settings.Storage storage() {

@@ -17,6 +17,7 @@ import io.balsa.storage.HardState;
 import io.balsa.storage.Storage;
 import io.balsa.storage.StorageFullException;
 import io.balsa.storage.StorageOptions;
+import io.balsa.store.Engine;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -373,7 +374,8 @@ final class SimServer {
                 incarnation.view,
                 new StateObserver(incarnation, files),
                 environment.trace().traceOf(process),
-                environment::wallMillis));
+                environment::wallMillis,
+                Engine.Provider.onClassPath()));
     }
 
     /** Passes on what the state machine of one process does. */

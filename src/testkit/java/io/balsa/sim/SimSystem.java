@@ -50,6 +50,7 @@ final class SimSystem {
               }
             }
             raft { node-dispatcher = %1$s, journal-dispatcher = %1$s, applier-dispatcher = %1$s }
+            raft.store-dispatcher = %1$s
             """.formatted(DISPATCHER))
             .withFallback(ConfigFactory.parseResources("balsa-pekko.conf"))
             .withFallback(ConfigFactory.defaultReferenceUnresolved())

@@ -31,7 +31,16 @@ public record Alarm(String name, boolean critical, String problem, String nextSt
     /** The state machine fails on a committed command, and this server applies nothing until it is skipped. */
     public static final String POISON_COMMAND = "poison-command";
 
+    /** The disk has too little room for the state on disk, so this server takes no more entries. */
+    public static final String STORE_FULL = "store-full";
+
     /** The names of all alarms of this version. */
-    public static final List<String> NAMES =
-            List.of(QUOTA_WARNING, QUOTA_EXCEEDED, SESSIONS_FULL, REPLICAS_DIFFER, REPLICA_SUSPENDED, POISON_COMMAND);
+    public static final List<String> NAMES = List.of(
+            QUOTA_WARNING,
+            QUOTA_EXCEEDED,
+            SESSIONS_FULL,
+            REPLICAS_DIFFER,
+            REPLICA_SUSPENDED,
+            POISON_COMMAND,
+            STORE_FULL);
 }

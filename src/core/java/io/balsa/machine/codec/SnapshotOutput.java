@@ -1,8 +1,11 @@
 package io.balsa.machine.codec;
 
+import io.balsa.storage.SnapshotPart;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedOutputStream;
 
@@ -21,5 +24,16 @@ public final class SnapshotOutput extends DataOutputStream {
     public void end() throws IOException {
         writeLong(((CheckedOutputStream) out).getChecksum().getValue());
         flush();
+    }
+
+    /** Turns what writes a frozen state into the function that {@code Freezable} returns. */
+    public static Consumer<OutputStream> unchecked(SnapshotPart state) {
+        return to -> {
+            try {
+                state.write(to);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        };
     }
 }

@@ -23,6 +23,7 @@ public final class SnapshotPolicy {
     private long bytesInProgress;
     private long entriesInProgress;
     private long stateBytes;
+    private boolean urgent;
 
     public SnapshotPolicy(Settings.Snapshots limits) {
         this.limits = limits;
@@ -43,13 +44,18 @@ public final class SnapshotPolicy {
         }
     }
 
-    /** Records that the state was restored from a snapshot of this size in bytes. */
-    public void begin(Snapshot snapshot, long size) {
+    /**
+     * Records that the state was restored from a snapshot of this size in bytes.
+     *
+     * @param moved whether it has moved between heap and disk, which every start would repeat until the next snapshot
+     */
+    public void begin(Snapshot snapshot, long size, boolean moved) {
         last = snapshot.last();
         time = snapshot.time();
         configuration = Optional.of(snapshot.configuration());
         cover(snapshot.last());
         saved(size);
+        urgent = moved;
     }
 
     /** Records that a snapshot up to this entry is in progress. */
@@ -65,6 +71,7 @@ public final class SnapshotPolicy {
     /** Records that this snapshot was saved, with its size in bytes. */
     public void saved(long size) {
         stateBytes = size;
+        urgent = false;
         coveredBefore = covered;
         bytesInProgress = 0;
         entriesInProgress = 0;
@@ -84,7 +91,9 @@ public final class SnapshotPolicy {
      */
     public boolean isDue() {
         long worthwhile = Math.max(limits.minLogBytes(), limits.expansionFactor() * stateBytes);
-        return bytes >= Math.min(worthwhile, limits.maxLogBytes()) || entries >= limits.maxLogEntries();
+        return bytes >= Math.min(worthwhile, limits.maxLogBytes())
+                || entries >= limits.maxLogEntries()
+                || (urgent && entries > 0);
     }
 
     /** Returns the metadata of a snapshot taken now; empty when nothing new was applied, or no configuration yet. */

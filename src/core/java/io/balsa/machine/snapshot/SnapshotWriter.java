@@ -4,10 +4,15 @@ import io.balsa.config.Settings;
 import io.balsa.model.EntryId;
 import io.balsa.model.Snapshot;
 import io.balsa.protocol.Local;
+import io.balsa.storage.CorruptionException;
 import io.balsa.storage.SnapshotPart;
 import io.balsa.storage.SnapshotStore;
 import io.balsa.storage.StorageFullException;
+import io.balsa.store.Checkpoint;
 import java.io.OutputStream;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -34,7 +39,11 @@ public final class SnapshotWriter {
      * Writes a state as a draft. Answered to the raft actor by {@link Local.SnapshotWritten} or {@link
      * Local.SnapshotFailed}.
      */
-    public record Write(Snapshot snapshot, SnapshotPart sessions, SnapshotPart machine) implements Command {}
+    public record Write(Snapshot snapshot, SnapshotPart sessions, SnapshotPart machine, Optional<Checkpoint> checkpoint)
+            implements Command {}
+
+    /** Adds the files of the checkpoint to a draft that the applier has begun. Answered like a {@link Write}. */
+    private record Finish(Write write, SnapshotStore.Unfinished draft) implements Command {}
 
     /** Makes the draft a valid snapshot. Answered by {@link Local.SnapshotSaved}. */
     public record Publish(Snapshot snapshot) implements Command {}
@@ -66,6 +75,7 @@ public final class SnapshotWriter {
             SnapshotWriter writer = new SnapshotWriter(store, raft, limits, isStopping);
             return Behaviors.receive(Command.class)
                     .onMessage(Write.class, writer::onWrite)
+                    .onMessage(Finish.class, writer::onFinish)
                     .onMessage(Publish.class, writer::onPublish)
                     .onMessage(Discard.class, writer::onDiscard)
                     .onMessage(Digest.class, writer::onDigest)
@@ -75,7 +85,14 @@ public final class SnapshotWriter {
 
     private Behavior<Command> onWrite(Write write) {
         SnapshotPart paced = out -> write.machine().write(new PacedStream(out, limits.writeRate(), isStopping));
-        raft.tell(attempt(store, new Write(write.snapshot(), write.sessions(), paced)));
+        attempt(store, write, () -> finish(store, write, begin(store, write, paced)))
+                .ifPresent(raft::tell);
+        return Behaviors.same();
+    }
+
+    private Behavior<Command> onFinish(Finish finish) {
+        attempt(store, finish.write(), () -> finish(store, finish.write(), finish.draft()))
+                .ifPresent(raft::tell);
         return Behaviors.same();
     }
 
@@ -97,13 +114,48 @@ public final class SnapshotWriter {
         return Behaviors.same();
     }
 
-    /** Writes a state on the calling thread, without a rate limit. */
-    public static Local attempt(SnapshotStore store, Write write) {
+    /**
+     * Writes a state on the calling thread, without a rate limit. Only the files of a checkpoint are left to the writer.
+     *
+     * @return the answer for the raft actor; empty when the writer will give it
+     */
+    public static Optional<Local> writeHere(SnapshotStore store, Write write, ActorRef<Command> writer) {
+        return attempt(store, write, () -> {
+            SnapshotStore.Unfinished draft = begin(store, write, write.machine());
+            if (write.checkpoint().isEmpty()) {
+                return finish(store, write, draft);
+            }
+            writer.tell(new Finish(write, draft));
+            return Optional.empty();
+        });
+    }
+
+    private static SnapshotStore.Unfinished begin(SnapshotStore store, Write write, SnapshotPart machine)
+            throws StorageFullException {
+        return store.begin(
+                write.snapshot(), write.sessions(), machine, write.checkpoint().isPresent());
+    }
+
+    private static Optional<Local> finish(SnapshotStore store, Write write, SnapshotStore.Unfinished draft)
+            throws StorageFullException {
+        store.finish(
+                draft, write.checkpoint().isPresent() ? write.checkpoint().get().files() : List.of());
+        write.checkpoint().ifPresent(Checkpoint::close);
+        return Optional.of(new Local.SnapshotWritten(write.snapshot()));
+    }
+
+    private interface Step {
+        Optional<Local> run() throws StorageFullException;
+    }
+
+    /** A store that is damaged or was replaced fails only this snapshot: the applier knows of both. */
+    private static Optional<Local> attempt(SnapshotStore store, Write write, Step step) {
         try {
-            store.write(write.snapshot(), write.sessions(), write.machine());
-            return new Local.SnapshotWritten(write.snapshot());
-        } catch (StorageFullException full) {
-            return new Local.SnapshotFailed(full.getMessage());
+            return step.run();
+        } catch (StorageFullException | CorruptionException | CancellationException e) {
+            write.checkpoint().ifPresent(Checkpoint::close);
+            store.discard();
+            return Optional.of(new Local.SnapshotFailed(e.getMessage()));
         }
     }
 }

@@ -8,6 +8,7 @@ import io.balsa.sim.SimDisk;
 import io.balsa.storage.SnapshotStore;
 import io.balsa.storage.SnapshotStoreTest;
 import java.time.Duration;
+import java.util.Optional;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.ManualTime;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
@@ -34,11 +35,15 @@ final class SnapshotWriterTest {
                 kit.spawn(SnapshotWriter.create(new SnapshotStore(new SimDisk(), "test", "main"), raft.ref(), limits));
         long begin = System.nanoTime();
 
-        writer.tell(new SnapshotWriter.Write(SnapshotStoreTest.snapshot(9, 2), sessions -> {}, machine -> {
-            for (int mib = 0; mib < 4; mib++) {
-                machine.write(new byte[MIB]);
-            }
-        }));
+        writer.tell(new SnapshotWriter.Write(
+                SnapshotStoreTest.snapshot(9, 2),
+                sessions -> {},
+                machine -> {
+                    for (int mib = 0; mib < 4; mib++) {
+                        machine.write(new byte[MIB]);
+                    }
+                },
+                Optional.empty()));
 
         raft.expectMessageClass(Local.SnapshotWritten.class);
         assertThat(Duration.ofNanos(System.nanoTime() - begin)).isGreaterThanOrEqualTo(Duration.ofMillis(200));

@@ -3,6 +3,7 @@ package io.balsa.role.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.model.Configuration;
+import io.balsa.model.DiskQuota;
 import io.balsa.model.NodeId;
 import io.balsa.protocol.Hello;
 import io.balsa.protocol.reply.Digests;
@@ -61,7 +62,8 @@ final class ComparisonTest {
 
     @Test
     void suspendedMembersAndLearnersMakeNoMajority() {
-        Hello.Replica suspended = new Hello.Replica(0, exact(2, 5), true, 0, 0, -1, List.of(), List.of());
+        Hello.Replica suspended =
+                new Hello.Replica(0, exact(2, 5), true, 0, 0, -1, List.of(), List.of(), DiskQuota.NONE);
         Configuration withLearner = new Configuration(THREE.members(), new TreeSet<>(Set.of(N1, N2)), new TreeSet<>());
 
         assertThat(new Comparison(exact(1, 5), Map.of(N2, replica(exact(2, 5)), N3, suspended))
@@ -119,7 +121,7 @@ final class ComparisonTest {
     }
 
     private static Hello.Replica replica(Digests digests) {
-        return new Hello.Replica(0, digests, false, 0, 0, -1, List.of(), List.of());
+        return new Hello.Replica(0, digests, false, 0, 0, -1, List.of(), List.of(), DiskQuota.NONE);
     }
 
     private static Digests exact(long a, long b) {

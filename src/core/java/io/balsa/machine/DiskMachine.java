@@ -1,0 +1,207 @@
+package io.balsa.machine;
+
+import io.balsa.InternalApi;
+import io.balsa.LowLevel;
+import io.balsa.store.BufferedStore;
+import io.balsa.store.FrozenStore;
+import io.balsa.store.Space;
+import io.balsa.store.Store;
+import io.balsa.store.StoreCall;
+import io.balsa.store.StoreView;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * A state machine whose state is sorted keys and values on disk, so that it may be larger than memory. Extend it, and
+ * write {@link #apply(Origin, byte[], Store)} and {@link #query(byte[], StoreView)}. The node takes the snapshots,
+ * counts the state towards {@code raft.store.quota}, and compares the replicas. Every node needs the artifact {@code
+ * balsa-rocksdb}.
+ *
+ * <p>All that the machine remembers must be in the store, and in no field: queries run on other threads, a restart
+ * begins with a new object, and at the quota a command is first tried and taken back. The rules of {@link StateMachine}
+ * for determinism, exceptions and the size of answers apply.
+ *
+ * <p>An object that no node runs has its keys on the heap, so a unit test can call {@link #apply(long, byte[])} and
+ * {@link #query(byte[])} directly.
+ */
+@LowLevel
+public abstract class DiskMachine implements SessionMachine, Watchable, Versioned, Freezable, Stored {
+    private Optional<Host> host = Optional.empty();
+    private Space space = new Space(BufferedStore.onHeap(), "");
+
+    /** 0 while the oldest version is played, which a constructor cannot ask a subclass for. */
+    private int played;
+
+    protected DiskMachine() {}
+
+    /**
+     * Applies one committed command, as {@link StateMachine#apply} does. Other commands wait meanwhile.
+     *
+     * @return the reply for the client, never null
+     */
+    protected abstract byte[] apply(Origin origin, byte[] command, Store store);
+
+    /**
+     * Answers a query from the state after one entry of the log. It runs on one of {@code raft.store.readers} threads,
+     * while commands go on. If it throws, only this query is refused.
+     *
+     * @return the answer, never null
+     */
+    protected abstract byte[] query(byte[] query, StoreView view);
+
+    /**
+     * Returns whether a query that waits for a change has its answer; see {@link Watchable}. Commands wait meanwhile,
+     * and it is called again after the state has changed, so read a key or two. By default no query waits.
+     */
+    protected boolean isReady(byte[] query, StoreView view) {
+        return true;
+    }
+
+    /**
+     * Migrates the keys to the next version; see {@link Versioned}. It may rewrite more than fits into memory, but all
+     * commands of the cluster wait until it returns. By default it changes nothing.
+     *
+     * @param store its {@link Store#version} is the new one
+     */
+    protected void upgrade(Store store) {}
+
+    /** Returns 1, unless this is overridden. */
+    @Override
+    public int oldestVersion() {
+        return 1;
+    }
+
+    /** Returns the {@link #oldestVersion}, unless this is overridden. */
+    @Override
+    public int newestVersion() {
+        return oldestVersion();
+    }
+
+    private int version() {
+        return played == 0 ? oldestVersion() : played;
+    }
+
+    @Override
+    public final byte[] apply(Origin origin, byte[] command) {
+        return checked(StoreCall.write(space, version(), store -> apply(origin, command, store)));
+    }
+
+    @Override
+    public final byte[] query(byte[] query) {
+        return checked(StoreCall.read(space, version(), view -> query(query, view)));
+    }
+
+    /** A machine that has caught an exception of the store must not get its result used. */
+    private <T> T checked(T result) {
+        space.store().requireSound();
+        return result;
+    }
+
+    @Override
+    public final BooleanSupplier readyFor(byte[] query) {
+        AtomicLong askedAt = new AtomicLong(-1);
+        return () -> {
+            boolean ready = askedAt.get() != space.changeCount()
+                    && StoreCall.read(space, version(), view -> isReady(query, view));
+            askedAt.set(ready ? -1 : space.changeCount());
+            return ready;
+        };
+    }
+
+    @Override
+    public final void upgrade(int version) {
+        checked(StoreCall.write(space, version, store -> {
+            upgrade(store);
+            return version;
+        }));
+        played = version;
+    }
+
+    @Override
+    public final void snapshot(OutputStream out) throws IOException {
+        if (isSummed()) {
+            SpaceSnapshot.writeSummary(space.summary(), out);
+        } else {
+            SpaceSnapshot.writePairs(space, out);
+        }
+    }
+
+    @Override
+    public final Consumer<OutputStream> freeze() {
+        return isSummed() ? SpaceSnapshot.freezeSummary(space) : SpaceSnapshot.freezePairs(space);
+    }
+
+    private boolean isSummed() {
+        return host.isPresent() && host.get().snapshotHasFiles();
+    }
+
+    @Override
+    public final void restore(int version, InputStream in) throws IOException {
+        SpaceSnapshot.read(in, space, host.isPresent());
+        played = version;
+    }
+
+    /** A machine on disk holds nothing for a session. */
+    @Override
+    public final void sessionEnded(Origin origin) {}
+
+    @Override
+    public final boolean isHolder(long session) {
+        return false;
+    }
+
+    @Override
+    public final long nextExpiry() {
+        return NEVER;
+    }
+
+    @Override
+    public final void expire(Origin origin) {}
+
+    @InternalApi
+    @Override
+    public final void attach(Host server) {
+        host = Optional.of(server);
+        space = server.space();
+    }
+
+    @InternalApi
+    @Override
+    public final boolean isMovable() {
+        return false;
+    }
+
+    @InternalApi
+    @Override
+    public final long storedBytes() {
+        return space.summary().bytes();
+    }
+
+    @InternalApi
+    @Override
+    public final boolean mayGrow(Origin origin, byte[] command) {
+        return checked(GrowthTrial.grows(
+                space, pairs -> StoreCall.write(pairs, version(), store -> apply(origin, command, store))));
+    }
+
+    @InternalApi
+    @Override
+    public final Optional<Function<FrozenStore, byte[]>> queryInBackground(byte[] query) {
+        int version = version();
+        Space own = space;
+        return Optional.of(all -> StoreCall.read(own.in(all), version, view -> query(query, view)));
+    }
+
+    @InternalApi
+    @Override
+    public final ContentHash contentHash() {
+        long hash = space.summary().hash();
+        return pace -> hash;
+    }
+}

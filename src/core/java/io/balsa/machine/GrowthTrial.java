@@ -1,0 +1,74 @@
+package io.balsa.machine;
+
+import io.balsa.store.BufferedStore;
+import io.balsa.store.KeyRange;
+import io.balsa.store.SortedPairs;
+import io.balsa.store.Space;
+import io.balsa.store.StoreView.Entry;
+import java.util.Iterator;
+import java.util.function.Consumer;
+
+/**
+ * Finds out whether a command makes a {@link DiskMachine} grow, by applying it and taking its writes back. So the
+ * machine needs no code for the quota. The writes stay on the heap, so a large command is judged by its first ones.
+ */
+final class GrowthTrial implements SortedPairs.Mutable {
+    /** Replicas decide by it, so it must not change. */
+    private static final long MOST_BYTES = 4 << 20;
+
+    private final Space space;
+    private long bytes;
+
+    /** Ends a command that has written enough to be judged. */
+    private static final class Enough extends RuntimeException {
+        Enough() {
+            super("the command is tried for the quota, and has written enough for that", null, false, false);
+        }
+    }
+
+    private GrowthTrial(Space space) {
+        this.space = space;
+    }
+
+    static boolean grows(Space space, Consumer<SortedPairs.Mutable> command) {
+        Space.Summary before = space.summary();
+        try (BufferedStore.Trial writes = space.store().trial()) {
+            try {
+                new GrowthTrial(space).run(command);
+                return space.summary().bytes() > before.bytes();
+            } finally {
+                writes.rollBack();
+                space.assume(before);
+            }
+        }
+    }
+
+    private void run(Consumer<SortedPairs.Mutable> command) {
+        try {
+            command.accept(this);
+        } catch (RuntimeException e) {
+            if (bytes <= MOST_BYTES) {
+                throw e; // otherwise it is the end of the trial, which the machine may have wrapped
+            }
+        }
+    }
+
+    @Override
+    public byte[] exchange(byte[] key, byte[] value) {
+        if (bytes > MOST_BYTES) {
+            throw new Enough();
+        }
+        bytes += Space.bytesOf(key.length, value == null ? new byte[0] : value);
+        return space.exchange(key, value);
+    }
+
+    @Override
+    public byte[] find(byte[] key) {
+        return space.find(key);
+    }
+
+    @Override
+    public Iterator<Entry> iterate(KeyRange range) {
+        return space.iterate(range);
+    }
+}

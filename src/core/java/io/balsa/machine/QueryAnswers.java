@@ -1,0 +1,73 @@
+package io.balsa.machine;
+
+import io.balsa.model.Invariant;
+import io.balsa.protocol.ClientRequest;
+import io.balsa.protocol.FrameLimit;
+import io.balsa.protocol.reply.ClientReply;
+import io.balsa.protocol.reply.ClientReply.Reason;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
+
+/** The answers to the queries of one message, from the state at one index. One thread after the other may fill it. */
+final class QueryAnswers {
+    private final ClientRequest.Query query;
+    private final long index;
+    private final FrameLimit limit;
+    private final byte[][] answers;
+    private long bytes;
+    private Optional<Throwable> failure = Optional.empty();
+
+    QueryAnswers(ClientRequest.Query query, long index, FrameLimit limit) {
+        this.query = query;
+        this.index = index;
+        this.limit = limit;
+        this.answers = new byte[query.queries().length][];
+    }
+
+    ClientRequest.Query query() {
+        return query;
+    }
+
+    long bytes() {
+        return bytes;
+    }
+
+    /** Answers some of the queries, until the answers are too large or the machine fails. */
+    void fill(Predicate<byte[]> wanted, UnaryOperator<byte[]> machine) {
+        try {
+            for (int i = 0; i < answers.length && bytes <= limit.bytes() && failure.isEmpty(); i++) {
+                if (wanted.test(query.queries()[i])) {
+                    answers[i] = machine.apply(query.queries()[i]);
+                    Invariant.check(answers[i] != null, "the state machine answered null to a query %s%s", i, "");
+                    bytes += answers[i].length;
+                }
+            }
+        } catch (RuntimeException | StackOverflowError | LinkageError e) {
+            failure = Optional.of(e);
+        }
+    }
+
+    /** Sends the answers, or why there are none. */
+    void send(Logger log) {
+        if (failure.isPresent()) {
+            log.warn("The state machine failed to answer a query, which is refused", failure.get());
+            reject(query, Reason.REFUSED);
+        } else if (isTooLarge()) {
+            log.info("{} answers of {} bytes are too large to be sent: {} fit", answers.length, bytes, limit.bytes());
+            reject(query, Reason.TOO_LARGE);
+        } else {
+            query.client().answer(new ClientReply.Queried(query.request(), query.consistency(), index, answers), bytes);
+        }
+    }
+
+    /** Also for a client in this process: a few bytes of queries could fill the heap. It asks one by one then. */
+    private boolean isTooLarge() {
+        return !limit.allows(bytes, query.client().bulk()) || (answers.length > 1 && bytes > limit.bytes());
+    }
+
+    static void reject(ClientRequest.Query query, Reason reason) {
+        query.client().answer(new ClientReply.Rejected(query.request(), reason, Optional.empty()));
+    }
+}

@@ -1,0 +1,89 @@
+package io.balsa.machine;
+
+import io.balsa.model.FormatLevel;
+import io.balsa.model.LogEntry;
+import io.balsa.model.Payload;
+import io.balsa.model.Snapshot;
+import java.util.Optional;
+
+/** Carries out what one entry of the log means for the sessions and the state machines. */
+final class ReplicatedState {
+    private final StateMachine machine;
+    private final Sessions sessions;
+    private final PendingReplies replies;
+    private final PoisonCommands poison;
+    private final VersionChanges versions;
+    private final StoreHost store;
+    private final Generations generations;
+    private int formatLevel;
+
+    ReplicatedState(
+            Applier.Parts parts,
+            Sessions sessions,
+            PendingReplies replies,
+            PoisonCommands poison,
+            VersionChanges versions,
+            StoreHost store) {
+        this.machine = parts.machine();
+        this.sessions = sessions;
+        this.replies = replies;
+        this.poison = poison;
+        this.versions = versions;
+        this.store = store;
+        this.generations = new Generations(machine, sessions, parts.applied());
+        useFormats(FormatLevel.FIRST, 0);
+    }
+
+    /** Replaces the state by that of a snapshot, unless the disk is damaged or full; see {@link StoreHost#restore}. */
+    void restore(Snapshot snapshot, MachineSnapshots snapshots) {
+        store.restore(snapshot, () -> {
+            useFormats(snapshot.members().formatLevel(), snapshot.last().index());
+            generations.use(snapshot.members().decisions(), snapshot.last().index());
+            snapshots.restore(snapshot, versions);
+            sessions.use(snapshot.members());
+        });
+    }
+
+    /** @param suspend is run when the entry shows that this state is wrong */
+    void apply(LogEntry entry, Runnable suspend) {
+        sessions.begin(entry.index(), entry.time());
+        Payload payload = entry.payload();
+        if (payload instanceof Payload.Command command) {
+            replies.command(entry.id(), poison.apply(entry.index(), command));
+        } else if (payload instanceof Payload.OpenSession open) {
+            long session = open.idAt(entry.index());
+            if (sessions.open(session, open)) {
+                replies.opened(entry.id(), session, expiryFor(open));
+            } else {
+                replies.refused(entry.id());
+            }
+        } else if (payload instanceof Payload.CloseSession close) {
+            sessions.close(close.session());
+            replies.closed(entry.id());
+        } else if (payload instanceof Payload.Reconfigure change) {
+            useFormats(change.configuration().formatLevel(), entry.index());
+            sessions.use(change.configuration());
+            poison.applied(entry, change.configuration(), suspend);
+            generations.apply(change.configuration().decisions(), entry.index());
+            versions.apply(change.configuration().decisions(), entry.index());
+            replies.passed(entry.id());
+        } else {
+            replies.passed(entry.id());
+        }
+    }
+
+    /** Returns the lifetime for the answer to a client; empty when commands can't name a machine. */
+    private Optional<Long> expiryFor(Payload.OpenSession open) {
+        return formatLevel >= FormatLevel.THIRD && machine instanceof NamedMachines
+                ? Optional.of(open.expireAfterMillis())
+                : Optional.empty();
+    }
+
+    private void useFormats(int level, long index) {
+        formatLevel = level;
+        store.formatLevel(level);
+        if (machine instanceof FormatLevelAware aware) {
+            aware.formatLevel(level, index);
+        }
+    }
+}

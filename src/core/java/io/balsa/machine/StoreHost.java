@@ -1,0 +1,291 @@
+package io.balsa.machine;
+
+import io.balsa.config.Settings;
+import io.balsa.model.FormatLevel;
+import io.balsa.model.Snapshot;
+import io.balsa.protocol.Local;
+import io.balsa.protocol.SessionList;
+import io.balsa.storage.CorruptionException;
+import io.balsa.storage.SnapshotStore;
+import io.balsa.storage.StorageException;
+import io.balsa.storage.StorageFullException;
+import io.balsa.storage.StoreFile;
+import io.balsa.store.BufferedStore;
+import io.balsa.store.Checkpoint;
+import io.balsa.store.FrozenStore;
+import io.balsa.store.Space;
+import io.balsa.store.StoreParts;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+
+/**
+ * The applier's side of the state on disk. It gives each {@link Stored} machine its keys, and deals with a disk that is
+ * damaged or full. A server without such state has no engine, no folder and no timer for it.
+ *
+ * <ul>
+ *   <li>A damaged file ends the use of the state: the applier applies and answers nothing, and the raft actor asks the
+ *       leader for its snapshot.
+ *   <li>When the disk has less room than compactions need, the raft actor takes no more entries. If it fills up
+ *       nevertheless, writes wait in the buffer, and then the applier waits.
+ * </ul>
+ */
+final class StoreHost {
+    /** The engine rewrites a few files at a time, so it needs no more room than this, however large the state is. */
+    private static final long LARGEST_COMPACTION = 2L << 30;
+
+    /** After so many attempts on a disk that has room again, only a new process can get the engine going. */
+    private static final int MOST_RETRIES = 30;
+
+    private final Applier.Parts parts;
+    private final Settings.Store settings;
+    private final SnapshotStore snapshots;
+    private final NamedMachines machines;
+    private final BufferedStore store;
+    private final List<Space> spaces = new ArrayList<>();
+    private final boolean inUse;
+    private boolean withFiles;
+    private boolean moved;
+    private boolean damageReported;
+    private boolean shortOfRoom;
+    private int retries;
+
+    /** The snapshot that could not be restored for lack of room. */
+    private Optional<Snapshot> awaited = Optional.empty();
+
+    StoreHost(Applier.Parts parts, Background background) {
+        Applier.DiskParts disk = parts.disk();
+        this.parts = parts;
+        this.settings = disk.settings();
+        this.snapshots = parts.snapshots().store();
+        this.machines = NamedMachines.of(parts.machine());
+        this.store = BufferedStore.onDisk(new StoreParts(
+                disk.disk(),
+                snapshots.pool(),
+                disk.engines(),
+                settings.memoryBytes(),
+                settings.bufferBytes(),
+                background,
+                () -> background.signal(Applier.Tick.STORE_NEWS)));
+        this.inUse = machines.all(Stored.class).stream()
+                .anyMatch(machine -> !machine.isMovable() || settings.keyValuesOnDisk());
+        snapshots.pool().onDamage(store::fail);
+    }
+
+    /** Gives the machines an empty store. */
+    void start() {
+        if (inUse) {
+            parts.disk().engines().prepare(parts.disk().disk());
+        }
+        try {
+            store.begin(List.of());
+        } catch (StorageFullException e) {
+            throw new StorageException("cannot empty the store", e);
+        }
+        Set<StateMachine> attached = Collections.newSetFromMap(new IdentityHashMap<>());
+        machines.sections().forEach((name, machine) -> {
+            if (machine instanceof Stored stored && attached.add(machine)) {
+                spaces.add(new Space(store, name));
+                stored.attach(new Place(spaces.get(spaces.size() - 1)));
+            }
+        });
+    }
+
+    /** What one machine gets. */
+    private final class Place implements Stored.Host {
+        private final Space space;
+
+        Place(Space space) {
+            this.space = space;
+        }
+
+        @Override
+        public Space space() {
+            return space;
+        }
+
+        @Override
+        public boolean snapshotHasFiles() {
+            return withFiles;
+        }
+
+        @Override
+        public boolean wantsDisk() {
+            return settings.keyValuesOnDisk();
+        }
+
+        @Override
+        public long heapLimit() {
+            return parts.disk().heapQuota() == 0 ? Long.MAX_VALUE : parts.disk().heapQuota();
+        }
+
+        @Override
+        public void moved() {
+            moved = true;
+        }
+
+        @Override
+        public void vacate() {
+            if (inUse) {
+                space.clear();
+            }
+        }
+    }
+
+    /** Returns whether this server has state on disk. */
+    boolean isInUse() {
+        return inUse;
+    }
+
+    /** Older versions know no files, so below level 4 a snapshot has all pairs in itself. */
+    void formatLevel(int level) {
+        withFiles = inUse && level >= FormatLevel.FOURTH;
+    }
+
+    /** Returns whether the state may be read. If not, it is damaged or half restored. */
+    boolean isUsable() {
+        return store.isSound() && awaited.isEmpty();
+    }
+
+    /** Returns whether nothing may be applied. */
+    boolean isHeld() {
+        return !isUsable() || store.isBlocked();
+    }
+
+    /** Throws the failure of the store, so that no command is blamed for it. */
+    void requireSound() {
+        store.requireSound();
+    }
+
+    /**
+     * Returns if an exception is due to a damaged file, which {@link #poll} will report. Throws it otherwise, or the
+     * failure of the disk that has caused it.
+     */
+    void requireDamage(RuntimeException thrown) {
+        RuntimeException cause = store.failure().orElse(thrown);
+        if (store.isSound() || !(cause instanceof CorruptionException)) {
+            throw cause;
+        }
+    }
+
+    /**
+     * Gives the store the files of a snapshot, and has the machines restore it. When the disk is damaged or full, the
+     * state is not {@link #isUsable usable} afterwards.
+     */
+    void restore(Snapshot snapshot, Runnable machineRestore) {
+        List<StoreFile> files = snapshots.filesOf(snapshot.last());
+        awaited = Optional.empty();
+        damageReported = false;
+        try {
+            replace(files, machineRestore);
+            snapshots.restored(snapshot.last());
+        } catch (StorageFullException full) {
+            awaited = Optional.of(snapshot);
+        } catch (RuntimeException e) {
+            if (store.failure().map(Throwable::getCause).orElse(e) instanceof StorageFullException) {
+                awaited = Optional.of(snapshot);
+            } else {
+                requireDamage(e);
+            }
+        }
+    }
+
+    private void replace(List<StoreFile> files, Runnable machineRestore) throws StorageFullException {
+        store.begin(files);
+        spaces.forEach(space -> space.assume(Space.Summary.EMPTY));
+        machineRestore.run();
+        store.requireSound();
+        if (!inUse && !files.isEmpty()) {
+            store.begin(List.of());
+        }
+    }
+
+    /** Returns the snapshot to restore again. */
+    Optional<Snapshot> awaited() {
+        return awaited;
+    }
+
+    /** Returns whether a state has moved between heap and disk since the last call. */
+    boolean takeMoved() {
+        boolean result = moved;
+        moved = false;
+        return result;
+    }
+
+    /** Begins the checkpoint for a snapshot, if that has files. */
+    Optional<Checkpoint> checkpoint() {
+        return withFiles ? Optional.of(store.checkpoint()) : Optional.empty();
+    }
+
+    BufferedStore.Trial trial() {
+        return store.trial();
+    }
+
+    FrozenStore freeze() {
+        return store.freeze();
+    }
+
+    /** See {@link Stored#queryInBackground}. */
+    Optional<Function<FrozenStore, byte[]>> queryInBackground(byte[] query) {
+        return inUse && !SessionList.Query.isIn(query) && machines.machineFor(query) instanceof Stored machine
+                ? machine.queryInBackground(machines.contentOf(query))
+                : Optional.empty();
+    }
+
+    /** Keeps the store going, and reports damage. Call it between two commands. */
+    void poll(long appliedIndex) {
+        store.poll();
+        if (!store.isSound() && awaited.isEmpty() && !damageReported) {
+            RuntimeException damage = store.failure().orElseThrow();
+            requireDamage(damage);
+            damageReported = true;
+            snapshots.pool().forgetChecks();
+            parts.raft().tell(new Local.StoreDamaged(appliedIndex, damage));
+        }
+    }
+
+    /** Tells the raft actor when the disk has become short of room or has enough again, and publishes the figures. */
+    void measure() {
+        boolean now = awaited.isPresent() || store.isFull() || (inUse && room() < reserve());
+        if (now != shortOfRoom) {
+            shortOfRoom = now;
+            parts.raft().tell(new Local.StoreFull(now));
+        }
+        if (inUse) {
+            parts.applied().engineHas(store.stats());
+        }
+    }
+
+    /** Tries a write again that has found no room. */
+    void retry() {
+        retries = store.isFull() && store.isSound() && room() >= reserve() ? retries + 1 : 0;
+        if (retries > MOST_RETRIES) {
+            throw new StorageException("the engine writes nothing", new IOException("the disk was full; start again"));
+        }
+        if (store.isFull()) {
+            store.retry();
+        }
+    }
+
+    /** Returns the room for the engine's buffers and a compaction, in bytes. */
+    private long reserve() {
+        return settings.memoryBytes() / 2 + Math.min(store.stats().tableBytes() / 2, LARGEST_COMPACTION);
+    }
+
+    private long room() {
+        try {
+            return parts.disk().disk().room();
+        } catch (IOException e) {
+            throw new StorageException("cannot find out how much room the disk has", e);
+        }
+    }
+
+    void close() {
+        store.close();
+    }
+}

@@ -1,0 +1,70 @@
+package io.balsa.machine;
+
+import io.balsa.InternalApi;
+import io.balsa.store.FrozenStore;
+import io.balsa.store.Space;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * A state machine that has its state in the store, or can have it there. Its snapshot has one of two forms: all its
+ * pairs, or only their summary beside the files of a checkpoint. It restores both.
+ */
+@InternalApi
+public interface Stored {
+
+    /** What a machine gets from the server. */
+    interface Host {
+
+        /** Returns the machine's keys. */
+        Space space();
+
+        /** Returns whether the next snapshot has the files of the store. */
+        boolean snapshotHasFiles();
+
+        /** Returns whether this server's settings put a {@link #isMovable movable} state on disk. */
+        boolean wantsDisk();
+
+        /** Returns how large a state may be that moves to the heap, in bytes. */
+        long heapLimit();
+
+        /** Says that a snapshot had the other form, so that the next one should come soon. */
+        void moved();
+
+        /** Removes the machine's keys, unless the whole store is about to be dropped. */
+        void vacate();
+    }
+
+    /** Is called once, before the machine has applied anything. */
+    void attach(Host host);
+
+    /** Returns whether each server chooses between heap and disk. Nothing that replicas compare depends on that. */
+    boolean isMovable();
+
+    /** Returns what the state counts towards the quota on disk, wherever this server has it. */
+    long storedBytes();
+
+    /** Returns whether applying the command now could make the state grow. It does not change the state. */
+    boolean mayGrow(SessionMachine.Origin origin, byte[] command);
+
+    /**
+     * Returns a function that answers a query on any thread, from the store as it is now; empty when the query must be
+     * answered by {@link StateMachine#query}.
+     */
+    Optional<Function<FrozenStore, byte[]>> queryInBackground(byte[] query);
+
+    /**
+     * Captures the state for a comparison of replicas.
+     *
+     * @return a function for any thread that returns a hash of the keys and values. If it reads them, it writes them
+     *     to its argument, which limits the rate
+     */
+    ContentHash contentHash();
+
+    /** The hash of a captured state. */
+    interface ContentHash {
+        long compute(OutputStream pace) throws IOException;
+    }
+}

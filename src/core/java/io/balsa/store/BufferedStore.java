@@ -1,0 +1,257 @@
+package io.balsa.store;
+
+import io.balsa.InternalApi;
+import io.balsa.storage.StorageException;
+import io.balsa.storage.StorageFullException;
+import io.balsa.storage.StoreFile;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The store of one server, as its applier sees it: the newest writes in a tree on the heap, on top of frozen trees that
+ * the {@link EngineWriter} is writing, on top of a view of the engine. So a command waits for the engine only when the
+ * buffer is full, and a view costs nothing.
+ *
+ * <p>Only the applier's thread may use it. A store {@link #onHeap} never hands its tree over.
+ */
+@InternalApi
+public final class BufferedStore {
+    /** The heap of a write besides its key and value, in bytes. */
+    private static final int WRITE_BYTES = 96;
+
+    /** The tree is handed over when it has this part of the buffer, and the engine has all earlier ones. */
+    private static final int BATCHES = 8;
+
+    /** One call of a machine cannot be interrupted, so it may exceed the buffer by this much when the disk is full. */
+    private static final long MOST_EXCESS = 32 << 20;
+
+    private final Optional<StoreParts> parts;
+
+    /** The trees that the engine does not have yet, oldest first. */
+    private final Deque<Layer> handed = new ArrayDeque<>();
+
+    /** Views that the running command may still be reading. */
+    private final List<EngineView> retired = new ArrayList<>();
+
+    private Optional<EngineWriter> writer = Optional.empty();
+    private volatile EngineFailure failure = new EngineFailure(() -> {});
+    private EngineView base = new EngineView(Optional.empty(), failure);
+
+    /** The handed trees on top of the base. */
+    private SortedPairs older = base;
+
+    private PairTree newest = new PairTree();
+    private long newestBytes;
+    private long handedBytes;
+    private int trials;
+
+    private record Layer(PairTree.Frozen writes, long bytes) {}
+
+    private BufferedStore(Optional<StoreParts> parts) {
+        this.parts = parts;
+    }
+
+    /** Creates a store that touches no file before the first {@link #begin}. */
+    public static BufferedStore onDisk(StoreParts parts) {
+        return new BufferedStore(Optional.of(parts));
+    }
+
+    /** Creates a store for a machine that runs without a server, as in a unit test. */
+    public static BufferedStore onHeap() {
+        return new BufferedStore(Optional.empty());
+    }
+
+    /**
+     * Replaces the content by that of a checkpoint. All earlier views fail from now on.
+     *
+     * @param files none for an empty store
+     * @throws StorageFullException when there is no room; call it again later
+     */
+    public void begin(List<StoreFile> files) throws StorageFullException {
+        boolean first = writer.isEmpty();
+        close();
+        EngineWriter next = new EngineWriter(parts.orElseThrow());
+        writer = Optional.of(next);
+        failure = next.failure();
+        handed.clear();
+        retired.clear();
+        newest = new PairTree();
+        newestBytes = 0;
+        handedBytes = 0;
+        if (first) {
+            new Checkpoint(parts.orElseThrow(), next).close(); // a crash may have left one
+        }
+        base = next.begin(files);
+        older = base;
+    }
+
+    byte[] find(byte[] key) {
+        return LayeredPairs.find(newest, older, key);
+    }
+
+    /** @param value null to remove the key */
+    void write(byte[] key, byte[] value) {
+        byte[] stored = value == null && parts.isPresent() ? Engine.DELETED : value;
+        byte[] before = newest.exchange(key, stored);
+        newestBytes += bytesOf(key, stored) - bytesOf(key, before);
+        if (trials == 0 && isOverLimit()) {
+            makeRoom(writer.orElseThrow());
+        }
+    }
+
+    private static long bytesOf(byte[] key, byte[] value) {
+        return value == null ? 0 : WRITE_BYTES + (long) key.length + value.length;
+    }
+
+    private boolean isOverLimit() {
+        return parts.isPresent() && bufferedBytes() > parts.get().bufferBytes();
+    }
+
+    /** Does the writer's work on this thread, unless it is waiting for room. */
+    private void makeRoom(EngineWriter to) {
+        while (isOverLimit() && !to.isFull()) {
+            if (handed.isEmpty()) {
+                handOver(to);
+            }
+            to.runWhile(() -> !to.hasWritten());
+            failure.rethrow();
+            settle(to);
+        }
+        if (bufferedBytes() > parts.orElseThrow().bufferBytes() + MOST_EXCESS) {
+            failure.record(new StorageException(
+                    "cannot write the state", new StorageFullException("the disk is full; free some space")));
+            failure.rethrow();
+        }
+    }
+
+    private void handOver(EngineWriter to) {
+        if (newestBytes > 0) {
+            Layer layer = new Layer(newest.freeze(), newestBytes);
+            handed.addLast(layer);
+            handedBytes += newestBytes;
+            older = new LayeredPairs(layer.writes(), older);
+            newest = new PairTree();
+            newestBytes = 0;
+            to.write(layer.writes());
+        }
+    }
+
+    /** Drops the trees that the engine has by now. */
+    private void settle(EngineWriter from) {
+        while (from.hasWritten()) {
+            retired.add(base);
+            base = from.takeWritten();
+            handedBytes -= handed.removeFirst().bytes();
+            older = base;
+            handed.forEach(layer -> older = new LayeredPairs(layer.writes(), older));
+        }
+    }
+
+    /** Takes the writer's news, and gives it more to do. Call it between two commands, and after each signal. */
+    public void poll() {
+        if (writer.isEmpty() || failure.get().isPresent()) {
+            return;
+        }
+        settle(writer.get());
+        retired.forEach(EngineView::release);
+        retired.clear();
+        if (handed.isEmpty() && newestBytes > parts.orElseThrow().bufferBytes() / BATCHES) {
+            handOver(writer.get());
+        }
+    }
+
+    /** Returns the present content, which may be read until the next {@link #poll}. */
+    SortedPairs now() {
+        return new LayeredPairs(newest.freeze(), older);
+    }
+
+    /** Returns the present content for another thread. */
+    public FrozenStore freeze() {
+        return new FrozenStore(now(), base, failure);
+    }
+
+    /** Begins a checkpoint of the present content, and returns at once. */
+    public Checkpoint checkpoint() {
+        EngineWriter to = writer.orElseThrow();
+        handOver(to);
+        Checkpoint checkpoint = new Checkpoint(parts.orElseThrow(), to);
+        to.add(checkpoint::take);
+        return checkpoint;
+    }
+
+    /** Writes that can be taken back. They all stay on the heap until it is closed. */
+    public final class Trial implements AutoCloseable {
+        private final PairTree.Frozen before = newest.freeze();
+        private final long bytesBefore = newestBytes;
+
+        private Trial() {
+            trials++;
+        }
+
+        /** Takes back all writes since the trial began. */
+        public void rollBack() {
+            newest = before.thaw();
+            newestBytes = bytesBefore;
+        }
+
+        @Override
+        public void close() {
+            trials--;
+        }
+    }
+
+    /** Begins a trial, which must be closed before the next {@link #poll}. */
+    public Trial trial() {
+        return new Trial();
+    }
+
+    /** Returns the heap of the writes that the engine does not have yet. */
+    public long bufferedBytes() {
+        return newestBytes + handedBytes;
+    }
+
+    /** Returns whether the writer has found no room. It goes on after {@link #retry}. */
+    public boolean isFull() {
+        return writer.isPresent() && writer.get().isFull();
+    }
+
+    /** Returns whether no more commands should be applied, because the disk and the buffer are full. */
+    public boolean isBlocked() {
+        return isFull() && isOverLimit();
+    }
+
+    public void retry() {
+        writer.ifPresent(EngineWriter::resume);
+    }
+
+    public Engine.Stats stats() {
+        return writer.isPresent() ? writer.get().stats() : Engine.Stats.NONE;
+    }
+
+    /** Returns why the content can no longer be used. Only {@link #begin} mends that. */
+    public Optional<RuntimeException> failure() {
+        return failure.get();
+    }
+
+    /** Ends the use of the content, as a failure of the engine would. Any thread may call this. */
+    public void fail(RuntimeException cause) {
+        failure.record(cause);
+    }
+
+    public boolean isSound() {
+        return failure.isNone();
+    }
+
+    /** Throws the {@link #failure}, if there is one. */
+    public void requireSound() {
+        failure.rethrow();
+    }
+
+    /** Closes the engine. Its working folder is left for the next {@link #begin}. */
+    public void close() {
+        writer.ifPresent(EngineWriter::close);
+    }
+}

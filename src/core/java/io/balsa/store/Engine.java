@@ -1,0 +1,111 @@
+package io.balsa.store;
+
+import io.balsa.InternalApi;
+import io.balsa.storage.Disk;
+import io.balsa.storage.StorageFullException;
+import io.balsa.store.StoreView.Entry;
+import java.util.Iterator;
+import java.util.List;
+
+/**
+ * Sorted keys and values in the files of one folder. An engine promises nothing about that folder after a crash or
+ * {@link #close}: only a checkpoint is ever opened again.
+ *
+ * <p>One thread at a time writes or takes a checkpoint, while others read views and verify. Every method throws a
+ * {@link CorruptionException} instead of returning anything from damaged bytes, a {@link StorageException} when the
+ * disk failed, and a {@link CancellationException} after {@link #close}.
+ */
+@InternalApi
+public interface Engine extends AutoCloseable {
+
+    /** The value with which {@link #write} removes a key. It is recognized by its identity. */
+    byte[] DELETED = new byte[0];
+
+    /** Opens engines of one kind. The module {@code balsa-rocksdb} has one as a service. */
+    interface Provider {
+
+        /**
+         * Loads what the engine needs, so that a node without it fails at its start.
+         *
+         * @throws IllegalStateException when the engine cannot run here
+         */
+        void prepare(Disk disk);
+
+        /** Returns whether a file of this name is a table. A table never changes, and one engine gives a name once. */
+        boolean isTable(String name);
+
+        /**
+         * Opens an engine.
+         *
+         * @param folder has no files, or those of one checkpoint
+         * @param memoryBytes for its caches and buffers together
+         * @throws StorageFullException when there is no room to begin
+         */
+        Engine open(Disk disk, String folder, long memoryBytes) throws StorageFullException;
+
+        /** Returns the provider on the class path, which is looked for at its first use. */
+        static Provider onClassPath() {
+            return new InstalledEngine();
+        }
+    }
+
+    /** The content of an engine at one moment. Any thread may read it, until it is closed. */
+    interface View extends AutoCloseable {
+
+        /** Returns the value of a key, or null. */
+        byte[] find(byte[] key);
+
+        /**
+         * Returns the first entries of a range, whose end is above its beginning, until a limit is reached.
+         *
+         * @param maxBytes no entry follows when the keys and values before it have this size
+         */
+        List<Entry> page(KeyRange range, int maxEntries, int maxBytes);
+
+        /** Does nothing when the engine is closed. */
+        @Override
+        void close();
+    }
+
+    /**
+     * What operators see of an engine, in bytes.
+     *
+     * @param tableBytes the size of its tables
+     * @param memoryBytes how much of its memory it uses
+     * @param compactionBytes how much it has yet to rewrite; writes slow down when this keeps growing
+     */
+    record Stats(long tableBytes, long memoryBytes, long compactionBytes) {
+        public static final Stats NONE = new Stats(0, 0, 0);
+    }
+
+    /** Returns the content after all writes so far. */
+    View view();
+
+    /**
+     * Stores the values, or removes the keys whose value is {@link #DELETED}. No view sees only some of them.
+     *
+     * @throws StorageFullException when there is no room; the same call may be repeated later
+     */
+    void write(Iterator<Entry> entries) throws StorageFullException;
+
+    /**
+     * Puts files into a folder that has none, from which an engine with the present content can be opened. Tables are
+     * linked. The files need not be durable.
+     *
+     * @throws StorageFullException when there is no room
+     */
+    void checkpoint(String folder) throws StorageFullException;
+
+    /**
+     * Checks a checkpoint without changing it, so that no hash is ever taken of bytes that were damaged already.
+     *
+     * @param names the files whose content to read; the others were verified for an earlier checkpoint
+     */
+    void verify(String folder, List<String> names);
+
+    Stats stats();
+
+    /** Waits for running calls, and closes all views. It may be called again. */
+    @Override
+    void close();
+}

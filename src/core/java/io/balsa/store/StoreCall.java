@@ -1,0 +1,143 @@
+package io.balsa.store;
+
+import io.balsa.InternalApi;
+import java.util.Iterator;
+import java.util.Optional;
+import java.util.Spliterator;
+import java.util.Spliterators;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
+
+/**
+ * What one call of a user's machine gets of its keys. It copies all arrays, because a change of one would reach only
+ * the replicas that still have the pair on the heap, and it fails once the call has ended.
+ */
+@InternalApi
+public class StoreCall implements StoreView {
+    private final SortedPairs pairs;
+    private final int version;
+    private final Thread thread = Thread.currentThread();
+    private boolean ended;
+
+    private StoreCall(SortedPairs pairs, int version) {
+        this.pairs = pairs;
+        this.version = version;
+    }
+
+    /** Runs code that may only read. */
+    public static <T> T read(SortedPairs pairs, int version, Function<StoreView, T> code) {
+        StoreCall call = new StoreCall(pairs, version);
+        try {
+            return code.apply(call);
+        } finally {
+            call.end();
+        }
+    }
+
+    /** Runs code that may write. */
+    public static <T> T write(SortedPairs.Mutable pairs, int version, Function<Store, T> code) {
+        Writing call = new Writing(pairs, version);
+        try {
+            return code.apply(call);
+        } finally {
+            call.end();
+        }
+    }
+
+    final void end() {
+        ended = true;
+    }
+
+    final void requireRunning() {
+        if (!thread.equals(Thread.currentThread()) || ended) {
+            throw new IllegalStateException("a store and its streams may be used only in the call that got the store,"
+                    + " and by its thread: keep neither in a field");
+        }
+    }
+
+    @Override
+    public final Optional<byte[]> get(byte[] key) {
+        requireRunning();
+        return Optional.ofNullable(pairs.find(key)).map(byte[]::clone);
+    }
+
+    @Override
+    public final Stream<Entry> range(byte[] from, byte[] to) {
+        return stream(new KeyRange(from.clone(), Optional.of(to.clone()), false));
+    }
+
+    @Override
+    public final Stream<Entry> rangeDescending(byte[] from, byte[] to) {
+        return stream(new KeyRange(from.clone(), Optional.of(to.clone()), true));
+    }
+
+    @Override
+    public final Stream<Entry> withPrefix(byte[] prefix) {
+        return stream(KeyRange.withPrefix(prefix.clone()));
+    }
+
+    @Override
+    public final Stream<Entry> withPrefixDescending(byte[] prefix) {
+        return stream(KeyRange.withPrefix(prefix.clone()).reversed());
+    }
+
+    @Override
+    public final int version() {
+        return version;
+    }
+
+    private Stream<Entry> stream(KeyRange range) {
+        requireRunning();
+        return StreamSupport.stream(new Copies(pairs.iterate(range)), false);
+    }
+
+    /** The entries of a stream. They are never split, so a parallel stream reads them on one thread. */
+    private final class Copies extends Spliterators.AbstractSpliterator<Entry> {
+        private final Iterator<Entry> entries;
+
+        Copies(Iterator<Entry> entries) {
+            super(Long.MAX_VALUE, ORDERED | NONNULL);
+            this.entries = entries;
+        }
+
+        @Override
+        public boolean tryAdvance(Consumer<? super Entry> action) {
+            requireRunning();
+            if (!entries.hasNext()) {
+                return false;
+            }
+            Entry entry = entries.next();
+            action.accept(new Entry(entry.key().clone(), entry.value().clone()));
+            return true;
+        }
+
+        @Override
+        public Spliterator<Entry> trySplit() {
+            return null;
+        }
+    }
+
+    /** The call of a command or of a migration. */
+    private static final class Writing extends StoreCall implements Store {
+        private final SortedPairs.Mutable changed;
+
+        Writing(SortedPairs.Mutable pairs, int version) {
+            super(pairs, version);
+            this.changed = pairs;
+        }
+
+        @Override
+        public void put(byte[] key, byte[] value) {
+            requireRunning();
+            changed.exchange(key.clone(), value.clone());
+        }
+
+        @Override
+        public boolean delete(byte[] key) {
+            requireRunning();
+            return changed.exchange(key, null) != null;
+        }
+    }
+}
