@@ -80,6 +80,30 @@ final class SimDiskTest {
         assertThatThrownBy(() -> file.write(ByteBuffer.wrap(new byte[] {2}), 0)).isInstanceOf(IOException.class);
     }
 
+    @Test
+    void aLinkIsASecondNameOfTheSameBytes() throws IOException {
+        SimDisk disk = diskWithFile();
+        disk.link("file", "store/files/link");
+        disk.flip("file", 0, 1);
+
+        assertThat(disk.usedBytes()).isEqualTo(1);
+        assertThatThrownBy(() -> disk.link("file", "store/files/link")).isInstanceOf(IOException.class);
+        disk.delete("file");
+        assertThat(disk.bytes("store/files/link")).containsExactly(3);
+    }
+
+    @Test
+    void aLinkIsDurableOnlyAfterItsOwnFolderIsSynced() throws IOException {
+        SimDisk disk = diskWithFile();
+        disk.link("file", "store/files/link");
+        disk.forceDir("");
+        disk.forceDir("store");
+        assertThat(disk.synced("store/files/link")).isEmpty();
+
+        disk.forceDir("store/files");
+        assertThat(disk.syncedCopy().isSameFile("file", "store/files/link")).isTrue();
+    }
+
     private static SimDisk diskWithFile() throws IOException {
         SimDisk disk = new SimDisk();
         disk.replace("file", ByteBuffer.wrap(new byte[] {1}));

@@ -236,6 +236,13 @@ final class ProcessDisk implements Disk {
     }
 
     @Override
+    public void link(String from, String to) throws IOException {
+        beginOperation();
+        faults.failWriteIfDue();
+        disk.link(from, to);
+    }
+
+    @Override
     public void forceDir(String dir) throws IOException {
         beginOperation();
         sync(Operation.FORCE_DIR, () -> disk.forceDir(dir));

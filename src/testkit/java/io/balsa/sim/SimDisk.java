@@ -5,8 +5,11 @@ import io.balsa.storage.FolderRefusedException;
 import io.balsa.storage.StorageFullException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,7 +24,10 @@ import java.util.random.RandomGenerator;
  * {@link #crashPower} any part of the unsynced changes may be gone. Files that were opened before a crash fail.
  */
 public final class SimDisk implements Disk {
-    /** The largest file in bytes that still fits on a full disk: enough for small files, but not for a segment. */
+    /**
+     * The largest file in bytes that still fits on a full disk: enough for small files, but not for a segment. The
+     * files in {@code store} are tiny here and stand for large ones, so none of them fits.
+     */
     private static final int LEFT_WHEN_FULL = 2048;
 
     /** The operations that change the disk. Each can fail or be interrupted by a crash. */
@@ -179,7 +185,10 @@ public final class SimDisk implements Disk {
     /** A copy of this disk as the worst power cut would leave it: with nothing but what is synced. */
     SimDisk syncedCopy() {
         SimDisk left = new SimDisk();
-        syncedNames.forEach((name, file) -> left.put(name, file.synced()));
+        Map<SimFile, SimFile> copies = new IdentityHashMap<>();
+        syncedNames.forEach((name, file) ->
+                left.names.put(name, copies.computeIfAbsent(file, original -> new SimFile(original.synced()))));
+        left.syncedNames.putAll(left.names);
         return left;
     }
 
@@ -199,6 +208,16 @@ public final class SimDisk implements Disk {
     /** The names of all files. */
     public List<String> names() {
         return List.copyOf(names.keySet());
+    }
+
+    /** The size of all files together, in bytes. A file with several names counts once. */
+    public long usedBytes() {
+        return names.values().stream().distinct().mapToLong(SimFile::size).sum();
+    }
+
+    /** Whether two names are hard links to one file. */
+    public boolean isSameFile(String name, String other) {
+        return existing(name).equals(existing(other));
     }
 
     @Override
@@ -231,7 +250,7 @@ public final class SimDisk implements Disk {
             beginOperation(Operation.CREATE);
             change(List.of(new NameChange(name, Optional.of(new SimFile(new byte[0])))));
         }
-        return new Handle(existing(name), incarnation);
+        return new Handle(existing(name), incarnation, name.startsWith("store/") ? 0 : LEFT_WHEN_FULL);
     }
 
     @Override
@@ -246,6 +265,19 @@ public final class SimDisk implements Disk {
         beginOperation(Operation.DELETE);
         existing(name);
         change(List.of(new NameChange(name, Optional.empty())));
+    }
+
+    /** Both names are of one file afterwards. The new one is durable after {@link #forceDir} of its own folder. */
+    @Override
+    public void link(String from, String to) throws IOException {
+        beginOperation(Operation.CREATE);
+        if (!exists(from)) {
+            throw new NoSuchFileException(from);
+        }
+        if (exists(to)) {
+            throw new FileAlreadyExistsException(to);
+        }
+        change(List.of(new NameChange(to, Optional.of(existing(from)))));
     }
 
     @Override
@@ -320,8 +352,10 @@ public final class SimDisk implements Disk {
     private final class Handle implements Disk.File {
         private final SimFile file;
         private final int openedBy;
+        private final int leftWhenFull;
 
-        Handle(SimFile file, int openedBy) {
+        Handle(SimFile file, int openedBy, int leftWhenFull) {
+            this.leftWhenFull = leftWhenFull;
             this.file = file;
             this.openedBy = openedBy;
         }
@@ -341,7 +375,7 @@ public final class SimDisk implements Disk {
         public void write(ByteBuffer source, long position) throws IOException {
             checkAlive();
             long end = position + source.remaining();
-            if (full && (copyOnWrite || end > file.size()) && end > LEFT_WHEN_FULL) {
+            if (full && (copyOnWrite || end > file.size()) && end > leftWhenFull) {
                 file.write(source.slice(0, source.remaining() / 2), Math.toIntExact(position));
                 throw new StorageFullException("No space left on device");
             }
