@@ -38,6 +38,16 @@ public record Decisions(
         versions = Collections.unmodifiableSortedMap(above);
     }
 
+    /** Decisions without state on disk. */
+    public Decisions(
+            long quotaBytes,
+            long generation,
+            boolean restored,
+            List<Long> skipped,
+            SortedMap<String, Integer> versions) {
+        this(quotaBytes, generation, restored, skipped, versions, DiskQuota.NONE);
+    }
+
     /** Decisions with version 1 of all state machines, and no state on disk. */
     public Decisions(long quotaBytes, long generation, boolean restored, List<Long> skipped) {
         this(quotaBytes, generation, restored, skipped, Collections.emptySortedMap(), DiskQuota.NONE);

@@ -94,9 +94,7 @@ final class QueriesAwaitingApply {
             serveWhenReady(query, watchable);
         } else if (WaitingList.isQuestion(query)) {
             byte[] list = WaitingListReply.encode(waitingForChange.requestsOf(query.client()));
-            QueryAnswers answers = new QueryAnswers(query, applied, limit);
-            answers.fill(question -> true, question -> list);
-            answers.send(log);
+            QueryAnswers.only(list, query, applied, limit).send(log);
             open.answered(query);
         } else {
             answer(query);

@@ -20,10 +20,22 @@ final class QueryAnswers {
     private Optional<Throwable> failure = Optional.empty();
 
     QueryAnswers(ClientRequest.Query query, long index, FrameLimit limit) {
+        this(query, index, limit, query.queries().length);
+    }
+
+    private QueryAnswers(ClientRequest.Query query, long index, FrameLimit limit, int count) {
         this.query = query;
         this.index = index;
         this.limit = limit;
-        this.answers = new byte[query.queries().length][];
+        this.answers = new byte[count][];
+    }
+
+    /** Returns one answer that no machine has given. */
+    static QueryAnswers only(byte[] answer, ClientRequest.Query query, long index, FrameLimit limit) {
+        QueryAnswers one = new QueryAnswers(query, index, limit, 1);
+        one.answers[0] = answer;
+        one.bytes = answer.length;
+        return one;
     }
 
     ClientRequest.Query query() {

@@ -23,6 +23,7 @@ final class PeriodicSyncFile implements Closeable {
     PeriodicSyncFile(Disk.File file, long position) {
         this.file = file;
         this.position = position;
+        this.synced = position;
     }
 
     /** Returns how many bytes were written. */
