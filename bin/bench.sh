@@ -24,7 +24,7 @@ clean() {
     code=$?
     trap '' HUP INT TERM
     [ -z "$bench" ] || kill -9 "$bench" 2>/dev/null || true
-    for pid in "$folder"/*.pid; do
+    for pid in "$folder"/*.pid "$folder"/*/*.pid; do
         [ ! -f "$pid" ] || kill -9 "$(cat "$pid")" 2>/dev/null || true
     done
     rm -rf "$folder"

@@ -21,6 +21,7 @@ import picocli.CommandLine.Command;
             Failovers.Handover.class,
             Banks.class,
             Recovery.class,
+            LargeStates.class,
             Idle.class
         },
         footer = {

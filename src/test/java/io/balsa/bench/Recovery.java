@@ -98,7 +98,7 @@ final class Recovery extends Measurement {
     }
 
     /** Asks only this node, every 2 ms: the whole cluster is asked too seldom to measure milliseconds. */
-    private static void awaitApplied(LocalCluster cluster, NodeProcess node, long last) throws LocalFailure {
+    static void awaitApplied(LocalCluster cluster, NodeProcess node, long last) throws LocalFailure {
         long end = System.nanoTime() + TIMEOUT.toNanos();
         long applied = 0;
         while (applied < last) {
