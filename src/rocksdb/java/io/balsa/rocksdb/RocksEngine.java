@@ -7,10 +7,14 @@ import io.balsa.storage.StorageFullException;
 import io.balsa.store.Engine;
 import io.balsa.store.StoreView.Entry;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
@@ -19,11 +23,13 @@ import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import java.util.zip.CRC32C;
+import java.util.zip.CheckedInputStream;
 import org.rocksdb.Checkpoint;
+import org.rocksdb.LiveFileMetaData;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
-import org.rocksdb.SstFileReader;
 import org.rocksdb.Status;
 import org.rocksdb.WriteBatch;
 
@@ -127,38 +133,43 @@ final class RocksEngine implements Engine {
     }
 
     /**
-     * A checkpoint has a copy of the running engine's manifest. RocksDB takes some damage to that file for a torn end,
-     * and would open an older state. So the copy must name exactly the tables of the checkpoint.
+     * A checkpoint has a copy of the running engine's manifest, which must name exactly its tables. The manifest also
+     * has the checksum that each table had when it was written. RocksDB's own check of a table leaves out the parts of
+     * its filter, and the blocks that are in the cache.
      */
     @Override
     public void verify(String target, List<String> names) {
         Path path = root.resolve(target);
         read(() -> {
-            for (String name : names) {
-                verifyIfTable(path.resolve(name));
-            }
-            if (!tablesInManifest(path).equals(tablesIn(path))) {
+            Manifests.check(root, target);
+            Map<String, byte[]> checksums = tablesInManifest(path);
+            if (!checksums.keySet().equals(tablesIn(path))) {
                 throw new CorruptionException(target, 0, "the engine's manifest does not name the tables that it has");
+            }
+            for (String name : names) {
+                if (name.endsWith(TABLE) && !Arrays.equals(checksums.get(name), checksumOf(path.resolve(name)))) {
+                    throw new CorruptionException(target + "/" + name, 0, "the checksum of the table does not match");
+                }
             }
             return target;
         });
     }
 
-    private void verifyIfTable(Path file) throws RocksDBException {
-        if (file.toString().endsWith(TABLE)) {
-            try (SstFileReader table = new SstFileReader(options.database())) {
-                table.open(file.toString());
-                table.verifyChecksum();
-            }
+    private static byte[] checksumOf(Path table) throws IOException {
+        try (CheckedInputStream in = new CheckedInputStream(Files.newInputStream(table), new CRC32C())) {
+            in.transferTo(OutputStream.nullOutputStream());
+            return ByteBuffer.allocate(Integer.BYTES)
+                    .putInt((int) in.getChecksum().getValue())
+                    .array();
         }
     }
 
-    private Set<String> tablesInManifest(Path checkpoint) throws RocksDBException {
+    private Map<String, byte[]> tablesInManifest(Path checkpoint) throws RocksDBException {
         try (Options fewFiles = new Options(options.database()).setMaxOpenFiles(20);
                 RocksDB copy = RocksDB.openReadOnly(fewFiles, checkpoint.toString())) {
             return copy.getLiveFilesMetaData().stream()
-                    .map(table -> table.fileName().replace("/", ""))
-                    .collect(Collectors.toSet());
+                    .collect(Collectors.toMap(
+                            table -> table.fileName().replace("/", ""), LiveFileMetaData::fileChecksum));
         }
     }
 

@@ -1,10 +1,13 @@
 package io.balsa.rocksdb;
 
 import java.util.List;
+import java.util.Properties;
 import org.rocksdb.AbstractNativeReference;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
+import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.CompressionType;
+import org.rocksdb.DBOptions;
 import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
@@ -32,7 +35,7 @@ final class RocksOptions implements AutoCloseable {
         long buffer = Math.min(memoryBytes / 8, 128 * MIB);
         this.cache = new LRUCache(memoryBytes, 4, false, 0.5);
         this.buffers = new WriteBufferManager(4 * buffer, cache);
-        this.database = new Options()
+        this.database = withFileChecksums()
                 .setCreateIfMissing(true)
                 .setTableFormatConfig(tables())
                 .setCompressionType(CompressionType.LZ4_COMPRESSION)
@@ -52,6 +55,16 @@ final class RocksOptions implements AutoCloseable {
                 .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
                 .setMaxLogFileSize(MIB)
                 .setKeepLogFileNum(2);
+    }
+
+    /** The Java API has no setter for that option. */
+    private static Options withFileChecksums() {
+        Properties checksums = new Properties();
+        checksums.setProperty("file_checksum_gen_factory", "FileChecksumGenCrc32cFactory");
+        try (DBOptions general = DBOptions.getDBOptionsFromProps(checksums);
+                ColumnFamilyOptions family = new ColumnFamilyOptions()) {
+            return new Options(general, family);
+        }
     }
 
     /** Indexes and filters are in small parts, so that a state whose filters exceed the cache only gets slower. */
