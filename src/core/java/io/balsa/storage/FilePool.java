@@ -90,9 +90,10 @@ public final class FilePool {
         return true;
     }
 
-    /** Makes the names of all files durable. */
+    /** Makes the names of all files durable, and that of the folder {@code store}, which the engine may have created. */
     void force() throws IOException {
         disk.forceDir(FOLDER);
+        disk.forceDir("");
     }
 
     boolean isChecked(StoreFile file) {
