@@ -214,6 +214,28 @@ final class JournalTest {
     }
 
     @Test
+    void theLogIsKeptForAMemberUpToALimitAndUntilTheDiskIsFull() {
+        for (long last = 30; last <= 1500; last += 30) {
+            append(last - 29, last, 1);
+            expectPersisted(last, 1);
+        }
+        journal.tell(new Journal.Compact(1500, 0, 400, Long.MAX_VALUE));
+        assertThat(raft.expectMessageClass(Local.Compacted.class).base().index())
+                .isBetween(200L, 399L);
+        journal.tell(new Journal.Compact(1500, 0, 400, 4 * 4096));
+        long limited = raft.expectMessageClass(Local.Compacted.class).base().index();
+        assertThat(limited).isBetween(400L, 1200L);
+
+        disk.full(true);
+        append(1501, 9000, 1); // more than fits into the files of the dropped segments
+        raft.expectMessage(new Local.StorageFull(true));
+        raft.awaitAssert(() -> {
+            time.timePasses(RETRY);
+            return assertThat(log.base().index()).isGreaterThan(1300);
+        });
+    }
+
+    @Test
     void aFullDiskDropsWhatABackupHasKept() {
         for (long last = 30; last <= 300; last += 30) {
             append(last - 29, last, 1);

@@ -120,7 +120,7 @@ final class ReleasedDataTest {
         }
     }
 
-    private static Map<String, String> pairs(Release release) throws IOException {
+    static Map<String, String> pairs(Release release) throws IOException {
         Map<String, String> pairs = new TreeMap<>();
         for (JsonNode pair :
                 new ObjectMapper().readTree(release.file("scan.json").toFile()).get("entries")) {

@@ -2,6 +2,7 @@ package io.balsa.role;
 
 import com.typesafe.config.ConfigFactory;
 import io.balsa.config.NodeConfig;
+import io.balsa.kv.KeyValueMachine;
 import io.balsa.machine.SessionMachine;
 import io.balsa.measure.Measures;
 import io.balsa.model.Entries;
@@ -72,6 +73,9 @@ final class ServerHarness implements AutoCloseable {
     /** Marks settings that only this class reads. */
     private static final String DEMANDS_PASSES = "passes";
 
+    /** Marks a server that runs the key-value machine. */
+    static final String KEY_VALUES = "key-values";
+
     private final AtomicLong nanos = new AtomicLong();
     private final Map<NodeId, TestProbe<RaftMessage>> peers = new ConcurrentSkipListMap<>();
     private final SimDisk disk = new SimDisk();
@@ -82,6 +86,7 @@ final class ServerHarness implements AutoCloseable {
     private final Map<NodeId, Hello.Replica> replicas = new TreeMap<>();
     private final Map<RaftMessage, Boolean> inBulk = Collections.synchronizedMap(new IdentityHashMap<>());
     private final boolean demandsPasses;
+    private final boolean hasKeyValues;
     private volatile boolean proven;
     private ActorRef<RaftMessage> server;
     private NodeView view;
@@ -104,6 +109,7 @@ final class ServerHarness implements AutoCloseable {
     private ServerHarness(int size, Map<String, String> shown, NodeId... silentOnes) {
         Map<String, String> own = new TreeMap<>(shown);
         demandsPasses = own.remove(DEMANDS_PASSES) != null;
+        hasKeyValues = own.remove(KEY_VALUES) != null;
         proven = demandsPasses;
         silent.addAll(List.of(silentOnes));
         Map<String, Object> settings = new TreeMap<>(own);
@@ -132,7 +138,7 @@ final class ServerHarness implements AutoCloseable {
                 this::link,
                 nanos::get,
                 new SplittableRandom(1),
-                machine,
+                hasKeyValues ? new KeyValueMachine() : machine,
                 view,
                 inspection -> {},
                 Trace.NONE,

@@ -1,0 +1,263 @@
+package io.balsa.machine;
+
+import com.typesafe.config.ConfigFactory;
+import io.balsa.Consistency;
+import io.balsa.config.Settings;
+import io.balsa.coordination.CoordinationMachines;
+import io.balsa.machine.snapshot.SnapshotWriter;
+import io.balsa.model.Configuration;
+import io.balsa.model.Decisions;
+import io.balsa.model.DiskQuota;
+import io.balsa.model.Entries;
+import io.balsa.model.EntryId;
+import io.balsa.model.LogEntry;
+import io.balsa.model.NodeId;
+import io.balsa.model.Payload;
+import io.balsa.model.Snapshot;
+import io.balsa.protocol.Client;
+import io.balsa.protocol.ClientRequest;
+import io.balsa.protocol.Local;
+import io.balsa.protocol.LogRead;
+import io.balsa.protocol.reply.ClientReply;
+import io.balsa.role.IdleDrivenTime;
+import io.balsa.sim.SimDisk;
+import io.balsa.sim.SimEngine;
+import io.balsa.storage.Disk;
+import io.balsa.storage.IncomingSnapshot;
+import io.balsa.storage.OpenSnapshot;
+import io.balsa.storage.ReplicaFiles;
+import io.balsa.storage.SnapshotFile;
+import io.balsa.storage.SnapshotStore;
+import io.balsa.storage.WatchedDisk;
+import io.balsa.store.Engine;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.IntStream;
+import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
+import org.apache.pekko.actor.typed.ActorRef;
+
+/** An applier with state on disk, its real threads and its snapshot writer. The test plays the raft actor. */
+public final class DiskApplier implements AutoCloseable {
+    static final long MEMORY = 16 << 20;
+    private static final Duration NEVER = Duration.ofHours(1);
+    private static final Settings.Snapshots RARE =
+            new Settings.Snapshots(1L << 40, 2, 1L << 40, 1L << 40, 0, 0, 2, 1000, 1, NEVER, 1L << 40);
+
+    /** One actor system for all tests, because stopping one in manual time takes seconds. */
+    private static final ActorTestKit KIT =
+            ActorTestKit.create(IdleDrivenTime.config().withFallback(ConfigFactory.parseString("pekko.daemonic = on")));
+
+    final WatchedDisk disk;
+    final UnansweredQueries queries = new UnansweredQueries(100, 1 << 20);
+    final TestProbe<ClientReply> client = KIT.createTestProbe();
+    ActorRef<Applier.Command> applier;
+    SnapshotStore snapshots;
+
+    private final Engine.Provider engines;
+    private final Names names;
+    private final List<Local> told = new ArrayList<>();
+    private TestProbe<Local> raft;
+    private ActorRef<SnapshotWriter.Command> writer;
+    private AppliedIndex applied;
+    private EntryId last = EntryId.NONE;
+
+    /** The names that the snapshots of a folder have in their headers. */
+    public record Names(String cluster, String group) {}
+
+    public DiskApplier(Disk disk, Engine.Provider engines, Names names) {
+        this.disk = new WatchedDisk(disk);
+        this.engines = engines;
+        this.names = names;
+    }
+
+    public static DiskApplier on(SimDisk disk) {
+        return new DiskApplier(disk, new SimEngine.Provider(), new Names("test", "main"));
+    }
+
+    /** Ends the applier if it runs, and starts one from the newest snapshot. */
+    public DiskApplier start(StateMachine machine, boolean keyValuesOnDisk) {
+        close();
+        told.clear();
+        raft = KIT.createTestProbe();
+        applied = new AppliedIndex();
+        snapshots = new SnapshotStore(disk, names.cluster(), names.group());
+        writer = KIT.spawn(SnapshotWriter.create(snapshots, raft.ref(), RARE));
+        Optional<Snapshot> newest = snapshots.list().stream().findFirst().map(SnapshotFile::snapshot);
+        last = newest.map(Snapshot::last).orElse(EntryId.NONE);
+        Settings.Store store = new Settings.Store(keyValuesOnDisk, MEMORY, 2000, 0, 2, Duration.ZERO);
+        applier = KIT.spawn(Applier.create(new Applier.Parts(
+                CoordinationMachines.beside(machine),
+                KIT.<LogRead.Read>createTestProbe().ref(),
+                raft.ref(),
+                applied,
+                queries,
+                new Settings.Subscriptions(1, 1000, NEVER),
+                new Applier.SnapshotParts(snapshots, newest, writer, RARE, new ReplicaFiles(disk)),
+                new Applier.DiskParts(disk, engines, store, 0, NEVER),
+                EntryId.NONE)));
+        inspect(() -> last);
+        return this;
+    }
+
+    /** Returns the index of the last entry that the applier was given. */
+    public long index() {
+        return last.index();
+    }
+
+    public Usage usage() {
+        return inspect(applied::usage);
+    }
+
+    public void configure(int level, DiskQuota quota) {
+        apply(new Payload.Reconfigure(Configuration.of(Map.of(NodeId.of("n"), "a"))
+                .atFormatLevel(level)
+                .with(Decisions.NONE.withDiskQuota(quota))));
+    }
+
+    public void apply(Payload payload) {
+        apply(next(List.of(payload)));
+    }
+
+    public void apply(Entries entries) {
+        last = entries.last();
+        applier.tell(new Applier.Committed(last.index(), List.of(entries), List.of()));
+        awaitApplied();
+    }
+
+    /** Applies commands, and returns the status and the reply of each. */
+    public List<String> submit(List<Payload> commands) {
+        send(commands);
+        awaitApplied();
+        return replies();
+    }
+
+    /** Commits commands without waiting. */
+    void send(List<Payload> commands) {
+        Entries entries = next(commands);
+        last = entries.last();
+        Applier.Waiting waiting = new Applier.Waiting(entries.first(), last, new Client(client.ref(), client.ref()), 1);
+        applier.tell(new Applier.Committed(last.index(), List.of(entries), List.of(waiting)));
+    }
+
+    List<String> replies() {
+        ClientReply.Submitted reply = client.expectMessageClass(ClientReply.Submitted.class);
+        return IntStream.range(0, reply.replies().length)
+                .mapToObj(i -> reply.statuses()[i] + " " + new String(reply.replies()[i], StandardCharsets.ISO_8859_1))
+                .toList();
+    }
+
+    /** Each entry takes 5 ms of log time. */
+    private Entries next(List<Payload> payloads) {
+        return Entries.of(IntStream.rangeClosed(1, payloads.size())
+                .mapToObj(i -> new LogEntry(new EntryId(index() + i, 1), 5 * (index() + i), payloads.get(i - 1)))
+                .toList());
+    }
+
+    void awaitApplied() {
+        long reached = 0;
+        while (reached < index()) {
+            reached = await(Local.Applied.class).index();
+        }
+    }
+
+    /** @param waitMillis how long the query may wait for a change */
+    void ask(byte[] query, Optional<Long> waitMillis) {
+        ClientRequest.Query request = new ClientRequest.Query(
+                ApplierHarness.TARGET,
+                1,
+                new Client(client.ref(), client.ref()),
+                Consistency.LINEARIZABLE,
+                ClientRequest.Query.ANY_AGE,
+                new byte[][] {query},
+                waitMillis);
+        queries.take(request);
+        applier.tell(new Applier.Query(0, request));
+    }
+
+    public byte[] query(byte[] query) {
+        ask(query, Optional.empty());
+        return client.expectMessageClass(ClientReply.Queried.class).answers()[0];
+    }
+
+    /** Publishes a snapshot of the present state. One that the applier has begun earlier is discarded. */
+    public SnapshotFile snapshot() {
+        applier.tell(new Applier.TakeSnapshot());
+        Snapshot written = await(Local.SnapshotWritten.class).snapshot();
+        if (written.last().index() < index()) {
+            snapshots.discard();
+            applier.tell(new Applier.SnapshotEnded(OptionalLong.empty()));
+            return snapshot();
+        }
+        SnapshotFile file = snapshots.publish(written.last(), 2);
+        applier.tell(new Applier.SnapshotEnded(OptionalLong.of(file.bytes())));
+        return file;
+    }
+
+    /** Receives the newest snapshot of another server. */
+    Snapshot receive(DiskApplier leader) throws IOException {
+        try (OpenSnapshot open = leader.snapshots.openNewest(Long.MAX_VALUE).orElseThrow()) {
+            IncomingSnapshot incoming = snapshots.receive(open.snapshot().last());
+            for (long offset = 0; open.hasNext(); ) {
+                byte[] piece = open.next(1 << 16);
+                incoming.add(offset, piece);
+                offset += piece.length;
+            }
+            return snapshots.accept(incoming, 2).snapshot();
+        }
+    }
+
+    public void install(DiskApplier leader) throws IOException {
+        install(receive(leader));
+    }
+
+    void install(Snapshot snapshot) {
+        last = snapshot.last();
+        applier.tell(new Applier.Install(snapshot));
+        awaitApplied();
+    }
+
+    /** Runs code on the applier's thread, after all earlier messages. */
+    public <T> T inspect(Callable<T> code) {
+        FutureTask<T> task = new FutureTask<>(code);
+        applier.tell(new Applier.Inspect(task));
+        try {
+            return task.get(30, TimeUnit.SECONDS);
+        } catch (InterruptedException | ExecutionException | TimeoutException e) {
+            throw new AssertionError("the applier has failed", e);
+        }
+    }
+
+    /** Returns the first message of a kind that the raft actor has got, and that was not returned yet. */
+    <T extends Local> T await(Class<T> kind) {
+        while (told.stream().noneMatch(kind::isInstance)) {
+            told.add(raft.receiveMessage());
+        }
+        Local first = told.stream().filter(kind::isInstance).findFirst().orElseThrow();
+        told.remove(first);
+        return kind.cast(first);
+    }
+
+    void awaitEnd() {
+        raft.expectTerminated(applier);
+    }
+
+    @Override
+    public void close() {
+        if (applier != null) {
+            KIT.stop(applier);
+            KIT.stop(writer);
+        }
+    }
+}

@@ -1,0 +1,79 @@
+package io.balsa.machine;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.balsa.store.Store;
+import io.balsa.store.StoreView;
+import java.util.Arrays;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+
+/** A machine on disk whose commands and queries are words: a verb, a key, and maybe a value. */
+final class ScriptedDiskMachine extends DiskMachine {
+    /** Gets a permit when a query {@code slow} has begun. */
+    final Semaphore begun = new Semaphore(0);
+
+    /** Lets one such query go on. */
+    final Semaphore proceed = new Semaphore(0);
+
+    static byte[] bytes(String text) {
+        return text.getBytes(UTF_8);
+    }
+
+    @Override
+    protected byte[] apply(Origin origin, byte[] command, Store store) {
+        String[] words = new String(command, UTF_8).split(" ");
+        byte[] key = bytes(words[1]);
+        switch (words[0]) {
+            case "put" -> store.put(key, bytes(words[2]));
+            case "delete" -> store.delete(key);
+            case "fill" ->
+                IntStream.range(0, Integer.parseInt(words[2]))
+                        .forEach(i -> store.put(bytes(words[1] + i), new byte[50]));
+            case "poison" -> {
+                apply(origin, bytes("fill " + words[1] + " 100"), store);
+                store.delete(bytes("a"));
+                throw new IllegalStateException("a bug of the machine");
+            }
+            default -> {
+                return query(command, store);
+            }
+        }
+        return bytes("ok");
+    }
+
+    @Override
+    protected byte[] query(byte[] query, StoreView view) {
+        String[] words = new String(query, UTF_8).split(" ");
+        byte[] key = bytes(words[1]);
+        return switch (words[0]) {
+            case "count" -> bytes(Long.toString(view.withPrefix(key).count()));
+            case "swallow" -> swallowing(key, view);
+            case "slow" -> slowly(key, view);
+            default -> view.get(key).orElse(bytes("none"));
+        };
+    }
+
+    @Override
+    protected boolean isReady(byte[] query, StoreView view) {
+        return !Arrays.equals(query(query, view), bytes("none"));
+    }
+
+    private static byte[] swallowing(byte[] key, StoreView view) {
+        try {
+            return view.get(key).orElse(bytes("none"));
+        } catch (RuntimeException e) {
+            return bytes("swallowed");
+        }
+    }
+
+    private byte[] slowly(byte[] key, StoreView view) {
+        begun.release();
+        try {
+            return proceed.tryAcquire(30, TimeUnit.SECONDS) ? swallowing(key, view) : bytes("forgotten");
+        } catch (InterruptedException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+}

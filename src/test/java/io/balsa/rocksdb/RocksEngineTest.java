@@ -1,0 +1,93 @@
+package io.balsa.rocksdb;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.storage.Disk;
+import io.balsa.storage.FileDisk;
+import io.balsa.storage.WatchedDisk;
+import io.balsa.store.Engine;
+import io.balsa.store.EngineContract;
+import io.balsa.store.Pairs;
+import io.balsa.store.StoreView;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+final class RocksEngineTest extends EngineContract {
+    @TempDir
+    Path folder;
+
+    @Override
+    protected Engine.Provider provider() {
+        return new RocksProvider();
+    }
+
+    @Override
+    protected Disk disk() {
+        return new FileDisk(folder);
+    }
+
+    @Override
+    protected void flip(String name, long offset, int bit) throws IOException {
+        WatchedDisk.flip(disk(), name, offset, bit);
+    }
+
+    /** RocksDB never reads that file again, and copies it into each checkpoint. */
+    @Test
+    void aFlippedBitInTheRunningManifestSpoilsNoCheckpointUnnoticed() throws IOException {
+        for (int i = 0; i < 2; i++) {
+            writeSome();
+            checkpoint();
+        }
+        String manifest = manifestIn("store/work");
+        int found = 0;
+        for (long bit : bitsOf(manifest)) {
+            flip(manifest, bit / 8, (int) (bit % 8));
+            found += isRefusedOrRight(engine, checkpoint(), bit) ? 1 : 0;
+            flip(manifest, bit / 8, (int) (bit % 8));
+        }
+        assertThat(found).isPositive();
+    }
+
+    /** RocksDB itself never returns from a record whose type has become that of a recycled file. */
+    @Test
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void aFlippedBitInTheHeaderOfAnyRecordOfTheManifestIsRefused() throws IOException {
+        writeSome();
+        String checkpoint = checkpoint();
+        String manifest = manifestIn(checkpoint);
+        ByteBuffer bytes = disk().content(manifest).order(ByteOrder.LITTLE_ENDIAN);
+        for (int at = 0; at < bytes.limit(); at += 7 + bytes.getShort(at + 4)) {
+            for (int bit = 32; bit < 56; bit++) {
+                flip(manifest, at + bit / 8, bit % 8);
+                assertThat(isRefusedOrRight(engine, checkpoint, bit)).isTrue();
+                flip(manifest, at + bit / 8, bit % 8);
+            }
+        }
+    }
+
+    /** Long keys make records that span blocks. */
+    @Test
+    void aManifestOfSeveralBlocksIsIntact() throws IOException {
+        byte[] key = Pairs.noise(random, 40_000);
+        engine.write(List.of(new StoreView.Entry(key, key)).iterator());
+        model.put(Pairs.hex(key), Pairs.hex(key));
+        String checkpoint = checkpoint();
+
+        assertThat(disk().content(manifestIn(checkpoint)).limit()).isGreaterThan(64 << 10);
+        assertThat(isRefusedOrRight(engine, checkpoint, "none")).isFalse();
+    }
+
+    private String manifestIn(String engineFolder) throws IOException {
+        return disk().list(engineFolder).stream()
+                .filter(name -> name.startsWith("MANIFEST"))
+                .map(name -> engineFolder + "/" + name)
+                .findFirst()
+                .orElseThrow();
+    }
+}

@@ -1,0 +1,109 @@
+package io.balsa.storage;
+
+import static io.balsa.storage.SnapshotFolder.id;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A file of the store stays while anything needs it, and no longer. */
+final class SnapshotRetentionTest {
+    private final SnapshotFolder leader = new SnapshotFolder();
+    private final SnapshotFolder follower = new SnapshotFolder();
+
+    @BeforeEach
+    void publish() throws IOException {
+        leader.publish(10, 1, 2);
+    }
+
+    @Test
+    void onlyTheNewestStaysAndADiscardedDraftLeavesNothing() throws IOException {
+        leader.publish(20, 2, 3);
+        leader.write(30, 3, 4);
+        leader.store.discard();
+
+        leader.checkOnly(20, 2, 3);
+    }
+
+    @Test
+    void aSlowTransferOutlastsManySnapshotsAndThenLeavesNothing() throws IOException {
+        IncomingSnapshot incoming = follower.store.receive(id(10));
+        for (int i = 1; i <= 12; i++) {
+            leader.send(incoming, 30, 30L * i);
+            leader.publish(10 + i, 10 + i);
+        }
+        leader.send(incoming, 30, Long.MAX_VALUE);
+        follower.store.accept(incoming, 1);
+        follower.checkNewest(10, 1, 2);
+
+        for (int i = 1; i <= 5; i++) {
+            leader.publish(30 + i, 7);
+        }
+        leader.checkOnly(35, 7);
+    }
+
+    @Test
+    void aBackupKeepsItsFilesUntilItIsClosed() throws IOException {
+        IncomingSnapshot incoming = follower.store.receive(id(10));
+        try (OpenSnapshot backup = leader.store.openNewest(10).orElseThrow()) {
+            leader.publish(20, 3);
+            while (backup.hasNext()) {
+                incoming.add(backup.next(64));
+            }
+        }
+        follower.store.accept(incoming, 1);
+        follower.checkNewest(10, 1, 2);
+
+        leader.publish(30, 4);
+        leader.checkOnly(30, 4);
+    }
+
+    @Test
+    void aReceivedSnapshotStaysUntilTheApplierHasRestoredANewerOne() throws IOException {
+        follower.receive(leader, 10, 100);
+        leader.publish(20, 3);
+        follower.receive(leader, 20, 100);
+
+        assertThat(follower.store.filesOf(id(10))).allMatch(file -> follower.disk.exists(FilePool.nameOf(file)));
+        follower.store.restored(id(10));
+        follower.store.restored(id(20));
+        follower.checkOnly(20, 3);
+    }
+
+    @Test
+    void aDraftKeepsItsFilesWhileAnotherSnapshotArrives() throws IOException {
+        follower.write(30, 8, 9);
+        follower.receive(leader, 10, 100);
+
+        follower.store.publish(id(30), 2);
+
+        follower.checkOnly(30, 8, 9);
+    }
+
+    @Test
+    void aTransferThatTheLogHasOvertakenLeavesNothing() throws IOException {
+        leader.send(follower.store.receive(id(10)), 100, 350);
+        follower.restart();
+
+        follower.publish(11, 7);
+
+        follower.checkOnly(11, 7);
+    }
+
+    @Test
+    void aServerThatIsBackOnTheHeapKeepsNoFile() throws IOException {
+        leader.publish(20);
+
+        leader.checkOnly(20);
+    }
+
+    @Test
+    void noFileIsDeletedWhileTheListOfASnapshotIsDamaged() throws IOException {
+        leader.disk.flip(SnapshotFile.name(id(10)), 20, 0);
+
+        leader.store.discard();
+
+        assertThat(leader.disk.list(FilePool.FOLDER)).hasSize(2);
+    }
+}
