@@ -350,8 +350,9 @@ final class SettingsReader {
                 Math.min(memory / 16, heap.buffer(16 * MIB)),
                 quotaBytes("raft.store.quota", () -> diskQuota(dataDir)),
                 configReader.count("raft.store.readers", 16),
+                configReader.read("raft.store.check-interval", ValueType.DURATION, Duration.ZERO, Duration.ofDays(200)),
                 configReader.read(
-                        "raft.store.check-interval", ValueType.DURATION, Duration.ZERO, Duration.ofDays(200)));
+                        "raft.store.max-query-time", ValueType.DURATION, Duration.ofSeconds(1), Duration.ofDays(1)));
     }
 
     /** Returns a third of the file system in whole MiB, or no limit when the system does not report its size. */

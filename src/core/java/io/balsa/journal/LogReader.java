@@ -5,6 +5,7 @@ import io.balsa.protocol.FrameLimit;
 import io.balsa.protocol.Local;
 import io.balsa.protocol.LogRead;
 import io.balsa.protocol.reply.AdminReply;
+import io.balsa.storage.CorruptionException;
 import io.balsa.storage.SegmentedLog;
 import io.balsa.storage.SnapshotFile;
 import io.balsa.storage.SnapshotStore;
@@ -61,8 +62,15 @@ public final class LogReader {
     }
 
     private static Behavior<LogRead> onFetch(SegmentedLog log, LogRead.Fetch fetch) {
-        Entries found = log.read(fetch.fromIndex(), fetch.toIndex(), fetch.maxBytes());
-        fetch.replyTo().tell(new Local.Fetched(fetch.epoch(), fetch.follower(), found));
+        try {
+            Entries found = log.read(fetch.fromIndex(), fetch.toIndex(), fetch.maxBytes());
+            fetch.replyTo().tell(new Local.Fetched(fetch.epoch(), fetch.follower(), found));
+        } catch (CorruptionException damage) {
+            if (!log.wasDeferred(fetch.fromIndex())) {
+                throw damage;
+            }
+            fetch.replyTo().tell(new Local.Fetched(fetch.epoch(), fetch.follower(), Entries.EMPTY, true));
+        }
         return Behaviors.same();
     }
 

@@ -6,22 +6,26 @@ import io.balsa.store.SortedPairs;
 import io.balsa.store.StoreView;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * The keys whose values will be removed, at a log time or when a session ends. Only the next one, and a count for each
+ * The keys whose values will be removed, at a log time or when a session ends. Only the next few, and a count for each
  * session, are outside the {@link KvTables}.
  */
 final class Expiries {
     /** Sorts before all keys. */
     private static final byte[] NO_KEY = {};
 
+    private static final int MOST_EARLIEST = 256;
     private static final int MOMENT_BYTES = 2 * Long.BYTES;
 
     private final SortedPairs.Mutable byKey;
@@ -31,8 +35,15 @@ final class Expiries {
 
     private final Totals totals;
 
-    /** The first of those with a log time. */
-    private Optional<Expiry> next;
+    /**
+     * The first of those with a log time. An engine has to step over removed keys, so the schedule is searched only when
+     * these have run out, and only from where they have ended.
+     */
+    private final NavigableSet<Expiry> earliest =
+            new TreeSet<>(Comparator.comparingLong(Expiry::time).thenComparing(Expiry::key, Arrays::compareUnsigned));
+
+    /** The last one for which {@link #earliest} is complete; empty when it has all. */
+    private Optional<Expiry> completeUpTo = Optional.empty();
 
     /**
      * What is known of the expiries without reading them.
@@ -90,7 +101,9 @@ final class Expiries {
         this.byKey = tables.expiries();
         this.inOrder = tables.schedule();
         this.totals = totals;
-        this.next = totals.sizes().count() == 0 ? Optional.empty() : firstTimed(NO_KEY);
+        if (totals.sizes().count() > 0) {
+            findEarliest(NO_KEY);
+        }
     }
 
     Totals totals() {
@@ -103,14 +116,16 @@ final class Expiries {
         byKey.exchange(expiry.key(), expiry.moment());
         inOrder.exchange(expiry.place(), NO_KEY);
         count(expiry, 1);
-        if (expiry.session() == 0 && (next.isEmpty() || isBefore(expiry, next.get()))) {
-            next = Optional.of(expiry);
+        if (expiry.session() == 0
+                && completeUpTo
+                        .filter(last -> earliest.comparator().compare(expiry, last) > 0)
+                        .isEmpty()) {
+            earliest.add(expiry);
         }
-    }
-
-    private static boolean isBefore(Expiry one, Expiry other) {
-        return one.time() < other.time()
-                || (one.time() == other.time() && Arrays.compareUnsigned(one.key(), other.key()) < 0);
+        if (earliest.size() > MOST_EARLIEST) {
+            earliest.pollLast();
+            completeUpTo = Optional.of(earliest.last());
+        }
     }
 
     void remove(byte[] key) {
@@ -119,8 +134,8 @@ final class Expiries {
             Expiry removed = Expiry.of(key, moment);
             inOrder.exchange(removed.place(), null);
             count(removed, -1);
-            if (next.isPresent() && Arrays.equals(next.get().key(), key)) {
-                next = firstTimed(removed.place());
+            if (earliest.remove(removed) && earliest.isEmpty()) {
+                completeUpTo.ifPresent(last -> findEarliest(last.place()));
             }
         }
     }
@@ -132,10 +147,13 @@ final class Expiries {
         }
     }
 
-    /** A search begins where the last one has ended, because an engine has to step over removed keys. */
-    private Optional<Expiry> firstTimed(byte[] from) {
-        return first(new KeyRange(
-                from, Optional.of(Expiry.with(Long.MIN_VALUE, NO_KEY).place()), false));
+    private void findEarliest(byte[] from) {
+        byte[] firstOfSessions = Expiry.with(Long.MIN_VALUE, NO_KEY).place();
+        Iterator<StoreView.Entry> found = inOrder.iterate(new KeyRange(from, Optional.of(firstOfSessions), false));
+        while (earliest.size() < MOST_EARLIEST && found.hasNext()) {
+            earliest.add(Expiry.at(found.next().key()));
+        }
+        completeUpTo = earliest.size() < MOST_EARLIEST ? Optional.empty() : Optional.of(earliest.last());
     }
 
     private Optional<Expiry> firstOf(long session, byte[] fromKey) {
@@ -170,7 +188,7 @@ final class Expiries {
 
     /** Returns the earliest log time of an expiry, or {@link SessionMachine#NEVER}. */
     long next() {
-        return next.isEmpty() ? SessionMachine.NEVER : next.get().time();
+        return earliest.isEmpty() ? SessionMachine.NEVER : earliest.first().time();
     }
 
     boolean hasSession(long session) {
@@ -179,8 +197,8 @@ final class Expiries {
 
     /** Removes the expiries up to log time {@code now}, and passes their keys on in the same order on every server. */
     void takeUntil(long now, Consumer<byte[]> keys) {
-        while (next.isPresent() && next.get().time() <= now) {
-            byte[] key = next.get().key();
+        while (!earliest.isEmpty() && earliest.first().time() <= now) {
+            byte[] key = earliest.first().key();
             remove(key);
             keys.accept(key);
         }

@@ -148,6 +148,12 @@ public final class KeyValueMachine
         return state.expiries().keysOf(session).map(key -> new Holding(Holding.Kind.KEY, key, 0, new byte[0]));
     }
 
+    @InternalApi
+    @Override
+    public long countHeldBy(long session) {
+        return state.expiries().totals().sessions().getOrDefault(session, 0L);
+    }
+
     @Override
     public void sessionEnded(Origin origin) {
         state.endSession(origin.index(), origin.session());
@@ -202,7 +208,7 @@ public final class KeyValueMachine
 
     @Override
     public void snapshot(OutputStream out) throws IOException {
-        placement.freeze(state, formatLevel).write(out);
+        placement.write(state, formatLevel, out);
     }
 
     @Override
@@ -269,7 +275,7 @@ public final class KeyValueMachine
     public long stateHash() {
         StateHash hash = new StateHash();
         try {
-            snapshot(hash);
+            KvSnapshot.ofPairs(state, placement.tables(), formatLevel).write(hash);
         } catch (IOException e) {
             throw new UncheckedIOException("writing to a hash cannot fail", e);
         }

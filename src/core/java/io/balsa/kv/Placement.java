@@ -1,13 +1,13 @@
 package io.balsa.kv;
 
 import io.balsa.machine.Stored;
-import io.balsa.protocol.reply.RefusedCommand;
-import io.balsa.storage.FolderRefusedException;
 import io.balsa.storage.SnapshotPart;
 import io.balsa.store.FrozenStore;
 import io.balsa.store.PairTree;
+import io.balsa.store.SortedPairs;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.util.Optional;
 
 /**
@@ -24,6 +24,14 @@ interface Placement {
 
     /** Captures the state, and returns what writes its snapshot on any thread. */
     SnapshotPart freeze(KvState state, int formatLevel) throws IOException;
+
+    /** Returns the tables, which must be read before the state changes. */
+    KvTables<? extends SortedPairs> tables();
+
+    /** Writes the snapshot now. */
+    default void write(KvState state, int formatLevel, OutputStream out) throws IOException {
+        KvSnapshot.ofPairs(state, tables(), formatLevel).write(out);
+    }
 
     /** Captures the state, and returns what computes the hash that a {@link Space} with its tables has. */
     Stored.ContentHash tableHash();
@@ -70,10 +78,7 @@ interface Placement {
         private KvState copyFromDisk(KvSnapshot.Summary summary, KvTables<PairTree> next) throws IOException {
             Stored.Host server = host.orElseThrow(() -> new IOException("the pairs are in the files of a store"));
             if (summary.heapBytes() > server.heapLimit()) {
-                throw new FolderRefusedException("the key-value store is on disk in the snapshot, and would take "
-                        + RefusedCommand.size(summary.heapBytes()) + " of heap, more than this node's raft.quota of "
-                        + RefusedCommand.size(server.heapLimit()) + ": set raft.store.key-values = disk, or give the"
-                        + " node more heap; nothing is lost");
+                throw Stored.tooLargeForHeap(summary.heapBytes(), server.heapLimit());
             }
             KvTables.in(server.space()).copyTo(next);
             server.vacate();
@@ -84,6 +89,11 @@ interface Placement {
         @Override
         public SnapshotPart freeze(KvState state, int formatLevel) {
             return KvSnapshot.ofPairs(state, KvTables.freeze(trees), formatLevel);
+        }
+
+        @Override
+        public KvTables<PairTree> tables() {
+            return trees;
         }
 
         @Override
@@ -133,6 +143,20 @@ interface Placement {
                     pairs.write(out);
                 }
             };
+        }
+
+        @Override
+        public KvTables<SortedPairs.Mutable> tables() {
+            return KvTables.in(host.space());
+        }
+
+        @Override
+        public void write(KvState state, int formatLevel, OutputStream out) throws IOException {
+            if (host.snapshotHasFiles()) {
+                KvSnapshot.ofSummary(state, host.space()).write(out);
+            } else {
+                Placement.super.write(state, formatLevel, out);
+            }
         }
 
         @Override

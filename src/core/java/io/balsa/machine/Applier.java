@@ -171,7 +171,7 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
         POISON,
         /** The store has written something, or has failed. */
         STORE_NEWS,
-        /** Time to look how much room the disk has for the store. */
+        /** Time to look how much room the disk has for the store, and how long its readers have taken. */
         STORE_ROOM,
         /** Time to check another file of the store. */
         STORE_CHECK
@@ -355,6 +355,8 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
 
     private void retryStore() {
         store.awaited().ifPresentOrElse(this::restore, store::retry);
+        queries.tickReaders();
+        snapshots.takeIfDue();
         pollStore();
     }
 
@@ -523,6 +525,7 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
         parts.applied().advance(lastApplied);
         parts.applied().expiresAt(sessions.nextExpiry());
         parts.applied().uses(sessions.usage());
+        store.requireHeap(parts.applied().usage().onDisk());
         store.poll(lastApplied);
         if (last && queries.isEmpty() && !snapshots.isDue()) {
             SharingExecutor.userCodeHasEnded();

@@ -27,13 +27,18 @@ final class Background implements Executor {
 
     /** Runs work that may block, and then its result on the applier's thread. What it throws ends the applier. */
     void run(Supplier<Runnable> work) {
-        execute(() -> applier.tell(new Applier.Resume(attempt(work))));
+        execute(() -> resume(attempt(work)));
+    }
+
+    /** Has an action run on the applier's thread. */
+    void resume(Runnable action) {
+        applier.tell(new Applier.Resume(action));
     }
 
     private static Runnable attempt(Supplier<Runnable> work) {
         try {
             return work.get();
-        } catch (RuntimeException | Error failure) {
+        } catch (Throwable failure) {
             return () -> {
                 throw failure instanceof RuntimeException e ? e : new IllegalStateException(failure);
             };

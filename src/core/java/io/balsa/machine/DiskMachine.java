@@ -28,7 +28,7 @@ import java.util.function.Function;
  * for determinism, exceptions and the size of answers apply.
  *
  * <p>An object that no node runs has its keys on the heap, so a unit test can call {@link #apply(long, byte[])} and
- * {@link #query(byte[])} directly.
+ * {@link #query(byte[])} directly. So give a node the machine itself, and no wrapper around it.
  */
 @LowLevel
 public abstract class DiskMachine implements SessionMachine, Watchable, Versioned, Freezable, Stored {
@@ -49,7 +49,8 @@ public abstract class DiskMachine implements SessionMachine, Watchable, Versione
 
     /**
      * Answers a query from the state after one entry of the log. It runs on one of {@code raft.store.readers} threads,
-     * while commands go on. If it throws, only this query is refused.
+     * while commands go on. If it throws, or reads for longer than {@code raft.store.max-query-time}, only this query is
+     * refused.
      *
      * @return the answer, never null
      */
@@ -57,7 +58,8 @@ public abstract class DiskMachine implements SessionMachine, Watchable, Versione
 
     /**
      * Returns whether a query that waits for a change has its answer; see {@link Watchable}. Commands wait meanwhile,
-     * and it is called again after the state has changed, so read a key or two. By default no query waits.
+     * and it is called again after the state has changed, so read a key or two. They also wait while a query is answered
+     * that has had to wait. By default no query waits.
      */
     protected boolean isReady(byte[] query, StoreView view) {
         return true;
@@ -99,7 +101,7 @@ public abstract class DiskMachine implements SessionMachine, Watchable, Versione
 
     /** A machine that has caught an exception of the store must not get its result used. */
     private <T> T checked(T result) {
-        space.store().requireSound();
+        space.store().requireComplete();
         return result;
     }
 

@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 
 /**
  * Finds out whether a command makes a {@link DiskMachine} grow, by applying it and taking its writes back. So the
- * machine needs no code for the quota. The writes stay on the heap, so a large command is judged by its first ones.
+ * machine needs no code for the quota. The writes stay on the heap, so a large command passes only if its first ones free something.
  */
 final class GrowthTrial implements SortedPairs.Mutable {
     /** Replicas decide by it, so it must not change. */
@@ -34,8 +34,10 @@ final class GrowthTrial implements SortedPairs.Mutable {
         Space.Summary before = space.summary();
         try (BufferedStore.Trial writes = space.store().trial()) {
             try {
-                new GrowthTrial(space).run(command);
-                return space.summary().bytes() > before.bytes();
+                GrowthTrial trial = new GrowthTrial(space);
+                trial.run(command);
+                long growth = space.summary().bytes() - before.bytes();
+                return growth > 0 || (growth == 0 && trial.bytes > MOST_BYTES);
             } finally {
                 writes.rollBack();
                 space.assume(before);

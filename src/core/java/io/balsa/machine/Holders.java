@@ -94,6 +94,19 @@ final class Holders {
         return holdings.stream().flatMap(machine -> machine.heldBy(session));
     }
 
+    /** Returns what a session holds besides keys. */
+    Stream<Holding> locksOf(long session) {
+        return holdings.stream()
+                .filter(machine -> !(machine instanceof Stored))
+                .flatMap(machine -> machine.heldBy(session));
+    }
+
+    long countHeldBy(long session) {
+        return holdings.stream()
+                .mapToLong(machine -> machine.countHeldBy(session))
+                .sum();
+    }
+
     private boolean isInFirst(int count, Long session) {
         for (int i = 0; i < count; i++) {
             if (holdings.get(i).holders().contains(session)) {

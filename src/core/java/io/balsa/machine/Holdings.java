@@ -20,4 +20,9 @@ public interface Holdings {
 
     /** Returns what the session holds. The state must not change while the stream is used. */
     Stream<Holding> heldBy(long session);
+
+    /** Returns how many things the session holds. A machine on disk must know that without reading them. */
+    default long countHeldBy(long session) {
+        return heldBy(session).count();
+    }
 }

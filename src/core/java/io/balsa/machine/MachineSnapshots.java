@@ -61,7 +61,8 @@ final class MachineSnapshots {
 
     /** Returns whether enough was applied since the last snapshot, and the next one may begin. */
     boolean isDue() {
-        boolean wanted = postponed || (policy.isDue() && !waitsAfterFailure && poison.allowsSnapshot());
+        boolean due = policy.isDue() || (store.isSnapshotUrgent() && policy.hasNews());
+        boolean wanted = postponed || (due && !waitsAfterFailure && poison.allowsSnapshot());
         return wanted && !inProgress && !digester.holdsUsersView() && store.isUsable();
     }
 
@@ -83,7 +84,10 @@ final class MachineSnapshots {
             return; // the request is answered when that snapshot ends
         }
         if (next.isEmpty() || !poison.allowsSnapshot() || !store.isUsable()) {
-            raft.tell(new Local.SnapshotRefused("there is nothing that a snapshot could include"));
+            raft.tell(new Local.SnapshotRefused(
+                    store.isUsable()
+                            ? "there is nothing that a snapshot could include"
+                            : "the state on disk is damaged, or waits for room; run client.sh diagnose"));
             return;
         }
         inProgress = true;
@@ -109,6 +113,7 @@ final class MachineSnapshots {
         inProgress = false;
         waitsAfterFailure = size.isEmpty();
         size.ifPresentOrElse(policy::saved, policy::failed);
+        size.ifPresent(saved -> store.snapshotSaved());
     }
 
     /** Allows snapshots again after a failed one. */
@@ -126,7 +131,7 @@ final class MachineSnapshots {
         EntryId last = snapshot.last();
         try {
             long size = parts.store().restore(last, in -> sessions.read(new DataInputStream(in)), versions::restore);
-            policy.begin(snapshot, size, store.takeMoved());
+            policy.begin(snapshot, size);
         } catch (IOException e) {
             throw new IllegalStateException("the state machine rejects its snapshot up to " + last, e);
         }

@@ -12,6 +12,7 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
@@ -139,24 +140,35 @@ final class PoisonCommands {
     }
 
     private void retry(Runnable apply, long copySize) {
-        try (BufferedStore.Trial writes = store.trial()) {
-            retry(apply, copySize, writes);
+        Optional<PoisonCommandException> again = attempt(apply);
+        if (again.isEmpty()) {
+            release();
+            return;
         }
+        log.error(
+                "The state machine has failed again at index {}",
+                suspect,
+                again.get().getCause());
+        files.restoreState(copySize, in -> {
+            sessions.read(new DataInputStream(in));
+            versions.restore(in);
+        });
+        hold(again.get().problem());
     }
 
-    /** The copy has only the summary of the state on disk, whose writes are taken back instead. */
-    private void retry(Runnable apply, long copySize, BufferedStore.Trial writes) {
-        try {
-            apply.run();
-            release();
-        } catch (PoisonCommandException again) {
-            writes.rollBack();
-            log.error("The state machine has failed again at index {}", suspect, again.getCause());
-            files.restoreState(copySize, in -> {
-                sessions.read(new DataInputStream(in));
-                versions.restore(in);
-            });
-            hold(again.problem());
+    /** The copy has only the summary of the state on disk, so the writes of a command that fails are taken back. */
+    private Optional<PoisonCommandException> attempt(Runnable apply) {
+        try (BufferedStore.Trial writes = store.trial()) {
+            try {
+                apply.run();
+                return Optional.empty();
+            } catch (PoisonCommandException again) {
+                if (writes.hasOverflowed()) {
+                    files.deletePoisonIndex(); // there is no way back from so many writes
+                }
+                writes.rollBack();
+                return Optional.of(again);
+            }
         }
     }
 

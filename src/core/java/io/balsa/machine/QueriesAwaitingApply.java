@@ -9,6 +9,7 @@ import io.balsa.protocol.reply.WaitingListReply;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.PriorityQueue;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 
@@ -41,8 +42,7 @@ final class QueriesAwaitingApply {
         this.open = parts.queries();
         this.store = store;
         this.log = log;
-        this.inBackground =
-                new BackgroundQueries(store, threads, parts.disk().settings().readers(), new Readers());
+        this.inBackground = new BackgroundQueries(store, threads, parts.disk(), new Readers());
         this.waitingForChange = new QueriesAwaitingChange(
                 open, this::answer, client -> client.ref().path().address());
     }
@@ -97,15 +97,20 @@ final class QueriesAwaitingApply {
             QueryAnswers.only(list, query, applied, limit).send(log);
             open.answered(query);
         } else {
-            answer(query);
-            open.answered(query);
+            answerSomewhere(query);
         }
     }
 
     private void serveWhenReady(ClientRequest.Query query, Watchable watchable) {
         try {
             tellNewestIndex(query);
-            waitingForChange.add(query, watchable.readyFor(query.queries()[0]));
+            BooleanSupplier ready = watchable.readyFor(query.queries()[0]);
+            if (inBackground.isNeededFor(query) && ready.getAsBoolean()) {
+                open.take(query);
+                inBackground.add(query);
+            } else {
+                waitingForChange.add(query, ready);
+            }
         } catch (RuntimeException | StackOverflowError | LinkageError e) {
             if (isAnswerable(query, true)) {
                 log.warn("The state machine does not know what a query waits for, which is refused", e);
@@ -114,13 +119,22 @@ final class QueriesAwaitingApply {
         }
     }
 
-    /** Returns the bytes of the answer; 0 when another thread will give it. */
-    private long answer(ClientRequest.Query query) {
+    private void answerSomewhere(ClientRequest.Query query) {
         if (inBackground.isNeededFor(query)) {
-            open.take(query);
             inBackground.add(query);
-            return 0;
+        } else {
+            answer(query);
+            open.answered(query);
         }
+    }
+
+    /** Ends the queries on other threads whose time is over. */
+    void tickReaders() {
+        inBackground.tick();
+    }
+
+    /** Answers on this thread, where the budgets for queries that have waited apply. Returns the bytes. */
+    private long answer(ClientRequest.Query query) {
         Optional<QueryAnswers> answers = answerHere(query, one -> true);
         if (answers.isEmpty()) {
             return 0;
@@ -166,6 +180,12 @@ final class QueriesAwaitingApply {
                 answers.send(log);
             }
             open.answered(answers.query());
+        }
+
+        @Override
+        public void busy(ClientRequest.Query query) {
+            QueryAnswers.reject(query, Reason.BUSY);
+            open.answered(query);
         }
     }
 

@@ -56,7 +56,9 @@ final class QueryAnswers {
                     bytes += answers[i].length;
                 }
             }
-        } catch (RuntimeException | StackOverflowError | LinkageError e) {
+        } catch (OutOfMemoryError fatal) {
+            throw fatal;
+        } catch (Throwable e) {
             failure = Optional.of(e);
         }
     }

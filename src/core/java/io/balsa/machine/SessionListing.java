@@ -25,10 +25,8 @@ final class SessionListing {
             if (bytes >= SessionList.MAX_BYTES) {
                 return new SessionList(rows, true);
             }
-            List<Holding> held =
-                    holders.heldBy(session.getKey()).filter(query::wants).toList();
-            if (query.lock().length == 0 || !held.isEmpty()) {
-                SessionList.Row row = row(session.getKey(), session.getValue(), held, now);
+            SessionList.Row row = row(query, session, holders, now);
+            if (query.lock().length == 0 || !row.holdings().isEmpty()) {
                 rows.add(row);
                 bytes += row.bytes();
             }
@@ -36,9 +34,17 @@ final class SessionListing {
         return new SessionList(rows, false);
     }
 
-    private static SessionList.Row row(long id, Session session, List<Holding> held, long now) {
+    /** A session may have more keys than fit into memory, so only those that are shown are read. */
+    private static SessionList.Row row(
+            SessionList.Query query, Map.Entry<Long, Session> listed, Holders holders, long now) {
+        long id = listed.getKey();
+        Session session = listed.getValue();
+        boolean all = query.lock().length == 0;
+        List<Holding> held = all
+                ? holders.heldBy(id).limit(SessionList.MAX_SHOWN).toList()
+                : holders.locksOf(id).filter(query::wants).toList();
+        long count = all ? holders.countHeldBy(id) : held.size();
         List<Holding> shown = held.stream().limit(SessionList.MAX_SHOWN).toList();
-        return new SessionList.Row(
-                id, now - session.usedAt(), session.expireAfter(), session.bytes(), held.size(), shown);
+        return new SessionList.Row(id, now - session.usedAt(), session.expireAfter(), session.bytes(), count, shown);
     }
 }

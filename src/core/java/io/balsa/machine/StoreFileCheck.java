@@ -19,6 +19,7 @@ final class StoreFileCheck {
     private final Background background;
     private final TimerScheduler<Applier.Command> timers;
     private final Duration interval;
+    private final Duration afterDamage;
     private final long bytesPerSecond;
     private boolean roundEnded;
 
@@ -27,6 +28,7 @@ final class StoreFileCheck {
         this.background = background;
         this.timers = timers;
         this.interval = parts.disk().settings().checkInterval();
+        this.afterDamage = parts.snapshots().limits().retry();
         this.bytesPerSecond = parts.snapshots().limits().writeRate();
     }
 
@@ -41,17 +43,16 @@ final class StoreFileCheck {
         if (roundEnded) {
             snapshots.pool().forgetChecks();
         }
-        background.run(() -> {
-            OptionalLong bytes = checkNextFile();
-            return () -> pauseAfter(bytes);
-        });
+        roundEnded = false;
+        background.run(this::checkNextFile);
     }
 
-    private OptionalLong checkNextFile() {
+    private Runnable checkNextFile() {
         try {
-            return snapshots.checkNextFile();
+            OptionalLong bytes = snapshots.checkNextFile();
+            return () -> pauseAfter(bytes);
         } catch (CorruptionException reported) {
-            return OptionalLong.empty();
+            return () -> timers.startSingleTimer(Applier.Tick.STORE_CHECK, afterDamage);
         }
     }
 

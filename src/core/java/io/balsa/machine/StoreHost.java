@@ -47,10 +47,11 @@ final class StoreHost {
     private final SnapshotStore snapshots;
     private final NamedMachines machines;
     private final BufferedStore store;
+    private final Background background;
     private final List<Space> spaces = new ArrayList<>();
     private final boolean inUse;
     private boolean withFiles;
-    private boolean moved;
+    private boolean snapshotUrgent;
     private boolean damageReported;
     private boolean shortOfRoom;
     private int retries;
@@ -64,6 +65,7 @@ final class StoreHost {
         this.settings = disk.settings();
         this.snapshots = parts.snapshots().store();
         this.machines = NamedMachines.of(parts.machine());
+        this.background = background;
         this.store = BufferedStore.onDisk(new StoreParts(
                 disk.disk(),
                 snapshots.pool(),
@@ -72,9 +74,24 @@ final class StoreHost {
                 settings.bufferBytes(),
                 background,
                 () -> background.signal(Applier.Tick.STORE_NEWS)));
-        this.inUse = machines.all(Stored.class).stream()
-                .anyMatch(machine -> !machine.isMovable() || settings.keyValuesOnDisk());
-        snapshots.pool().onDamage(store::fail);
+        this.inUse = machines.all(Stored.class).stream().anyMatch(this::isOnDisk);
+        snapshots.pool().onDamage((file, damage) -> {
+            if (!store.failIfIn(file, damage)) {
+                background.resume(() -> onSnapshotDamaged(damage));
+            }
+        });
+    }
+
+    /** The state is sound, so a new snapshot mends the damage. */
+    private void onSnapshotDamaged(CorruptionException damage) {
+        if (isUsable()) {
+            snapshotUrgent = true;
+            parts.raft().tell(new Local.SnapshotDamaged(damage.getMessage()));
+        }
+    }
+
+    private boolean isOnDisk(Stored machine) {
+        return !machine.isMovable() || settings.keyValuesOnDisk();
     }
 
     /** Gives the machines an empty store. */
@@ -92,6 +109,9 @@ final class StoreHost {
             if (machine instanceof Stored stored && attached.add(machine)) {
                 spaces.add(new Space(store, name));
                 stored.attach(new Place(spaces.get(spaces.size() - 1)));
+            } else if (machine instanceof Stored stored && isOnDisk(stored)) {
+                throw new IllegalArgumentException("the machine \"" + name
+                        + "\" has another name too, and its keys on disk are found by its name: give it only one");
             }
         });
     }
@@ -126,7 +146,7 @@ final class StoreHost {
 
         @Override
         public void moved() {
-            moved = true;
+            snapshotUrgent = true;
         }
 
         @Override
@@ -181,6 +201,7 @@ final class StoreHost {
         List<StoreFile> files = snapshots.filesOf(snapshot.last());
         awaited = Optional.empty();
         damageReported = false;
+        snapshotUrgent = false;
         try {
             replace(files, machineRestore);
             snapshots.restored(snapshot.last());
@@ -210,11 +231,16 @@ final class StoreHost {
         return awaited;
     }
 
-    /** Returns whether a state has moved between heap and disk since the last call. */
-    boolean takeMoved() {
-        boolean result = moved;
-        moved = false;
-        return result;
+    /**
+     * Returns whether the newest snapshot should be replaced soon: it is damaged, or every start would have to move its
+     * state between heap and disk again.
+     */
+    boolean isSnapshotUrgent() {
+        return snapshotUrgent;
+    }
+
+    void snapshotSaved() {
+        snapshotUrgent = false;
     }
 
     /** Begins the checkpoint for a snapshot, if that has files. */
@@ -261,8 +287,23 @@ final class StoreHost {
         }
     }
 
-    /** Tries a write again that has found no room. */
+    /**
+     * Ends a server that has the key-value store on the heap, when the cluster lets it grow as on disk and it no longer
+     * fits.
+     */
+    void requireHeap(StoreUsage usage) {
+        long limit = parts.disk().heapQuota();
+        if (!settings.keyValuesOnDisk() && limit > 0 && usage.movableBytes() > limit) {
+            throw Stored.tooLargeForHeap(usage.movableBytes(), limit);
+        }
+    }
+
+    /** Tries a write again that has found no room, and frees what followers no longer need. */
     void retry() {
+        background.run(() -> {
+            snapshots.expireTransfers();
+            return () -> {};
+        });
         retries = store.isFull() && store.isSound() && room() >= reserve() ? retries + 1 : 0;
         if (retries > MOST_RETRIES) {
             throw new StorageException("the engine writes nothing", new IOException("the disk was full; start again"));

@@ -1,6 +1,8 @@
 package io.balsa.machine;
 
 import io.balsa.InternalApi;
+import io.balsa.protocol.reply.RefusedCommand;
+import io.balsa.storage.FolderRefusedException;
 import io.balsa.store.FrozenStore;
 import io.balsa.store.Space;
 import java.io.IOException;
@@ -35,6 +37,14 @@ public interface Stored {
 
         /** Removes the machine's keys, unless the whole store is about to be dropped. */
         void vacate();
+    }
+
+    /** Returns why a server cannot have the key-value store on the heap. */
+    static FolderRefusedException tooLargeForHeap(long bytes, long quota) {
+        return new FolderRefusedException("the key-value store has been on disk, and would take "
+                + RefusedCommand.size(bytes) + " of heap, more than this node's raft.quota of "
+                + RefusedCommand.size(quota) + ": set raft.store.key-values = disk, or give the node more heap;"
+                + " nothing is lost");
     }
 
     /** Is called once, before the machine has applied anything. */

@@ -40,8 +40,13 @@ public sealed interface Local extends RaftMessage {
      * Entries read from disk for a follower that needs older ones than memory holds; empty when there were none.
      *
      * @param epoch of the log when the entries were requested
+     * @param damaged whether they are in a damaged segment that a snapshot covers
      */
-    record Fetched(long epoch, NodeId follower, Entries entries) implements Local {}
+    record Fetched(long epoch, NodeId follower, Entries entries, boolean damaged) implements Local {
+        public Fetched(long epoch, NodeId follower, Entries entries) {
+            this(epoch, follower, entries, false);
+        }
+    }
 
     /**
      * The oldest segments of the log were deleted (§7).
@@ -127,6 +132,9 @@ public sealed interface Local extends RaftMessage {
      * @param damage what was found, as the exception with which a server ends that no other can refill
      */
     record StoreDamaged(long appliedIndex, RuntimeException damage) implements Finding {}
+
+    /** A file that only a snapshot has is damaged. The state is sound, and the next snapshot is due. */
+    record SnapshotDamaged(String problem) implements Finding {}
 
     /** The disk has too little room for the state on disk and its compactions, or has enough again. */
     record StoreFull(boolean full) implements Finding {}

@@ -42,6 +42,7 @@ final class Follower extends Role {
     private long leaderHeard;
     private boolean perhapsUnheard;
     private boolean waitedAfterPause;
+    private int timeoutsInARow;
     private boolean deferredToPreferred;
     private long answeredRound;
     private long seenRound;
@@ -162,6 +163,7 @@ final class Follower extends Role {
         leaderHeard = node.clock().now();
         node.renewVoterLease();
         waitedAfterPause = false;
+        timeoutsInARow = 0;
         deferredToPreferred = false;
         if (perhapsUnheard) {
             node.clock().armElectionWhileUnheard();
@@ -394,7 +396,7 @@ final class Follower extends Role {
         if (!node.memberStatus().mayCampaign()
                 || node.settings().membership().priority() == 0
                 || !node.founding().allowsCampaign()
-                || node.replica().isSuspended()) {
+                || (node.replica().isSuspended() && !node.replica().isLastResort(++timeoutsInARow))) {
             finishPendingWork();
             node.clock().armElection();
             return this;

@@ -442,7 +442,7 @@ final class Leader extends Role implements Observer.Leadership {
         leadershipTransfer.proceed();
         appendForExpiry();
         upkeep.tick();
-        return node.replica().isSuspended() ? stepDown("it is suspended") : reconfigure();
+        return leadershipTransfer.mustStepDown() ? stepDown("it is suspended") : reconfigure();
     }
 
     /**

@@ -133,6 +133,19 @@ final class LeadershipTransfer {
         target.filter(best -> !targetAsked).ifPresent(this::transferTo);
     }
 
+    /**
+     * Whether this server is suspended and must stop leading now. A damaged one first brings a sound voter up to date,
+     * because it may be the only one that can be elected, and only another leader can refill it.
+     */
+    boolean mustStepDown() {
+        return node.replica().isSuspended()
+                && !(node.replica().isDamaged()
+                        && replication
+                                .successor()
+                                .filter(next -> !holdsWholeLog(next))
+                                .isPresent());
+    }
+
     private Optional<NodeId> target(AdminRequest.Transfer request) {
         return node.log().configuration().voters().stream()
                 .filter(voter -> request.to().equals(Optional.of(voter.name())))

@@ -98,7 +98,7 @@ final class LogCompaction {
 
     /** No snapshot was started, because it would include nothing new. */
     void refused(String reason) {
-        answerAll(newest.isPresent() ? Optional.empty() : Optional.of(reason));
+        answerAll(newest.isPresent() && !node.replica().isDamaged() ? Optional.empty() : Optional.of(reason));
     }
 
     /**
@@ -134,6 +134,12 @@ final class LogCompaction {
             Invariant.check(covered <= last().index(), "%s would be dropped, the snapshot ends at %s", covered, last());
             parts.journal().tell(compaction(covered));
         }
+    }
+
+    /** A segment that the snapshot covers is damaged. Without it, the follower that needs it gets the snapshot. */
+    void dropDamaged() {
+        node.logger().warn("{} drops old entries, because some are damaged; check its disk", node.id());
+        parts.journal().tell(new Journal.Compact(last().index(), 0));
     }
 
     private Journal.Compact compaction(long covered) {

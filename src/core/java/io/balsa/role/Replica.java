@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.slf4j.event.Level;
 
 /**
@@ -42,6 +43,8 @@ import org.slf4j.event.Level;
  * </ul>
  */
 final class Replica {
+    private static final int TIMEOUTS_BEFORE_LAST_RESORT = 4;
+
     private final Node node;
     private final ReplicaFiles files;
     private final PlayableVersions versions;
@@ -55,6 +58,7 @@ final class Replica {
     private boolean suspensionSaved = true;
     private Optional<RuntimeException> damage = Optional.empty();
     private boolean storeFull;
+    private long damagedSnapshot = -1;
 
     /** The index of the last snapshot from a leader. Late findings about the state before it do not count. */
     private long replacedAt;
@@ -96,6 +100,30 @@ final class Replica {
     /** How large this server lets the state on disk grow. */
     DiskQuota diskQuota() {
         return diskQuota;
+    }
+
+    boolean isDamaged() {
+        return damage.isPresent();
+    }
+
+    /** Whether a damaged server should campaign: a sound voter is up, but is not elected, as with a shorter log. */
+    boolean isLastResort(int electionTimeouts) {
+        return isDamaged()
+                && electionTimeouts > TIMEOUTS_BEFORE_LAST_RESORT
+                && otherVoters()
+                        .anyMatch(voter ->
+                                !node.peers().isQuiet(voter) && !node.peers().isSuspended(voter));
+    }
+
+    private Stream<NodeId> otherVoters() {
+        return node.configuration().members().keySet().stream()
+                .filter(member ->
+                        !member.equals(node.id()) && node.configuration().isVoter(member));
+    }
+
+    /** The index of the newest snapshot if a file of it is damaged, so that another must replace it; otherwise -1. */
+    long damagedSnapshot() {
+        return damagedSnapshot == node.logCompaction().last().index() ? damagedSnapshot : -1;
     }
 
     boolean isRefilling() {
@@ -158,10 +186,22 @@ final class Replica {
         } else if (finding instanceof Local.StoreDamaged found && found.appliedIndex() >= replacedAt) {
             onDamage(found.damage());
         } else if (finding instanceof Local.StoreFull room) {
-            storeFull = room.full();
-            node.logCompaction().compact();
+            onRoom(room.full());
+        } else if (finding instanceof Local.SnapshotDamaged found) {
+            damagedSnapshot = node.logCompaction().last().index();
+            node.logger()
+                    .warn("{} replaces a snapshot with a damaged file; check its disk: {}", node.id(), found.problem());
         }
         node.admission().greet();
+    }
+
+    /** A new snapshot frees the log, and the files that only the last one still has. */
+    private void onRoom(boolean full) {
+        storeFull = full;
+        if (full) {
+            node.logCompaction().compact();
+            node.commitQueue().applier().tell(new Applier.TakeSnapshot());
+        }
     }
 
     /** A server that no other can refill ends. Its next start succeeds if only the working folder was damaged. */
@@ -175,7 +215,7 @@ final class Replica {
     }
 
     private boolean canBeRefilled() {
-        return !node.memberStatus().isAlone() && node.configuration().formatLevel() >= FormatLevel.FOURTH;
+        return otherVoters().findAny().isPresent() && node.configuration().formatLevel() >= FormatLevel.FOURTH;
     }
 
     /** Compares with the other members' newest digests. */
@@ -334,7 +374,8 @@ final class Replica {
 
     private String suspensionHint() {
         if (damage.isPresent()) {
-            return "wait for the leader's snapshot, which replaces the state, and check this disk";
+            return "wait for the leader's snapshot, which replaces the state, and check this disk; if no other voter"
+                    + " has a sound state, restore a backup";
         }
         return isRefilling() ? "wait for the leader's snapshot" : "run client.sh refill " + node.id();
     }

@@ -75,6 +75,9 @@ final class ReplicaUpkeep {
                 .mapToLong(Hello.Replica::refillAfter)
                 .max()
                 .orElse(-1);
+        if (node.replica().damagedSnapshot() >= 0 && !node.replica().isSuspended()) {
+            provideSnapshotAfter(node.replica().damagedSnapshot());
+        }
         if (wanted >= 0) {
             anyRefilled = true;
             provideSnapshotAfter(wanted);

@@ -254,6 +254,9 @@ final class Replication {
             return;
         }
         progress.setFetching(false);
+        if (fetched.damaged()) {
+            node.logCompaction().dropDamaged();
+        }
         boolean wanted = !fetched.entries().isEmpty()
                 && !progress.isProbing()
                 && fetched.epoch() == node.log().epoch()

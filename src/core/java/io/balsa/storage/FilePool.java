@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 
 /**
  * The {@link StoreFile}s of all snapshots, each once and under its hash. A file is a hard link to the engine's own, so
@@ -33,7 +33,8 @@ public final class FilePool {
     /** The hashes of the files of the snapshot that this server is writing. */
     private final Set<String> drafted = new HashSet<>();
 
-    private volatile Consumer<CorruptionException> onDamage = damage -> {};
+    private volatile BiConsumer<StoreFile, CorruptionException> onDamage = (file, damage) -> {};
+    private volatile boolean parentsForced;
 
     FilePool(Disk disk) {
         this.disk = disk;
@@ -45,7 +46,7 @@ public final class FilePool {
     }
 
     /** Sets who is told, on any thread, when {@link #check} or {@link #requirePresent} fails. */
-    public void onDamage(Consumer<CorruptionException> listener) {
+    public void onDamage(BiConsumer<StoreFile, CorruptionException> listener) {
         onDamage = listener;
     }
 
@@ -93,6 +94,10 @@ public final class FilePool {
     /** Makes the names of all files durable. */
     void force() throws IOException {
         disk.forceDir(FOLDER);
+        if (!parentsForced) { // native code may have created the folder above
+            disk.forceDir("");
+            parentsForced = true;
+        }
     }
 
     boolean isChecked(StoreFile file) {
@@ -105,7 +110,7 @@ public final class FilePool {
     }
 
     /** Returns whether the pool has a name for the file, whatever its content is. */
-    boolean has(StoreFile file) throws IOException {
+    public boolean has(StoreFile file) throws IOException {
         return disk.exists(nameOf(file));
     }
 
@@ -126,7 +131,7 @@ public final class FilePool {
     public void check(StoreFile file) throws IOException {
         requirePresent(file);
         if (!isIntact(file)) {
-            throw damaged(file, "does not have its hash");
+            throw damaged(file, "cannot be read, or does not have its hash");
         }
     }
 
@@ -157,7 +162,7 @@ public final class FilePool {
         checked.remove(file.hash());
         CorruptionException damage =
                 new CorruptionException(nameOf(file), 0, "the engine's file " + file.name() + " " + how);
-        onDamage.accept(damage);
+        onDamage.accept(file, damage);
         return damage;
     }
 
@@ -197,7 +202,16 @@ public final class FilePool {
 
     private boolean matches(String name, StoreFile expected) throws IOException {
         try (Disk.File file = disk.open(name)) {
-            return file.size() == expected.size() && hash(file).equals(expected.hash());
+            return file.size() == expected.size() && hasHash(file, expected.hash());
+        }
+    }
+
+    /** A sector that cannot be read is damage: a restart would meet it again, and a copy from the leader mends it. */
+    private static boolean hasHash(Disk.File file, String expected) {
+        try {
+            return hash(file).equals(expected);
+        } catch (IOException unreadable) {
+            return false;
         }
     }
 

@@ -53,6 +53,8 @@ final class Segment implements Closeable {
     /** The last entry of a segment whose batches have not been found yet; 0 once they have. */
     private volatile long unreadUpTo;
 
+    private volatile boolean deferred;
+
     /**
      * The header of a segment.
      *
@@ -268,6 +270,11 @@ final class Segment implements Closeable {
     /** Leaves a segment that no longer changes unread, until one of its entries is needed. */
     void defer(long lastIndex) {
         unreadUpTo = lastIndex;
+        deferred = true;
+    }
+
+    boolean wasDeferred() {
+        return deferred;
     }
 
     private synchronized void findBatches() throws IOException {

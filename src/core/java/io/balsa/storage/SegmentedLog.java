@@ -264,6 +264,11 @@ public final class SegmentedLog {
         }
     }
 
+    /** Returns whether the start has left the segment of an entry unread. The next start would not see its damage. */
+    public boolean wasDeferred(long index) {
+        return Segment.holding(index, segments).wasDeferred();
+    }
+
     /** Returns whether the current segment is half full and the next one is not prepared. */
     public boolean wantsSpare() {
         return !segmentPool.isReady() && tail().end() > tail().header().size() / 2;

@@ -23,8 +23,8 @@ final class SnapshotRetention {
     /** The list of the files that are being received. They stay over restarts and terms. */
     private static final String EXPECTED = "store/expected";
 
-    /** A snapshot stays for a follower until so many newer ones have come without a chunk being read. */
-    private static final int PATIENCE = 4;
+    /** A snapshot stays for a follower until {@link #obsolete} was called so often without a chunk being read. */
+    private static final int PATIENCE = 20;
 
     private final Disk disk;
     private final FilePool pool;
@@ -36,9 +36,6 @@ final class SnapshotRetention {
 
     /** The index that the applier is known to have reached. It will restore no snapshot up to there. */
     private long passed;
-
-    /** The files of the snapshot that this process is receiving. */
-    private List<StoreFile> receiving = List.of();
 
     private static final class Transfer {
         private final SnapshotFile snapshot;
@@ -100,12 +97,15 @@ final class SnapshotRetention {
                         .putLong(last.index())
                         .put(list)
                         .flip());
-        receiving = files;
     }
 
-    /** The snapshot that was arriving is accepted or given up. */
-    void endReceiving() {
-        receiving = List.of();
+    /** A snapshot has got a new file under its name. */
+    void replaced(EntryId last) {
+        transfers.remove(last);
+    }
+
+    boolean hasTransfers() {
+        return !transfers.isEmpty();
     }
 
     /**
@@ -114,7 +114,6 @@ final class SnapshotRetention {
      * @param all newest first
      */
     List<EntryId> obsolete(List<EntryId> all, EntryId added, int keep) throws IOException {
-        transfers.remove(added); // its file may have been replaced
         transfers.values().removeIf(transfer -> transfer.patience-- == 0);
         boolean shared = !pool.isEmpty();
         int kept = Math.min(shared ? 1 : Math.max(1, keep), all.size());
@@ -127,8 +126,7 @@ final class SnapshotRetention {
 
     /** Deletes the files that belong to none of these snapshots, and are neither read nor expected. */
     void sweep(List<SnapshotFile> valid) throws IOException {
-        List<StoreFile> wanted = new ArrayList<>(receiving);
-        wanted.addAll(expected());
+        List<StoreFile> wanted = new ArrayList<>(expected());
         Stream.concat(valid.stream(), open.stream()).forEach(snapshot -> wanted.addAll(snapshot.files()));
         pool.retain(wanted);
     }

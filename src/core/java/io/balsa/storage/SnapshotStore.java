@@ -234,7 +234,6 @@ public final class SnapshotStore {
                 disk.delete(incoming.draft());
                 throw new CorruptionException(incoming.draft(), 0, e.getMessage());
             }
-            retention.endReceiving();
             return publishDraft(incoming.draft(), incoming.last(), keep);
         });
     }
@@ -242,6 +241,11 @@ public final class SnapshotStore {
     private void requireFiles(SnapshotFile received, List<StoreFile> arrived) throws IOException {
         if (!received.files().equals(arrived)) {
             throw new CorruptionException(received.name(), 0, "it lists other files than those that have arrived");
+        }
+        for (StoreFile file : arrived) {
+            if (!pool.has(file)) {
+                throw new CorruptionException(received.name(), 0, "its file " + file.name() + " is gone");
+            }
         }
         if (!arrived.isEmpty()) {
             pool.force();
@@ -256,7 +260,6 @@ public final class SnapshotStore {
     public synchronized void abandon(IncomingSnapshot incoming) {
         attempt("abandon a snapshot", () -> {
             incoming.close();
-            retention.endReceiving();
             if (disk.exists(incoming.draft())) {
                 disk.delete(incoming.draft());
             }
@@ -366,6 +369,20 @@ public final class SnapshotStore {
     }
 
     /**
+     * Deletes snapshots that were kept for followers that no longer read them. Call it at intervals.
+     *
+     * @throws StorageException when the disk failed
+     */
+    public synchronized void expireTransfers() {
+        if (retention.hasTransfers()) {
+            attempt("delete old snapshots", () -> {
+                deleteObsolete(EntryId.NONE, 1);
+                return retention;
+            });
+        }
+    }
+
+    /**
      * Reads one file of the newest snapshot that this process has not read yet.
      *
      * @return its size in bytes; empty when all have been read
@@ -421,6 +438,7 @@ public final class SnapshotStore {
     private SnapshotFile publishDraft(String draft, EntryId last, int keep) throws IOException {
         disk.rename(draft, SnapshotFile.name(last));
         disk.forceDir(SnapshotFile.FOLDER);
+        retention.replaced(last);
         deleteObsolete(last, keep);
         return SnapshotFile.describe(disk, SnapshotFile.name(last));
     }

@@ -1,6 +1,7 @@
 package io.balsa.store;
 
 import io.balsa.InternalApi;
+import io.balsa.storage.CorruptionException;
 import io.balsa.storage.StorageException;
 import io.balsa.storage.StorageFullException;
 import io.balsa.storage.StoreFile;
@@ -36,8 +37,8 @@ public final class BufferedStore {
     /** Views that the running command may still be reading. */
     private final List<EngineView> retired = new ArrayList<>();
 
-    private Optional<EngineWriter> writer = Optional.empty();
-    private volatile EngineFailure failure = new EngineFailure(() -> {});
+    private volatile Optional<EngineWriter> writer = Optional.empty();
+    private EngineFailure failure = new EngineFailure(() -> {});
     private EngineView base = new EngineView(Optional.empty(), failure);
 
     /** The handed trees on top of the base. */
@@ -47,6 +48,7 @@ public final class BufferedStore {
     private long newestBytes;
     private long handedBytes;
     private int trials;
+    private boolean overflowed;
 
     private record Layer(PairTree.Frozen writes, long bytes) {}
 
@@ -99,6 +101,9 @@ public final class BufferedStore {
         newestBytes += bytesOf(key, stored) - bytesOf(key, before);
         if (trials == 0 && isOverLimit()) {
             makeRoom(writer.orElseThrow());
+        } else if (trials > 0 && parts.isPresent() && newestBytes > parts.get().bufferBytes() + MOST_EXCESS) {
+            overflowed = true;
+            requireComplete();
         }
     }
 
@@ -110,8 +115,15 @@ public final class BufferedStore {
         return parts.isPresent() && bufferedBytes() > parts.get().bufferBytes();
     }
 
+    private boolean isFarOverLimit() {
+        return bufferedBytes() > parts.orElseThrow().bufferBytes() + MOST_EXCESS;
+    }
+
     /** Does the writer's work on this thread, unless it is waiting for room. */
     private void makeRoom(EngineWriter to) {
+        if (isFarOverLimit()) {
+            to.runWhile(() -> !to.hasWritten()); // there may be room again
+        }
         while (isOverLimit() && !to.isFull()) {
             if (handed.isEmpty()) {
                 handOver(to);
@@ -120,7 +132,7 @@ public final class BufferedStore {
             failure.rethrow();
             settle(to);
         }
-        if (bufferedBytes() > parts.orElseThrow().bufferBytes() + MOST_EXCESS) {
+        if (isFarOverLimit()) {
             failure.record(new StorageException(
                     "cannot write the state", new StorageFullException("the disk is full; free some space")));
             failure.rethrow();
@@ -182,7 +194,7 @@ public final class BufferedStore {
         return checkpoint;
     }
 
-    /** Writes that can be taken back. They all stay on the heap until it is closed. */
+    /** Writes that can be taken back. They all stay on the heap until it is closed, so too many of them fail. */
     public final class Trial implements AutoCloseable {
         private final PairTree.Frozen before = newest.freeze();
         private final long bytesBefore = newestBytes;
@@ -195,6 +207,12 @@ public final class BufferedStore {
         public void rollBack() {
             newest = before.thaw();
             newestBytes = bytesBefore;
+            overflowed = false;
+        }
+
+        /** Returns whether a write has failed because the trial had too many. */
+        public boolean hasOverflowed() {
+            return overflowed;
         }
 
         @Override
@@ -236,9 +254,15 @@ public final class BufferedStore {
         return failure.get();
     }
 
-    /** Ends the use of the content, as a failure of the engine would. Any thread may call this. */
-    public void fail(RuntimeException cause) {
-        failure.record(cause);
+    /**
+     * Ends the use of the content if a damaged file of the pool is a table of the engine. Any thread may call this.
+     *
+     * @return false when only a snapshot has the file
+     */
+    public boolean failIfIn(StoreFile file, CorruptionException damage) {
+        Optional<EngineWriter> sharing = writer.filter(open -> open.shares(file));
+        sharing.ifPresent(open -> open.failure().record(damage));
+        return sharing.isPresent();
     }
 
     public boolean isSound() {
@@ -248,6 +272,14 @@ public final class BufferedStore {
     /** Throws the {@link #failure}, if there is one. */
     public void requireSound() {
         failure.rethrow();
+    }
+
+    /** Throws if a call of a machine cannot have done all that it meant to, even if it has caught the exception. */
+    public void requireComplete() {
+        requireSound();
+        if (overflowed) {
+            throw new IllegalStateException("the command writes too much to be tried; it is applied at the next start");
+        }
     }
 
     /** Closes the engine. Its working folder is left for the next {@link #begin}. */

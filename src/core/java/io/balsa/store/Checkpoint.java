@@ -80,6 +80,7 @@ public final class Checkpoint {
         closed = true;
         try {
             parts.disk().clear(FOLDER);
+            parts.disk().clear(FOLDER + Engine.UNFINISHED);
         } catch (IOException e) {
             throw new StorageException("cannot delete a checkpoint", e);
         }

@@ -21,6 +21,9 @@ public interface Engine extends AutoCloseable {
     /** The value with which {@link #write} removes a key. It is recognized by its identity. */
     byte[] DELETED = new byte[0];
 
+    /** An engine may put this after the name of a checkpoint's folder, until the checkpoint is complete. */
+    String UNFINISHED = ".tmp";
+
     /** Opens engines of one kind. The module {@code balsa-rocksdb} has one as a service. */
     interface Provider {
 

@@ -56,6 +56,17 @@ final class EngineWriter {
         return tables;
     }
 
+    /** Returns whether the engine works on the very file that the pool has. Any thread may call this. */
+    boolean shares(StoreFile file) {
+        try {
+            return file.equals(tables.get(file.name()))
+                    && parts.pool().has(file)
+                    && parts.disk().exists(FOLDER + "/" + file.name());
+        } catch (IOException e) {
+            throw new StorageException("cannot look for a file of the store", e);
+        }
+    }
+
     Engine.Stats stats() {
         return stats;
     }

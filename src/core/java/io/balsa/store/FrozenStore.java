@@ -1,6 +1,9 @@
 package io.balsa.store;
 
 import io.balsa.InternalApi;
+import java.util.Iterator;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
@@ -13,6 +16,7 @@ public final class FrozenStore implements AutoCloseable {
     private final EngineView base;
     private final EngineFailure failure;
     private final AtomicBoolean closed = new AtomicBoolean();
+    private volatile Optional<String> cancelled = Optional.empty();
 
     FrozenStore(SortedPairs pairs, EngineView base, EngineFailure failure) {
         this.pairs = pairs;
@@ -21,7 +25,34 @@ public final class FrozenStore implements AutoCloseable {
     }
 
     SortedPairs pairs() {
-        return pairs;
+        return new SortedPairs() {
+            @Override
+            public byte[] find(byte[] key) {
+                requireWanted();
+                return pairs.find(key);
+            }
+
+            @Override
+            public Iterator<StoreView.Entry> iterate(KeyRange range) {
+                requireWanted();
+                return new MappedIterator(pairs.iterate(range), entry -> {
+                    requireWanted();
+                    return entry;
+                });
+            }
+        };
+    }
+
+    /** Makes the next read fail with this reason. Any thread may call this. */
+    public void cancel(String reason) {
+        cancelled = Optional.of(reason);
+    }
+
+    /** @throws CancellationException after {@link #cancel} */
+    public void requireWanted() {
+        if (cancelled.isPresent()) {
+            throw new CancellationException(cancelled.get());
+        }
     }
 
     /** Returns false when the engine has failed or was replaced, so that a reader may have missed something. */

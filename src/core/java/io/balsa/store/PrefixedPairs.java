@@ -21,19 +21,9 @@ class PrefixedPairs implements SortedPairs {
 
     @Override
     public final Iterator<Entry> iterate(KeyRange range) {
-        Iterator<Entry> entries = all.iterate(range.behind(prefix));
-        return new Iterator<>() {
-            @Override
-            public boolean hasNext() {
-                return entries.hasNext();
-            }
-
-            @Override
-            public Entry next() {
-                Entry entry = entries.next();
-                return new Entry(Arrays.copyOfRange(entry.key(), prefix.length, entry.key().length), entry.value());
-            }
-        };
+        return new MappedIterator(
+                all.iterate(range.behind(prefix)),
+                entry -> new Entry(Arrays.copyOfRange(entry.key(), prefix.length, entry.key().length), entry.value()));
     }
 
     final byte[] whole(byte[] key) {

@@ -9,12 +9,14 @@ import io.balsa.store.StoreView.Entry;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.stream.Collectors;
@@ -33,6 +35,8 @@ final class RocksEngine implements Engine {
 
     /** If a write fails with less free space than this, in bytes, the disk counts as full. */
     private static final long ALMOST_FULL = 1 << 20;
+
+    private static final Duration STOPPED_PAUSE = Duration.ofMillis(5);
 
     private final Path root;
     private final String folder;
@@ -96,15 +100,39 @@ final class RocksEngine implements Engine {
 
     @Override
     public void write(Iterator<Entry> entries) throws StorageFullException {
-        change(() -> {
-            try (WriteBatch batch = new WriteBatch()) {
+        try (WriteBatch batch = new WriteBatch()) {
+            change(() -> {
                 while (entries.hasNext()) {
                     add(entries.next(), batch);
                 }
-                database.write(options.writing(), batch);
-                return batch.count();
+                return batch;
+            });
+            while (!change(() -> writeUnlessStopped(batch))) {
+                if (root.toFile().getUsableSpace() < options.memoryBytes()) {
+                    throw new StorageFullException("no room for a compaction");
+                }
+                LockSupport.parkNanos(STOPPED_PAUSE.toNanos());
             }
-        });
+        }
+    }
+
+    /** RocksDB stops writes until its compactions have caught up, and would wait for ever if those find no room. */
+    private boolean writeUnlessStopped(WriteBatch batch) throws RocksDBException {
+        try {
+            database.write(options.writingAtOnce(), batch);
+            return true;
+        } catch (RocksDBException e) {
+            if (statusOf(e)
+                    .filter(status -> status.getCode() == Status.Code.Incomplete)
+                    .isEmpty()) {
+                throw e;
+            }
+        }
+        boolean onlySlowed = database.getLongProperty("rocksdb.is-write-stopped") == 0;
+        if (onlySlowed) {
+            database.write(options.writing(), batch);
+        }
+        return onlySlowed;
     }
 
     private static void add(Entry entry, WriteBatch batch) throws RocksDBException {
@@ -133,10 +161,8 @@ final class RocksEngine implements Engine {
     @Override
     public void verify(String target, List<String> names) {
         Path path = root.resolve(target);
+        names.stream().filter(name -> name.endsWith(TABLE)).forEach(name -> read(() -> verified(path.resolve(name))));
         read(() -> {
-            for (String name : names) {
-                verifyIfTable(path.resolve(name));
-            }
             if (!tablesInManifest(path).equals(tablesIn(path))) {
                 throw new CorruptionException(target, 0, "the engine's manifest does not name the tables that it has");
             }
@@ -144,12 +170,11 @@ final class RocksEngine implements Engine {
         });
     }
 
-    private void verifyIfTable(Path file) throws RocksDBException {
-        if (file.toString().endsWith(TABLE)) {
-            try (SstFileReader table = new SstFileReader(options.database())) {
-                table.open(file.toString());
-                table.verifyChecksum();
-            }
+    private Path verified(Path file) throws RocksDBException {
+        try (SstFileReader table = new SstFileReader(options.database())) {
+            table.open(file.toString());
+            table.verifyChecksum();
+            return file;
         }
     }
 
@@ -187,9 +212,9 @@ final class RocksEngine implements Engine {
     }
 
     /** RocksDB refuses writes after it has found the disk full, and goes on by itself when there is room. */
-    private void change(NativeCall<?> call) throws StorageFullException {
+    private <T> T change(NativeCall<T> call) throws StorageFullException {
         try {
-            whileOpen(call);
+            return whileOpen(call);
         } catch (RocksDBException | IOException e) {
             requireRoom(root, e);
             throw failure(folder, e);

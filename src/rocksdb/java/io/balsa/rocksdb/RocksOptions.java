@@ -27,8 +27,12 @@ final class RocksOptions implements AutoCloseable {
     /** No log of its own: the Raft log has every write since the last checkpoint. */
     private final WriteOptions writing = new WriteOptions().setDisableWAL(true);
 
+    private final WriteOptions writingAtOnce = new WriteOptions(writing).setNoSlowdown(true);
+    private final long memoryBytes;
+
     /** The write buffers, the indexes and the filters all count towards the one cache. */
     RocksOptions(long memoryBytes) {
+        this.memoryBytes = memoryBytes;
         long buffer = Math.min(memoryBytes / 8, 128 * MIB);
         this.cache = new LRUCache(memoryBytes, 4, false, 0.5);
         this.buffers = new WriteBufferManager(4 * buffer, cache);
@@ -76,12 +80,21 @@ final class RocksOptions implements AutoCloseable {
         return writing;
     }
 
+    /** Returns the options for a write that fails instead of waiting. */
+    WriteOptions writingAtOnce() {
+        return writingAtOnce;
+    }
+
+    long memoryBytes() {
+        return memoryBytes;
+    }
+
     long usedMemory() {
         return cache.getUsage();
     }
 
     @Override
     public void close() {
-        List.of(writing, database, filter, buffers, cache).forEach(AbstractNativeReference::close);
+        List.of(writing, writingAtOnce, database, filter, buffers, cache).forEach(AbstractNativeReference::close);
     }
 }

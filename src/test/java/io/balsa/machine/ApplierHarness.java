@@ -84,7 +84,7 @@ final class ApplierHarness {
                 new Settings.Snapshots(1000, 2, 4000, 1000, 0, 0, 2, 1000, 1, TIMEOUT, Long.MAX_VALUE);
         Applier.SnapshotParts snapshots =
                 new Applier.SnapshotParts(store, Optional.empty(), writer.getRef(), rare, files);
-        Settings.Store onHeap = new Settings.Store(false, 1 << 20, 1 << 16, 0, 2, Duration.ZERO);
+        Settings.Store onHeap = new Settings.Store(false, 1 << 20, 1 << 16, 0, 2, Duration.ZERO, Duration.ofMinutes(1));
         Applier.DiskParts disk =
                 new Applier.DiskParts(new SimDisk(), Engine.Provider.onClassPath(), onHeap, 0, TIMEOUT);
         this.applier = kit.spawn(Applier.create(new Applier.Parts(

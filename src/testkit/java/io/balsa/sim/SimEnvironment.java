@@ -311,7 +311,7 @@ final class SimEnvironment {
                 new Settings.Tracing(Optional.empty(), 0, 0),
                 false,
                 replicas.apply(node),
-                new Settings.Store(false, 1 << 20, 1 << 16, 0, 2, Duration.ZERO));
+                new Settings.Store(false, 1 << 20, 1 << 16, 0, 2, Duration.ZERO, Duration.ofMinutes(1)));
     }
 
     private Settings.Storage storage() {

@@ -23,7 +23,6 @@ public final class SnapshotPolicy {
     private long bytesInProgress;
     private long entriesInProgress;
     private long stateBytes;
-    private boolean urgent;
 
     public SnapshotPolicy(Settings.Snapshots limits) {
         this.limits = limits;
@@ -44,18 +43,13 @@ public final class SnapshotPolicy {
         }
     }
 
-    /**
-     * Records that the state was restored from a snapshot of this size in bytes.
-     *
-     * @param moved whether it has moved between heap and disk, which every start would repeat until the next snapshot
-     */
-    public void begin(Snapshot snapshot, long size, boolean moved) {
+    /** Records that the state was restored from a snapshot of this size in bytes. */
+    public void begin(Snapshot snapshot, long size) {
         last = snapshot.last();
         time = snapshot.time();
         configuration = Optional.of(snapshot.configuration());
         cover(snapshot.last());
         saved(size);
-        urgent = moved;
     }
 
     /** Records that a snapshot up to this entry is in progress. */
@@ -71,7 +65,6 @@ public final class SnapshotPolicy {
     /** Records that this snapshot was saved, with its size in bytes. */
     public void saved(long size) {
         stateBytes = size;
-        urgent = false;
         coveredBefore = covered;
         bytesInProgress = 0;
         entriesInProgress = 0;
@@ -91,9 +84,12 @@ public final class SnapshotPolicy {
      */
     public boolean isDue() {
         long worthwhile = Math.max(limits.minLogBytes(), limits.expansionFactor() * stateBytes);
-        return bytes >= Math.min(worthwhile, limits.maxLogBytes())
-                || entries >= limits.maxLogEntries()
-                || (urgent && entries > 0);
+        return bytes >= Math.min(worthwhile, limits.maxLogBytes()) || entries >= limits.maxLogEntries();
+    }
+
+    /** Returns whether anything was applied since the last snapshot. */
+    public boolean hasNews() {
+        return entries > 0;
     }
 
     /** Returns the metadata of a snapshot taken now; empty when nothing new was applied, or no configuration yet. */

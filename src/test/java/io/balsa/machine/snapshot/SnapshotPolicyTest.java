@@ -46,7 +46,7 @@ final class SnapshotPolicyTest {
     /** A snapshot that was installed, or found at the start, counts like one that was taken. */
     @Test
     void theStateOfASnapshotIsAsLargeAsThat() {
-        policy.begin(SnapshotStoreTest.snapshot(1, 1), 1000, false);
+        policy.begin(SnapshotStoreTest.snapshot(1, 1), 1000);
 
         apply(2999);
         assertThat(policy.isDue()).isFalse();
