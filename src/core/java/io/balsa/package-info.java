@@ -4,17 +4,18 @@
  * <p>Programs begin with {@link io.balsa.client.BalsaClient}: {@code submit}, {@code read}, {@code subscribe}, {@code
  * admin()} and {@code machine(name)}. Three classes implement it: {@link io.balsa.Raft} (a node in the program's
  * process), {@code client.Connection} (a cluster elsewhere) and {@code client.MachineClient} (one named machine). A
- * state machine extends {@code typed.TypedMachine} or implements {@code machine.StateMachine}; locks, elections and
+ * state machine extends {@code typed.TypedMachine} or implements {@code machine.StateMachine}, or extends {@code machine.DiskMachine}; locks, elections and
  * shared values are in {@code coordination.Coordination}.
  *
- * <p>The sources have seven modules. Packages are below {@code io.balsa}:
+ * <p>The sources have eight modules. Packages are below {@code io.balsa}:
  *
  * <pre>
  * src/client    what a program calls, and the way in over HTTP, without Pekko: client, coordination, and the values of
  *               other packages that they need. The core's jar has these classes too
  * src/core      consensus, log, host of the state machine, client actor, and {@link io.balsa.Raft}; packages model,
- *               protocol, role, journal, storage, machine, client, config, tls, transport, threads, trace, measure,
- *               monitor, warmup, node; typed (machines of records); and the machines kv and lock
+ *               protocol, role, journal, storage, store, machine, client, config, tls, transport, threads, trace,
+ *               measure, monitor, warmup, node; typed (machines of records); and the machines kv and lock
+ * src/rocksdb   the engine for state on disk (rocksdb); no other module has native code
  * src/server    the programs: command line (cli), HTTP, metrics and dashboard (http), node process (launcher), and what
  *               the command line and HTTP both show (show)
  * src/pekko     for Pekko applications (pekko): the extension, Pekko's Lease, streams, and examples
@@ -95,6 +96,14 @@
  *   a running cluster sends a backup            client.BackupDownload, role.BackupAwaitingIndex, journal.BackupSender
  *   a restored log begins a generation          role.NextGeneration chooses it, machine.Generations applies it
  *   what must not change on disk                the files listed in the package-info of storage; the tests in released
+ *
+ * State on disk; the package-info of store has the overview
+ *   a write reaches the engine                  store.Space, store.BufferedStore, store.EngineWriter
+ *   a snapshot gets its files                   store.Checkpoint, storage.FilePool; storage.SnapshotRetention frees them
+ *   a follower skips the files that it has      storage.PackedSnapshot, storage.IncomingFiles
+ *   a file is damaged, or room is short         machine.StoreHost, machine.StoreFileCheck; role.Replica#onDamage
+ *   a query runs on another thread              machine.BackgroundQueries
+ *   the key-value store moves to disk or back   kv.Placement; role.replica.DiskQuotas says which quota applies
  *
  * Clients and state machines
  *   a client searches for the leader            client.link.Endpoints; client.delivery.RequestDispatcher probes the
