@@ -148,7 +148,10 @@ final class ExhaustivenessTest {
                 new AdminRequest.Refill(TARGET, 1, operator.getRef()),
                 new Local.Digested(Digests.NONE, 0),
                 Local.Held.NO_MORE,
-                new Local.SkippedCommandApplied(0, 0));
+                new Local.SkippedCommandApplied(0, 0),
+                new Local.StoreDamaged(-1, new IllegalStateException("of a state that was replaced")),
+                new Local.SnapshotDamaged("a file"),
+                new Local.StoreFull(false));
     }
 
     private List<RaftMessage> ofSnapshots(long term) {
