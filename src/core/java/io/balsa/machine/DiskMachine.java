@@ -21,14 +21,14 @@ import java.util.function.Function;
  * A state machine whose state is sorted keys and values on disk, so that it may be larger than memory. Extend it, and
  * write {@link #apply(Origin, byte[], Store)} and {@link #query(byte[], StoreView)}. The node takes the snapshots,
  * counts the state towards {@code raft.store.quota}, and compares the replicas. Every node needs the artifact {@code
- * balsa-rocksdb}.
+ * balsa-rocksdb}. For records instead of bytes, extend {@code io.balsa.typed.TypedDiskMachine}.
  *
  * <p>All that the machine remembers must be in the store, and in no field: queries run on other threads, a restart
  * begins with a new object, and at the quota a command is first tried and taken back. The rules of {@link StateMachine}
  * for determinism, exceptions and the size of answers apply.
  *
  * <p>An object that no node runs has its keys on the heap, so a unit test can call {@link #apply(long, byte[])} and
- * {@link #query(byte[])} directly.
+ * {@link #query(byte[])} directly. While a node runs the machine, a program must call none of its methods.
  */
 @LowLevel
 public abstract class DiskMachine implements SessionMachine, Watchable, Versioned, Freezable, Stored {
@@ -81,6 +81,12 @@ public abstract class DiskMachine implements SessionMachine, Watchable, Versione
     @Override
     public int newestVersion() {
         return oldestVersion();
+    }
+
+    /** Returns whether a node or the simulator runs this machine. */
+    @InternalApi
+    protected final boolean isHosted() {
+        return host.isPresent();
     }
 
     private int version() {
@@ -143,6 +149,9 @@ public abstract class DiskMachine implements SessionMachine, Watchable, Versione
 
     @Override
     public final void restore(int version, InputStream in) throws IOException {
+        if (version < oldestVersion() || version > newestVersion()) {
+            throw new IOException(getClass().getName() + " cannot play version " + version);
+        }
         SpaceSnapshot.read(in, space, host.isPresent());
         played = version;
     }

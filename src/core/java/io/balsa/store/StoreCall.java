@@ -64,6 +64,11 @@ public class StoreCall implements StoreView {
     }
 
     @Override
+    public final Stream<Entry> startingAt(byte[] from) {
+        return stream(KeyRange.startingAt(from.clone()));
+    }
+
+    @Override
     public final Stream<Entry> range(byte[] from, byte[] to) {
         return stream(new KeyRange(from.clone(), Optional.of(to.clone()), false));
     }

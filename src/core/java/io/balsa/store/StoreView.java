@@ -1,6 +1,8 @@
 package io.balsa.store;
 
 import io.balsa.LowLevel;
+import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -16,16 +18,37 @@ import java.util.stream.Stream;
 @LowLevel
 public interface StoreView {
 
-    /** A key and its value. */
-    record Entry(byte[] key, byte[] value) {}
+    /** A key and its value. Entries with the same bytes are equal. */
+    record Entry(byte[] key, byte[] value) {
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Entry entry && Arrays.equals(key, entry.key) && Arrays.equals(value, entry.value);
+        }
+
+        @Override
+        public int hashCode() {
+            return 31 * Arrays.hashCode(key) + Arrays.hashCode(value);
+        }
+
+        @Override
+        public String toString() {
+            return HexFormat.of().formatHex(key) + "=" + HexFormat.of().formatHex(value);
+        }
+    }
 
     /** Returns the value of a key. */
     Optional<byte[]> get(byte[] key);
 
-    /** Returns the entries from the key {@code from} on and below the key {@code to}, the smallest key first. */
+    /** Returns the entries from the key {@code from} on, the smallest key first. */
+    Stream<Entry> startingAt(byte[] from);
+
+    /**
+     * Returns the entries from the key {@code from} on and below the key {@code to}, the smallest key first. There are
+     * none when {@code to} is not above {@code from}.
+     */
     Stream<Entry> range(byte[] from, byte[] to);
 
-    /** Returns the entries of {@link #range}, the largest key first. */
+    /** Returns the entries of {@link #range}, the largest key first. Here too {@code from} is the lower limit. */
     Stream<Entry> rangeDescending(byte[] from, byte[] to);
 
     /** Returns the entries whose key begins with a prefix, which may be empty, the smallest key first. */
