@@ -13,7 +13,7 @@ public interface Codecs {
     enum Use {
         /** A command or query. An unknown field is an error, and so is a null, which a handler would fail on. */
         REQUEST,
-        /** A state. An unknown or missing field is an error, because other code has written it. */
+        /** A state, or a value of a table. An unknown or missing field is an error: other code has written it. */
         STATE,
         /** A reply, or a value in a map. Unknown fields are left out, because a newer program may have added them. */
         VALUE

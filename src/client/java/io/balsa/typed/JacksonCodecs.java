@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.ObjectWriter;
 import io.balsa.typed.json.Mappers;
 import io.balsa.typed.json.TypeCheck;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
@@ -40,9 +41,10 @@ final class JacksonCodecs implements Codecs {
             }
         }
 
+        /** A snapshot is streamed. A table's value is not, because a reader's buffer is larger than most values. */
         @Override
         public T read(InputStream in) throws IOException {
-            return use == Use.STATE
+            return use == Use.STATE && !(in instanceof ByteArrayInputStream)
                     ? reader.readValue(new InputStreamReader(in, UTF_8))
                     : reader.readValue(new String(in.readAllBytes(), UTF_8));
         }

@@ -14,7 +14,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * The client of a {@link TypedMachine}. It needs only the records of the commands and queries, not the machine.
+ * The client of a {@link TypedMachine} or a {@link TypedDiskMachine}. It needs only the records of the commands and
+ * queries, not the machine.
  *
  * <p>Its requests end as those of a {@link BalsaClient} do. A request that the played version of the machine cannot
  * read fails with a {@link RefusedException} that says why. A method throws an {@link IllegalArgumentException} when

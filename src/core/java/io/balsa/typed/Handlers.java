@@ -1,16 +1,12 @@
 package io.balsa.typed;
 
 import io.balsa.machine.SessionMachine.Origin;
-import java.io.IOException;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
-import java.util.stream.Stream;
 
 /**
  * What one version of a {@link TypedMachine} does with each of its commands and queries. Each method returns a new
@@ -22,10 +18,8 @@ import java.util.stream.Stream;
  * @param <S> the type of the state
  */
 public final class Handlers<S> {
-    private final Codecs codecs;
-    private final Map<String, Case<S, ?, ?>> cases;
+    private final RequestTable<S> requests;
     private final Size<S> size;
-    private final int version;
     private final Optional<Predecessor<?, S>> predecessor;
 
     /** The handler of a command that needs the index, the log time or the session of its entry. */
@@ -33,25 +27,6 @@ public final class Handlers<S> {
     public interface WithOrigin<S, C, R> {
         /** Returns what the command does. */
         Effect<? extends S, ? extends R> apply(S state, C command, Origin origin);
-    }
-
-    /** One kind of request with its handler. */
-    record Case<S, Q, R>(Class<? extends Q> type, RequestFormat<Q, R> format, WithOrigin<S, Q, R> handler) {
-        /** Returns the effect with its reply encoded; empty when the request cannot be read. */
-        Optional<Effect<? extends S, byte[]>> handle(S state, byte[] request, Origin origin) {
-            return decode(request).map(decoded -> {
-                Effect<? extends S, ? extends R> effect = handler.apply(state, decoded, origin);
-                return effect.thenReply(format.encodeReply(effect.replied()));
-            });
-        }
-
-        Optional<Q> decode(byte[] request) {
-            try {
-                return Optional.of(format.decode(request));
-            } catch (IOException unreadable) {
-                return Optional.empty();
-            }
-        }
     }
 
     /** The machine that plays the versions before this one, and the way from its state to the next. */
@@ -65,19 +40,12 @@ public final class Handlers<S> {
     record Size<S>(ToLongFunction<? super S> usedBytes, Predicate<? super Command<?>> mayGrow) {}
 
     Handlers(Codecs codecs) {
-        this(codecs, Map.of(), new Size<>(state -> 0, command -> false), 1, Optional.empty());
+        this(new RequestTable<>(codecs), new Size<>(state -> 0, command -> false), Optional.empty());
     }
 
-    private Handlers(
-            Codecs codecs,
-            Map<String, Case<S, ?, ?>> cases,
-            Size<S> size,
-            int version,
-            Optional<Predecessor<?, S>> predecessor) {
-        this.codecs = codecs;
-        this.cases = cases;
+    private Handlers(RequestTable<S> requests, Size<S> size, Optional<Predecessor<?, S>> predecessor) {
+        this.requests = requests;
         this.size = size;
-        this.version = version;
         this.predecessor = predecessor;
     }
 
@@ -99,7 +67,7 @@ public final class Handlers<S> {
 
     /** Adds the handler of a query, or replaces it. If it throws, only that query is refused. */
     public <R, Q extends Query<R>> Handlers<S> onQuery(Class<Q> type, BiFunction<S, Q, ? extends R> handler) {
-        return this.<Q, R>with(type, (state, query, origin) -> Effect.reply(handler.apply(state, query)));
+        return new Handlers<>(requests.withQuery(type, handler), size, predecessor);
     }
 
     /**
@@ -111,7 +79,7 @@ public final class Handlers<S> {
      */
     public Handlers<S> sized(ToLongFunction<? super S> usedBytes, Predicate<? super Command<?>> mayGrow) {
         Size<S> given = new Size<>(Objects.requireNonNull(usedBytes), Objects.requireNonNull(mayGrow));
-        return new Handlers<>(codecs, cases, given, version, predecessor);
+        return new Handlers<>(requests, given, predecessor);
     }
 
     /**
@@ -124,7 +92,7 @@ public final class Handlers<S> {
      */
     public <P> Handlers<S> after(TypedMachine<P> previous, Function<? super P, ? extends S> migration) {
         Predecessor<P, S> before = new Predecessor<>(previous, Objects.requireNonNull(migration, "migration"));
-        return new Handlers<>(codecs, cases, size, previous.newestVersion() + 1, Optional.of(before));
+        return new Handlers<>(requests.after(previous), size, Optional.of(before));
     }
 
     /**
@@ -134,76 +102,19 @@ public final class Handlers<S> {
      * @throws IllegalArgumentException when it is less than 1, or {@link #after} has given the version
      */
     public Handlers<S> version(int number) {
-        if (number < 1 || predecessor.isPresent()) {
-            throw new IllegalArgumentException(
-                    "the version cannot be set to " + number + ": count from 1, and use either version or after");
-        }
-        return new Handlers<>(codecs, cases, size, number, Optional.empty());
+        return new Handlers<>(requests.withVersion(number, predecessor.isPresent()), size, predecessor);
     }
 
     private <Q, R> Handlers<S> with(Class<Q> type, WithOrigin<S, Q, R> handler) {
-        Map<String, Case<S, ?, ?>> more = new HashMap<>(cases);
-        recordsOf(type).forEach(record -> {
-            Case<S, Q, R> next = new Case<>(record.asSubclass(type), RequestFormat.of(record, codecs), handler);
-            Case<S, ?, ?> before = more.put(record.getSimpleName(), next);
-            if (before != null && before.type() != record) {
-                throw new IllegalArgumentException(
-                        record.getName() + " and " + before.type().getName()
-                                + " have the same simple name, by which the log tells them apart: rename one");
-            }
-        });
-        return new Handlers<>(codecs, more, size, version, predecessor);
+        return new Handlers<>(requests.with(type, handler), size, predecessor);
     }
 
-    private static Stream<Class<?>> recordsOf(Class<?> type) {
-        return type.isSealed()
-                ? Stream.of(type.getPermittedSubclasses()).flatMap(Handlers::recordsOf)
-                : Stream.of(type);
-    }
-
-    /** @throws IllegalArgumentException when a request of a sealed interface has no handler */
-    void requireComplete() {
-        cases.values().stream()
-                .flatMap(handled -> sealedAbove(handled.type()))
-                .flatMap(Handlers::recordsOf)
-                .filter(type -> Command.class.isAssignableFrom(type) || Query.class.isAssignableFrom(type))
-                .filter(type -> !cases.containsKey(type.getSimpleName()))
-                .findFirst()
-                .ifPresent(type -> {
-                    throw new IllegalArgumentException(
-                            type.getName() + " has no handler: add one with onCommand or onQuery");
-                });
-    }
-
-    private static Stream<Class<?>> sealedAbove(Class<?> type) {
-        return Stream.of(type.getInterfaces())
-                .filter(Class::isSealed)
-                .flatMap(above -> Stream.concat(Stream.of(above), sealedAbove(above)));
-    }
-
-    /** Returns the case for the name in a request, if that is a command or a query as {@code kind} says. */
-    Optional<Case<S, ?, ?>> find(byte[] request, Class<?> kind) {
-        Case<S, ?, ?> found = cases.get(RequestFormat.nameIn(request));
-        return found != null && kind.isAssignableFrom(found.type()) ? Optional.of(found) : Optional.empty();
-    }
-
-    /** Returns a command as this version reads it; empty when it cannot. */
-    Optional<Command<?>> decode(byte[] command) {
-        return find(command, Command.class)
-                .flatMap(known -> known.decode(command))
-                .map(decoded -> (Command<?>) decoded);
-    }
-
-    Stream<String> shapes() {
-        return cases.values().stream().map(known -> RequestFormat.shapeOf(known.type()));
+    RequestTable<S> requests() {
+        return requests;
     }
 
     Size<S> size() {
         return size;
-    }
-
-    int number() {
-        return version;
     }
 
     Optional<Predecessor<?, S>> predecessor() {

@@ -5,7 +5,6 @@ import io.balsa.LowLevel;
 import io.balsa.machine.CanonicalSnapshot;
 import io.balsa.machine.Freezable;
 import io.balsa.machine.SessionMachine;
-import io.balsa.machine.Shaped;
 import io.balsa.machine.Sized;
 import io.balsa.machine.Versioned;
 import java.io.ByteArrayInputStream;
@@ -35,19 +34,19 @@ import java.util.stream.Stream;
  * write the next version as another class; see {@link Handlers#after}. A request that the played version cannot read is
  * refused, and changes nothing.
  *
+ * <p>The state is on the heap. For one that is larger than memory, extend {@link TypedDiskMachine}.
+ *
  * @param <S> the type of the state: a record, or a sealed interface of records
  */
 public abstract class TypedMachine<S>
-        implements SessionMachine, Versioned, Shaped, Sized, Freezable, CanonicalSnapshot {
-    private static final Origin OF_A_QUERY = new Origin(0, 0, 0);
-
+        implements SessionMachine, Versioned, Typed, Sized, Freezable, CanonicalSnapshot {
     /** Made at the first use, because the fields of a subclass are not set in this class's constructor. */
     private volatile Definition<S> definition;
 
     /** Null while an earlier version is played. */
     private volatile S state;
 
-    private record Definition<S>(Handlers<S> handlers, Codecs codecs, Codec<S> states, S empty) {}
+    private record Definition<S>(Handlers<S> handlers, Codec<S> states, S empty) {}
 
     protected TypedMachine() {}
 
@@ -83,14 +82,16 @@ public abstract class TypedMachine<S>
 
     /** Returns the bytes of a command, as a client sends them. */
     @LowLevel
+    @Override
     public final byte[] encode(Command<?> command) {
-        return RequestFormat.of(command.getClass(), defined().codecs()).encode(command);
+        return requests().formatOf(command).encode(command);
     }
 
     /** Returns the bytes of a query, as a client sends them. */
     @LowLevel
+    @Override
     public final byte[] encode(Query<?> query) {
-        return RequestFormat.of(query.getClass(), defined().codecs()).encode(query);
+        return requests().formatOf(query).encode(query);
     }
 
     /**
@@ -98,9 +99,10 @@ public abstract class TypedMachine<S>
      * the commands that were refused.
      */
     @LowLevel
+    @Override
     public final Optional<Command<?>> decode(byte[] command) {
         Handlers<S> handlers = defined().handlers();
-        return handlers.decode(command).or(() -> handlers.predecessor()
+        return requests().decode(command).or(() -> handlers.predecessor()
                 .flatMap(before -> before.machine().decode(command)));
     }
 
@@ -109,23 +111,14 @@ public abstract class TypedMachine<S>
         if (playsEarlier()) {
             return previous().apply(origin, command);
         }
-        Effect<? extends S, byte[]> effect = handle(command, Command.class, origin)
-                .orElseGet(() -> Effect.reply(RequestFormat.refusal(newestVersion())));
+        Effect<? extends S, byte[]> effect = requests().apply(state, command, origin);
         effect.nextState().ifPresent(next -> state = next);
         return effect.replied();
     }
 
     @Override
     public final byte[] query(byte[] query) {
-        return playsEarlier()
-                ? previous().query(query)
-                : handle(query, Query.class, OF_A_QUERY)
-                        .map(Effect::replied)
-                        .orElseGet(() -> RequestFormat.refusal(newestVersion()));
-    }
-
-    private Optional<Effect<? extends S, byte[]>> handle(byte[] request, Class<?> kind, Origin origin) {
-        return definition.handlers().find(request, kind).flatMap(known -> known.handle(state, request, origin));
+        return playsEarlier() ? previous().query(query) : requests().query(state, query);
     }
 
     @Override
@@ -139,8 +132,7 @@ public abstract class TypedMachine<S>
     public final boolean mayGrow(long session, byte[] command) {
         return playsEarlier()
                 ? previous().mayGrow(session, command)
-                : definition
-                        .handlers()
+                : requests()
                         .decode(command)
                         .filter(definition.handlers().size().mayGrow())
                         .isPresent();
@@ -197,7 +189,7 @@ public abstract class TypedMachine<S>
 
     @Override
     public final int newestVersion() {
-        return defined().handlers().number();
+        return requests().version();
     }
 
     @InternalApi
@@ -207,7 +199,7 @@ public abstract class TypedMachine<S>
             return previous().shapes(version);
         }
         String ofState = "the state " + Shapes.of(TypeArguments.of(getClass(), TypedMachine.class));
-        return Stream.concat(Stream.of(ofState), definition.handlers().shapes())
+        return Stream.concat(Stream.of(ofState), requests().shapes())
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
@@ -255,6 +247,10 @@ public abstract class TypedMachine<S>
         return definition.handlers().predecessor().orElseThrow().machine();
     }
 
+    private RequestTable<S> requests() {
+        return defined().handlers().requests();
+    }
+
     private Definition<S> defined() {
         Definition<S> known = definition;
         return known != null ? known : define();
@@ -263,13 +259,12 @@ public abstract class TypedMachine<S>
     private synchronized Definition<S> define() {
         if (definition == null) {
             Handlers<S> handlers = handlers();
-            handlers.requireComplete();
-            Codecs codecs = codecs();
-            Codec<S> states = codecs.of(TypeArguments.of(getClass(), TypedMachine.class), Codecs.Use.STATE);
+            handlers.requests().requireComplete();
+            Codec<S> states = codecs().of(TypeArguments.of(getClass(), TypedMachine.class), Codecs.Use.STATE);
             S empty = restored(Objects.requireNonNull(emptyState(), "the empty state"), states);
             handlers.predecessor().ifPresent(before -> requireSameBeginning(empty, before.migrated(), states));
             state = handlers.predecessor().isPresent() ? null : empty;
-            definition = new Definition<>(handlers, codecs, states, empty);
+            definition = new Definition<>(handlers, states, empty);
         }
         return definition;
     }

@@ -13,6 +13,10 @@
  * snapshot         the state
  * </pre>
  *
+ * <p>A {@link io.balsa.typed.TypedDiskMachine} has the same requests and replies, and its state in the {@link
+ * io.balsa.typed.Table tables} of a {@link io.balsa.store.Store}. There a key is the name of its table, a zero byte and
+ * the bytes of {@code KeyFormat}. Both kinds of machines find their handlers in a {@code RequestTable}.
+ *
  * <p>A name only chooses among the records that the machine has handlers for. No class is loaded by a name in the
  * bytes.
  */

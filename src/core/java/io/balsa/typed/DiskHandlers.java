@@ -1,0 +1,98 @@
+package io.balsa.typed;
+
+import io.balsa.LowLevel;
+import io.balsa.machine.SessionMachine.Origin;
+import io.balsa.store.Store;
+import io.balsa.store.StoreView;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+
+/**
+ * What one version of a {@link TypedDiskMachine} does with each of its commands and queries. Each method returns a new
+ * object. If a record is part of a sealed interface, all commands and queries of that interface need a handler.
+ *
+ * <p>A handler must be deterministic, must change nothing but the store, and must not throw: an exception in the
+ * handler of a command stops every node. To turn a command down, reply so before writing anything.
+ */
+@LowLevel
+public final class DiskHandlers {
+    private final RequestTable<StoreView> requests;
+    private final Optional<Predecessor> predecessor;
+
+    /** The handler of a command that needs the index, the log time or the session of its entry. */
+    @FunctionalInterface
+    public interface WithOrigin<C, R> {
+        /** Applies the command to the store, and returns the reply. */
+        R apply(Store store, C command, Origin origin);
+    }
+
+    /** The machine that plays the versions before this one, and the way from its rows to those of the next. */
+    record Predecessor(TypedDiskMachine machine, Consumer<Store> migration) {}
+
+    DiskHandlers(RequestTable<StoreView> requests, Optional<Predecessor> predecessor) {
+        this.requests = requests;
+        this.predecessor = predecessor;
+    }
+
+    /**
+     * Adds the handler of a command, or replaces it.
+     *
+     * @param type a record, or a sealed interface of records. The log has the simple name of each record
+     * @param handler returns the reply; null for a {@code Command<Void>}
+     * @throws IllegalArgumentException when two records have one name, or the codecs cannot handle a type
+     */
+    public <R, C extends Command<R>> DiskHandlers onCommand(Class<C> type, BiFunction<Store, C, ? extends R> handler) {
+        return this.<R, C>onCommand(type, (store, command, origin) -> handler.apply(store, command));
+    }
+
+    /** Does {@link #onCommand(Class, BiFunction)} for a handler that needs the time: log time replaces the clock. */
+    public <R, C extends Command<R>> DiskHandlers onCommand(Class<C> type, WithOrigin<C, ? extends R> handler) {
+        // The table gives this handler only to commands, whose view is a Store.
+        Handlers.WithOrigin<StoreView, C, R> writing =
+                (view, command, origin) -> Effect.reply(handler.apply((Store) view, command, origin));
+        return new DiskHandlers(requests.with(type, writing), predecessor);
+    }
+
+    /**
+     * Adds the handler of a query, or replaces it. Several queries run at once on other threads, while commands go on.
+     * If the handler throws, only that query is refused.
+     */
+    public <R, Q extends Query<R>> DiskHandlers onQuery(Class<Q> type, BiFunction<StoreView, Q, ? extends R> handler) {
+        return new DiskHandlers(requests.withQuery(type, handler), predecessor);
+    }
+
+    /**
+     * Makes these handlers the version after that of another machine. That machine plays the earlier versions, until
+     * all members of the cluster can play this one.
+     *
+     * @param previous a new object of the class that the cluster runs now, unchanged
+     * @param migration gets that object, for its tables, and rewrites the rows that this version reads differently. It
+     *     must be deterministic, and must leave an empty store empty. All commands wait while it runs
+     */
+    public <P extends TypedDiskMachine> DiskHandlers after(P previous, BiConsumer<? super P, Store> migration) {
+        Objects.requireNonNull(migration, "migration");
+        Predecessor before = new Predecessor(previous, store -> migration.accept(previous, store));
+        return new DiskHandlers(requests.after(previous), Optional.of(before));
+    }
+
+    /**
+     * Gives these handlers their version without the code of the earlier ones. Use it in place of {@link #after} once
+     * the log of every node begins after the upgrade.
+     *
+     * @throws IllegalArgumentException when it is less than 1, or {@link #after} has given the version
+     */
+    public DiskHandlers version(int number) {
+        return new DiskHandlers(requests.withVersion(number, predecessor.isPresent()), predecessor);
+    }
+
+    RequestTable<StoreView> requests() {
+        return requests;
+    }
+
+    Optional<Predecessor> predecessor() {
+        return predecessor;
+    }
+}

@@ -1,0 +1,155 @@
+package io.balsa.typed;
+
+import io.balsa.machine.SessionMachine.Origin;
+import io.balsa.typed.Handlers.WithOrigin;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.stream.Stream;
+
+/**
+ * The commands and queries of one version of a typed machine, on the heap or on disk, by their names in the log. It is
+ * immutable.
+ *
+ * @param <S> what a handler gets: a state, or a store
+ */
+final class RequestTable<S> {
+    private static final Origin OF_A_QUERY = new Origin(0, 0, 0);
+
+    private final Codecs codecs;
+    private final Map<String, Case<S, ?, ?>> cases;
+    private final int version;
+
+    /** One kind of request with its handler. */
+    private record Case<S, Q, R>(Class<? extends Q> type, RequestFormat<Q, R> format, WithOrigin<S, Q, R> handler) {
+        /** Returns the effect with its reply encoded; empty when the request cannot be read. */
+        Optional<Effect<? extends S, byte[]>> handle(S state, byte[] request, Origin origin) {
+            return decode(request).map(decoded -> {
+                Effect<? extends S, ? extends R> effect = handler.apply(state, decoded, origin);
+                return effect.thenReply(format.encodeReply(effect.replied()));
+            });
+        }
+
+        Optional<Q> decode(byte[] request) {
+            try {
+                return Optional.of(format.decode(request));
+            } catch (IOException unreadable) {
+                return Optional.empty();
+            }
+        }
+    }
+
+    /** Creates a table of version 1 that knows no request. */
+    RequestTable(Codecs codecs) {
+        this(codecs, Map.of(), 1);
+    }
+
+    private RequestTable(Codecs codecs, Map<String, Case<S, ?, ?>> cases, int version) {
+        this.codecs = codecs;
+        this.cases = cases;
+        this.version = version;
+    }
+
+    /** @throws IllegalArgumentException when two records have one name, or the codecs cannot handle a type */
+    <Q, R> RequestTable<S> with(Class<Q> type, WithOrigin<S, Q, R> handler) {
+        Map<String, Case<S, ?, ?>> more = new HashMap<>(cases);
+        recordsOf(type).forEach(record -> {
+            Case<S, Q, R> next = new Case<>(record.asSubclass(type), RequestFormat.of(record, codecs), handler);
+            Case<S, ?, ?> before = more.put(record.getSimpleName(), next);
+            if (before != null && before.type() != record) {
+                throw new IllegalArgumentException(
+                        record.getName() + " and " + before.type().getName()
+                                + " have the same simple name, by which the log tells them apart: rename one");
+            }
+        });
+        return new RequestTable<>(codecs, more, version);
+    }
+
+    <Q, R> RequestTable<S> withQuery(Class<Q> type, BiFunction<S, Q, ? extends R> handler) {
+        return this.<Q, R>with(type, (state, query, origin) -> Effect.reply(handler.apply(state, query)));
+    }
+
+    /** Returns these requests as the version that follows the newest of another machine. */
+    RequestTable<S> after(Typed previous) {
+        return new RequestTable<>(codecs, cases, previous.newestVersion() + 1);
+    }
+
+    /** @throws IllegalArgumentException when the number is less than 1, or a predecessor has given the version */
+    RequestTable<S> withVersion(int number, boolean hasPredecessor) {
+        if (number < 1 || hasPredecessor) {
+            throw new IllegalArgumentException(
+                    "the version cannot be set to " + number + ": count from 1, and use either version or after");
+        }
+        return new RequestTable<>(codecs, cases, number);
+    }
+
+    private static Stream<Class<?>> recordsOf(Class<?> type) {
+        return type.isSealed()
+                ? Stream.of(type.getPermittedSubclasses()).flatMap(RequestTable::recordsOf)
+                : Stream.of(type);
+    }
+
+    /** @throws IllegalArgumentException when a request of a sealed interface has no handler */
+    void requireComplete() {
+        cases.values().stream()
+                .flatMap(handled -> sealedAbove(handled.type()))
+                .flatMap(RequestTable::recordsOf)
+                .filter(type -> Command.class.isAssignableFrom(type) || Query.class.isAssignableFrom(type))
+                .filter(type -> !cases.containsKey(type.getSimpleName()))
+                .findFirst()
+                .ifPresent(type -> {
+                    throw new IllegalArgumentException(
+                            type.getName() + " has no handler: add one with onCommand or onQuery");
+                });
+    }
+
+    private static Stream<Class<?>> sealedAbove(Class<?> type) {
+        return Stream.of(type.getInterfaces())
+                .filter(Class::isSealed)
+                .flatMap(above -> Stream.concat(Stream.of(above), sealedAbove(above)));
+    }
+
+    /** Returns the effect of a command with its reply encoded. A command that cannot be read is refused. */
+    Effect<? extends S, byte[]> apply(S state, byte[] command, Origin origin) {
+        return handle(state, command, Command.class, origin);
+    }
+
+    /** Returns the encoded answer to a query, or its refusal. */
+    byte[] query(S state, byte[] query) {
+        return handle(state, query, Query.class, OF_A_QUERY).replied();
+    }
+
+    private Effect<? extends S, byte[]> handle(S state, byte[] request, Class<?> kind, Origin origin) {
+        Optional<Effect<? extends S, byte[]>> effect =
+                find(request, kind).flatMap(known -> known.handle(state, request, origin));
+        return effect.orElseGet(() -> Effect.reply(RequestFormat.refusal(version)));
+    }
+
+    /** Returns the case for the name in a request, if that is a command or a query as {@code kind} says. */
+    private Optional<Case<S, ?, ?>> find(byte[] request, Class<?> kind) {
+        Case<S, ?, ?> found = cases.get(RequestFormat.nameIn(request));
+        return found != null && kind.isAssignableFrom(found.type()) ? Optional.of(found) : Optional.empty();
+    }
+
+    /** Returns the format of a command or query, which need not have a handler here. */
+    <R> RequestFormat<Object, R> formatOf(Object request) {
+        return RequestFormat.of(request.getClass(), codecs);
+    }
+
+    /** Returns a command as this version reads it; empty when it cannot. */
+    Optional<Command<?>> decode(byte[] command) {
+        return find(command, Command.class)
+                .flatMap(known -> known.decode(command))
+                .map(decoded -> (Command<?>) decoded);
+    }
+
+    Stream<String> shapes() {
+        return cases.values().stream().map(known -> RequestFormat.shapeOf(known.type()));
+    }
+
+    int version() {
+        return version;
+    }
+}

@@ -1,0 +1,218 @@
+package io.balsa.typed;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import io.balsa.LowLevel;
+import io.balsa.store.KeyRange;
+import io.balsa.store.Store;
+import io.balsa.store.StoreView;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Typed keys and values in the store of a {@link TypedDiskMachine}, sorted by key. {@link TypedDiskMachine#table}
+ * creates one. The object has no rows itself: each method gets the store or the view of the running handler.
+ *
+ * <p>A key is a {@code String}, {@code long}, {@code int}, {@code UUID} or {@code Instant}, sorted as by its {@code
+ * compareTo}; an enum, sorted by name; a {@code byte[]}, sorted as unsigned bytes; or a record of these types, sorted by
+ * its components in the order of their declaration. No key, part of a key, or value may be null.
+ *
+ * <p>The table's keys in the store begin with its name and a zero byte. A handler that writes bytes to the store itself
+ * must keep away from those.
+ *
+ * @param <K> the type of the keys
+ * @param <V> the type of the values
+ */
+@LowLevel
+public final class Table<K, V> {
+    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1,63}");
+
+    private final String name;
+    private final byte[] prefix;
+    private final KeyFormat<K> keys;
+    private final Class<V> valueType;
+    private final Codec<V> values;
+
+    /** A key and its value. */
+    public record Row<K, V>(K key, V value) {}
+
+    Table(String name, Class<K> keyType, Class<V> valueType, Codecs codecs) {
+        if (!NAME.matcher(name).matches()) {
+            throw new IllegalArgumentException("a table cannot be called \"" + name
+                    + "\": use 1 to 63 letters, digits, points, hyphens and underscores");
+        }
+        this.name = name;
+        this.prefix = (name + '\0').getBytes(US_ASCII);
+        this.keys = KeyFormat.of(keyType, "the key of the table " + name);
+        this.valueType = valueType;
+        this.values = codecs.of(valueType, Codecs.Use.STATE);
+    }
+
+    /** Returns the value of a key. */
+    public Optional<V> get(StoreView view, K key) {
+        return view.get(bytesOf(key)).map(this::value);
+    }
+
+    /** Stores a value, and replaces an existing one. */
+    public void put(Store store, K key, V value) {
+        Objects.requireNonNull(value, "a table has no null values: delete the key");
+        ByteArrayOutputStream out = new ByteArrayOutputStream(128);
+        try {
+            values.write(value, out);
+        } catch (IOException e) {
+            throw new IllegalArgumentException("cannot encode a value of the table " + name, e);
+        }
+        store.put(bytesOf(key), out.toByteArray());
+    }
+
+    /** Removes a key. Returns whether it had a value. */
+    public boolean delete(Store store, K key) {
+        return store.delete(bytesOf(key));
+    }
+
+    /** Returns a scan of all rows, the smallest key first. Nothing is read before one of its streams is. */
+    public Scan<K, V> scan(StoreView view) {
+        return new Scan<>(this, view, prefix, above(prefix), false);
+    }
+
+    /**
+     * Some rows of a table, in one direction. A method that narrows it returns a new scan, and the limits add up: {@code
+     * events.scan(view).withLeading("ann").below(last).descending().rows().limit(100)}.
+     *
+     * <p>A stream has the rows of the moment at which it was created, so a command may write while it reads one. It
+     * reads as it goes, needs no closing, and may be used only in the handler that got the store.
+     */
+    public static final class Scan<K, V> {
+        private final Table<K, V> table;
+        private final StoreView view;
+        private final byte[] first;
+        private final byte[] end;
+        private final boolean descending;
+
+        private Scan(Table<K, V> table, StoreView view, byte[] first, byte[] end, boolean descending) {
+            this.table = table;
+            this.view = view;
+            this.first = first;
+            this.end = end;
+            this.descending = descending;
+        }
+
+        /**
+         * Keeps the rows whose key, which is a record, has these values as its first components.
+         *
+         * @throws IllegalArgumentException when they are not of the types of those components
+         */
+        public Scan<K, V> withLeading(Object... components) {
+            byte[] leading = KeyRange.join(table.prefix, table.keys.encodeLeading(components));
+            return within(leading, Table.above(leading));
+        }
+
+        /** Keeps this key and the larger ones. */
+        public Scan<K, V> from(K key) {
+            return within(table.bytesOf(key), end);
+        }
+
+        /** Keeps the larger keys. Give it the last key of a page to get the next page. */
+        public Scan<K, V> above(K key) {
+            return within(Table.above(table.bytesOf(key)), end);
+        }
+
+        /** Keeps this key and the smaller ones. */
+        public Scan<K, V> through(K key) {
+            return within(first, Table.above(table.bytesOf(key)));
+        }
+
+        /** Keeps the smaller keys. */
+        public Scan<K, V> below(K key) {
+            return within(first, table.bytesOf(key));
+        }
+
+        /** Returns the same rows, the largest key first. */
+        public Scan<K, V> descending() {
+            return new Scan<>(table, view, first, end, true);
+        }
+
+        /** Returns the keys with their values. */
+        public Stream<Row<K, V>> rows() {
+            return entries().map(entry -> new Row<>(table.key(entry.key()), table.value(entry.value())));
+        }
+
+        /** Returns the keys, and decodes no value. */
+        public Stream<K> keys() {
+            return entries().map(entry -> table.key(entry.key()));
+        }
+
+        /** Returns the values, in the order of their keys. */
+        public Stream<V> values() {
+            return entries().map(entry -> table.value(entry.value()));
+        }
+
+        private Scan<K, V> within(byte[] from, byte[] to) {
+            return new Scan<>(
+                    table,
+                    view,
+                    Arrays.compareUnsigned(from, first) > 0 ? from : first,
+                    Arrays.compareUnsigned(to, end) < 0 ? to : end,
+                    descending);
+        }
+
+        private Stream<StoreView.Entry> entries() {
+            return descending ? view.rangeDescending(first, end) : view.range(first, end);
+        }
+    }
+
+    /** Returns the smallest key above all that begin with these bytes. The zero after the name ensures there is one. */
+    private static byte[] above(byte[] beginning) {
+        return KeyRange.withPrefix(beginning).to().orElseThrow();
+    }
+
+    private byte[] bytesOf(K key) {
+        return KeyRange.join(prefix, keys.encode(key));
+    }
+
+    private K key(byte[] stored) {
+        try {
+            return keys.decode(ByteBuffer.wrap(stored, prefix.length, stored.length - prefix.length));
+        } catch (IOException e) {
+            throw unreadable("key", e);
+        }
+    }
+
+    private V value(byte[] stored) {
+        try {
+            return values.read(new ByteArrayInputStream(stored));
+        } catch (IOException e) {
+            throw unreadable("value", e);
+        }
+    }
+
+    private IllegalStateException unreadable(String part, IOException cause) {
+        return new IllegalStateException(
+                "the table " + name + " has a " + part + " of another type than this version declares: let the"
+                        + " migration rewrite its rows, or give the table of this version another name",
+                cause);
+    }
+
+    /** Reads the first and the last row. */
+    void requireReadable(StoreView view) {
+        Stream.of(scan(view), scan(view).descending())
+                .forEach(scan -> scan.rows().limit(1).forEach(Objects::requireNonNull));
+    }
+
+    /** Returns all that decides the bytes of the rows. Data folders keep this text; see {@link Shapes}. */
+    String shape() {
+        return "the table " + name + " from " + keys.shape() + " to " + Shapes.of(valueType);
+    }
+
+    @Override
+    public String toString() {
+        return name;
+    }
+}

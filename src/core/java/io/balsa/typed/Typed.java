@@ -1,0 +1,19 @@
+package io.balsa.typed;
+
+import io.balsa.InternalApi;
+import io.balsa.machine.Shaped;
+import java.util.Optional;
+
+/** A {@link TypedMachine} or a {@link TypedDiskMachine}, for code that turns their requests into bytes and back. */
+@InternalApi
+public interface Typed extends Shaped {
+
+    /** See {@link TypedMachine#encode(Command)}. */
+    byte[] encode(Command<?> command);
+
+    /** See {@link TypedMachine#encode(Query)}. */
+    byte[] encode(Query<?> query);
+
+    /** See {@link TypedMachine#decode}. */
+    Optional<Command<?>> decode(byte[] command);
+}

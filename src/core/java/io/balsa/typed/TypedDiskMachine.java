@@ -1,0 +1,235 @@
+package io.balsa.typed;
+
+import io.balsa.InternalApi;
+import io.balsa.LowLevel;
+import io.balsa.machine.DiskMachine;
+import io.balsa.store.BufferedStore;
+import io.balsa.store.Space;
+import io.balsa.store.Store;
+import io.balsa.store.StoreCall;
+import io.balsa.store.StoreView;
+import java.io.IOException;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * A state machine of records whose state is in {@link Table tables} on disk, so that it may be larger than memory.
+ * Extend it, create each {@link #table} in a final field, give the {@link #handlers}, and start a node with it. Programs
+ * ask it through a {@link TypedClient}. The rules of {@link DiskMachine} apply: all that it remembers is in the store.
+ *
+ * <p>A class is one version of a machine. Once a cluster has run it, leave its records, tables and handlers as they are,
+ * and write the next version as another class; see {@link DiskHandlers#after}. A request that the played version cannot
+ * read is refused, and changes nothing.
+ *
+ * <p>A unit test needs no node and no RocksDB: it calls {@link #applyInTest(Command)} and {@link #queryInTest} of a new
+ * object.
+ */
+@LowLevel
+public abstract class TypedDiskMachine extends DiskMachine implements Typed {
+    /** No longer changes once there is a definition. */
+    private final Map<String, Table<?, ?>> tables = new TreeMap<>();
+
+    /** Made at the first use, because the fields of a subclass are not set in this class's constructor. */
+    private volatile DiskHandlers definition;
+
+    protected TypedDiskMachine() {}
+
+    /** Returns the handlers of all commands and queries. Begin with {@link #newHandlers}. It is called once. */
+    protected abstract DiskHandlers handlers();
+
+    /** Returns what turns requests, replies and values into bytes: JSON by Jackson, unless this is overridden. */
+    protected Codecs codecs() {
+        return Codecs.jackson();
+    }
+
+    /** Returns handlers of version 1 that know no request yet. */
+    protected final DiskHandlers newHandlers() {
+        return new DiskHandlers(new RequestTable<>(codecs()), Optional.empty());
+    }
+
+    /**
+     * Declares a table of this version. Call it for a final field. The next version declares the table again, and finds
+     * its rows under the same name.
+     *
+     * @param name 1 to 63 letters, digits, points, hyphens and underscores. It is stored with each key
+     * @param keys one of the types that {@link Table} lists
+     * @param values a type that the {@link #codecs} know, usually a record or a sealed interface of records
+     * @throws IllegalArgumentException when the name is taken or is no such name, or a type does not fit
+     * @throws IllegalStateException when the machine is in use already
+     */
+    protected final synchronized <K, V> Table<K, V> table(String name, Class<K> keys, Class<V> values) {
+        if (definition != null) {
+            throw new IllegalStateException("the table " + name + " is declared too late: do that in a final field");
+        }
+        Codecs codecs = Objects.requireNonNull(codecs(), "codecs() has returned null: set its field before the tables");
+        Table<K, V> table = new Table<>(name, keys, values, codecs);
+        if (tables.putIfAbsent(name, table) != null) {
+            throw new IllegalArgumentException(
+                    getClass().getName() + " has two tables called \"" + name + "\": rename one");
+        }
+        return table;
+    }
+
+    /** Does {@link #applyInTest(Command, Origin)} at index 1 and log time 0, without a session. */
+    public final <R> R applyInTest(Command<R> command) {
+        return applyInTest(command, new Origin(1, 0, 0));
+    }
+
+    /**
+     * Applies a command to a machine that no node runs, and returns the reply. Both pass through their bytes. A new
+     * object plays its oldest version, until the test calls {@link #upgrade(int)}.
+     *
+     * @throws IllegalArgumentException when the played version refuses the command
+     * @throws IllegalStateException when a node runs this machine
+     */
+    public final <R> R applyInTest(Command<R> command, Origin origin) {
+        if (isHosted()) {
+            throw new IllegalStateException("a node runs this machine: send the command with a TypedClient");
+        }
+        return ask(command, bytes -> apply(origin, bytes));
+    }
+
+    /**
+     * Answers a query in a unit test, in an invariant of the simulator, or in {@code TestNode.inspect}. No other thread
+     * may use the machine meanwhile, so a program that runs a node must ask through a {@link TypedClient}.
+     *
+     * @throws IllegalArgumentException when the played version refuses the query
+     */
+    public final <R> R queryInTest(Query<R> query) {
+        return ask(query, this::query);
+    }
+
+    private <R> R ask(Object request, UnaryOperator<byte[]> machine) {
+        RequestFormat<Object, R> format = defined().requests().formatOf(request);
+        byte[] reply = machine.apply(format.encode(request));
+        RequestFormat.refusedBy(reply).ifPresent(version -> {
+            throw new IllegalArgumentException("version " + version + " of the machine cannot read " + request
+                    + ": give it a handler and no null, or call upgrade if a later version knows it");
+        });
+        try {
+            return format.decodeReply(reply);
+        } catch (IOException e) {
+            throw new IllegalArgumentException("the reply to " + request + " cannot be read back", e);
+        }
+    }
+
+    /** Returns the bytes of a command, as a client sends them. */
+    @Override
+    public final byte[] encode(Command<?> command) {
+        return defined().requests().formatOf(command).encode(command);
+    }
+
+    /** Returns the bytes of a query, as a client sends them. */
+    @Override
+    public final byte[] encode(Query<?> query) {
+        return defined().requests().formatOf(query).encode(query);
+    }
+
+    /** Returns a command of the log as the newest version that can read it has it; empty when none can. */
+    @Override
+    public final Optional<Command<?>> decode(byte[] command) {
+        return defined().requests().decode(command).or(() -> previous().flatMap(before -> before.decode(command)));
+    }
+
+    @Override
+    protected final byte[] apply(Origin origin, byte[] command, Store store) {
+        return requestsOf(store.version()).apply(store, command, origin).replied();
+    }
+
+    @Override
+    protected final byte[] query(byte[] query, StoreView view) {
+        return requestsOf(view.version()).query(view, query);
+    }
+
+    /** No query of a typed machine waits for a change. */
+    @Override
+    protected final boolean isReady(byte[] query, StoreView view) {
+        return true;
+    }
+
+    /** A migration that has left a table out fails here, where it can still be mended, and not in some later command. */
+    @Override
+    protected final void upgrade(Store store) {
+        TypedDiskMachine next = playerOf(store.version());
+        next.defined()
+                .predecessor()
+                .orElseThrow(() -> cannotPlay(store.version() - 1))
+                .migration()
+                .accept(store);
+        next.tables.values().forEach(table -> table.requireReadable(store));
+    }
+
+    @Override
+    public final int oldestVersion() {
+        return previous().map(TypedDiskMachine::oldestVersion).orElseGet(this::newestVersion);
+    }
+
+    @Override
+    public final int newestVersion() {
+        return defined().requests().version();
+    }
+
+    @InternalApi
+    @Override
+    public final SortedSet<String> shapes(int version) {
+        Stream<String> ofTables = playerOf(version).tables.values().stream().map(Table::shape);
+        return Stream.concat(ofTables, requestsOf(version).shapes()).collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    private RequestTable<StoreView> requestsOf(int version) {
+        return playerOf(version).defined().requests();
+    }
+
+    /** Returns the object that has the handlers and tables of a version. Its own store stays empty. */
+    private TypedDiskMachine playerOf(int version) {
+        return version == newestVersion()
+                ? this
+                : previous()
+                        .filter(before -> version < newestVersion())
+                        .orElseThrow(() -> cannotPlay(version))
+                        .playerOf(version);
+    }
+
+    private IllegalArgumentException cannotPlay(int version) {
+        return new IllegalArgumentException(getClass().getName() + " cannot play version " + version);
+    }
+
+    private Optional<TypedDiskMachine> previous() {
+        return defined().predecessor().map(DiskHandlers.Predecessor::machine);
+    }
+
+    private DiskHandlers defined() {
+        DiskHandlers known = definition;
+        return known != null ? known : define();
+    }
+
+    private synchronized DiskHandlers define() {
+        if (definition == null) {
+            DiskHandlers handlers = handlers();
+            handlers.requests().requireComplete();
+            handlers.predecessor().ifPresent(before -> requireSameBeginning(before, handlers.requests()));
+            definition = handlers;
+        }
+        return definition;
+    }
+
+    /** A log that begins with this version must give one state, on nodes with and without the earlier versions. */
+    private void requireSameBeginning(DiskHandlers.Predecessor before, RequestTable<StoreView> requests) {
+        boolean written = StoreCall.write(new Space(BufferedStore.onHeap(), ""), requests.version(), store -> {
+            before.migration().accept(store);
+            return store.withPrefix(new byte[0]).findAny().isPresent();
+        });
+        if (written) {
+            throw new IllegalArgumentException("the migration of " + getClass().getName() + " writes into an empty"
+                    + " store, which a cluster that begins with this version would lack: write only rows that come from"
+                    + " old ones, and let the handlers assume a default for a missing row");
+        }
+    }
+}
