@@ -1,6 +1,8 @@
 package io.balsa.sim.replay;
 
 import io.balsa.machine.StateMachine;
+import io.balsa.typed.Table;
+import io.balsa.typed.TypedDiskMachine;
 import io.balsa.typed.TypedMachine;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
@@ -81,7 +83,7 @@ final class FieldValues {
 
     private void addFields(String path, Object value) {
         for (Class<?> type = value.getClass();
-                !isOfJdk(type) && type != TypedMachine.class;
+                !isOfJdk(type) && type != TypedMachine.class && type != TypedDiskMachine.class && type != Table.class;
                 type = type.getSuperclass()) {
             for (Field field : type.getDeclaredFields()) {
                 addField(join(path, field.getName()), field, value);

@@ -8,7 +8,7 @@ import io.balsa.machine.SessionMachine;
 import io.balsa.machine.StateMachine;
 import io.balsa.typed.Command;
 import io.balsa.typed.Query;
-import io.balsa.typed.TypedMachine;
+import io.balsa.typed.Typed;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
@@ -62,7 +62,7 @@ public final class Requests {
             return text.getBytes(UTF_8);
         }
         boolean isCommand = kind == Step.Kind.COMMAND;
-        if (!(machines.get(machine) instanceof TypedMachine<?> typed)) {
+        if (!(machines.get(machine) instanceof Typed typed)) {
             throw unusable(isCommand, request, "a byte[] or a String, because the machine is no TypedMachine");
         }
         if (isCommand && request instanceof Command<?> command) {
@@ -95,7 +95,7 @@ public final class Requests {
 
     /** Returns whether a typed machine has refused a request because it cannot read it. */
     public boolean isUnreadable(Step step, byte[] reply) {
-        return machines.get(step.machine()) instanceof TypedMachine<?> && reply.length > 0 && reply[0] == '-';
+        return machines.get(step.machine()) instanceof Typed && reply.length > 0 && reply[0] == '-';
     }
 
     /** Returns a step in the user's terms, with its index. */
@@ -114,7 +114,7 @@ public final class Requests {
 
     private String command(Step step) {
         StateMachine machine = machines.get(step.machine());
-        if (machine instanceof TypedMachine<?> typed) {
+        if (machine instanceof Typed typed) {
             Optional<String> text = typed.decode(step.bytes()).map(Object::toString);
             return text.orElseGet(() -> ByteText.of(step.bytes()));
         }
