@@ -181,10 +181,13 @@
             <sourceFileInclude>io/balsa/typed/Codec.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/typed/Codecs.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/typed/Command.java</sourceFileInclude>
+            <sourceFileInclude>io/balsa/typed/DiskHandlers.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/typed/Effect.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/typed/Handlers.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/typed/Query.java</sourceFileInclude>
+            <sourceFileInclude>io/balsa/typed/Table.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/typed/TypedClient.java</sourceFileInclude>
+            <sourceFileInclude>io/balsa/typed/TypedDiskMachine.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/typed/TypedMachine.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/client/delivery/package-info.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/client/package-info.java</sourceFileInclude>

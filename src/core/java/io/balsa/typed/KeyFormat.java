@@ -41,7 +41,7 @@ final class KeyFormat<K> {
     /**
      * A key or one of its components.
      *
-     * @param shape as {@link Shapes} has it, but with the components of a record in their order, which decides the bytes
+     * @param shape as {@link Shapes} has it, but with the components of a record in their declared order
      * @param components of a record; none for other types
      */
     private record Part<T>(
@@ -86,7 +86,8 @@ final class KeyFormat<K> {
         } else if (type.isEnum()) {
             return enumOf(type);
         } else if (type.isRecord() && !around.contains(type)) {
-            return recordOf(type, path, Stream.concat(around.stream(), Stream.of(type)).toList());
+            return recordOf(
+                    type, path, Stream.concat(around.stream(), Stream.of(type)).toList());
         }
         throw new IllegalArgumentException(path + " has the type " + type.getTypeName()
                 + (type.isRecord() ? ", which contains itself" : ", which a table cannot sort")
@@ -125,7 +126,8 @@ final class KeyFormat<K> {
                 in -> reflect(() -> constructor.newInstance(readAll(parts, in))));
     }
 
-    private static void writeRecord(Object key, List<Method> accessors, List<Part<?>> parts, ByteArrayOutputStream out) {
+    private static void writeRecord(
+            Object key, List<Method> accessors, List<Part<?>> parts, ByteArrayOutputStream out) {
         for (int at = 0; at < parts.size(); at++) {
             Method accessor = accessors.get(at);
             parts.get(at).write(reflect(() -> accessor.invoke(key)), out);

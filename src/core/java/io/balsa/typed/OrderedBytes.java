@@ -27,7 +27,9 @@ final class OrderedBytes {
     private OrderedBytes() {}
 
     static void writeInt(int value, ByteArrayOutputStream out) {
-        out.writeBytes(ByteBuffer.allocate(Integer.BYTES).putInt(value ^ Integer.MIN_VALUE).array());
+        out.writeBytes(ByteBuffer.allocate(Integer.BYTES)
+                .putInt(value ^ Integer.MIN_VALUE)
+                .array());
     }
 
     static int readInt(ByteBuffer in) {
@@ -35,7 +37,8 @@ final class OrderedBytes {
     }
 
     static void writeLong(long value, ByteArrayOutputStream out) {
-        out.writeBytes(ByteBuffer.allocate(Long.BYTES).putLong(value ^ Long.MIN_VALUE).array());
+        out.writeBytes(
+                ByteBuffer.allocate(Long.BYTES).putLong(value ^ Long.MIN_VALUE).array());
     }
 
     static long readLong(ByteBuffer in) {

@@ -21,8 +21,8 @@ import java.util.stream.Stream;
  * creates one. The object has no rows itself: each method gets the store or the view of the running handler.
  *
  * <p>A key is a {@code String}, {@code long}, {@code int}, {@code UUID} or {@code Instant}, sorted as by its {@code
- * compareTo}; an enum, sorted by name; a {@code byte[]}, sorted as unsigned bytes; or a record of these types, sorted by
- * its components in the order of their declaration. No key, part of a key, or value may be null.
+ * compareTo}; an enum, sorted by name; a {@code byte[]}, sorted as unsigned bytes; or a record of these types, sorted
+ * by its components in the order of their declaration. No key, part of a key, or value may be null.
  *
  * <p>The table's keys in the store begin with its name and a zero byte. A handler that writes bytes to the store itself
  * must keep away from those.
@@ -83,8 +83,8 @@ public final class Table<K, V> {
     }
 
     /**
-     * Some rows of a table, in one direction. A method that narrows it returns a new scan, and the limits add up: {@code
-     * events.scan(view).withLeading("ann").below(last).descending().rows().limit(100)}.
+     * Some rows of a table, in one direction. A method that narrows it returns a new scan, and the limits add up:
+     * {@code events.scan(view).withLeading("ann").below(last).descending().rows().limit(100)}.
      *
      * <p>A stream has the rows of the moment at which it was created, so a command may write while it reads one. It
      * reads as it goes, needs no closing, and may be used only in the handler that got the store.

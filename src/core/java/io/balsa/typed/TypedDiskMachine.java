@@ -21,12 +21,13 @@ import java.util.stream.Stream;
 
 /**
  * A state machine of records whose state is in {@link Table tables} on disk, so that it may be larger than memory.
- * Extend it, create each {@link #table} in a final field, give the {@link #handlers}, and start a node with it. Programs
- * ask it through a {@link TypedClient}. The rules of {@link DiskMachine} apply: all that it remembers is in the store.
+ * Extend it, create each {@link #table} in a final field, give the {@link #handlers}, and start a node with it.
+ * Programs ask it through a {@link TypedClient}. The rules of {@link DiskMachine} apply: all that it remembers is in
+ * the store.
  *
- * <p>A class is one version of a machine. Once a cluster has run it, leave its records, tables and handlers as they are,
- * and write the next version as another class; see {@link DiskHandlers#after}. A request that the played version cannot
- * read is refused, and changes nothing.
+ * <p>A class is one version of a machine. Once a cluster has run it, leave its records, tables and handlers as they
+ * are, and write the next version as another class; see {@link DiskHandlers#after}. A request that the played version
+ * cannot read is refused, and changes nothing.
  *
  * <p>A unit test needs no node and no RocksDB: it calls {@link #applyInTest(Command)} and {@link #queryInTest} of a new
  * object.
@@ -93,7 +94,7 @@ public abstract class TypedDiskMachine extends DiskMachine implements Typed {
         if (isHosted()) {
             throw new IllegalStateException("a node runs this machine: send the command with a TypedClient");
         }
-        return ask(command, bytes -> apply(origin, bytes));
+        return ask(defined().requests().<R>formatOf(command), command, bytes -> apply(origin, bytes));
     }
 
     /**
@@ -103,11 +104,10 @@ public abstract class TypedDiskMachine extends DiskMachine implements Typed {
      * @throws IllegalArgumentException when the played version refuses the query
      */
     public final <R> R queryInTest(Query<R> query) {
-        return ask(query, this::query);
+        return ask(defined().requests().<R>formatOf(query), query, this::query);
     }
 
-    private <R> R ask(Object request, UnaryOperator<byte[]> machine) {
-        RequestFormat<Object, R> format = defined().requests().formatOf(request);
+    private static <R> R ask(RequestFormat<Object, R> format, Object request, UnaryOperator<byte[]> machine) {
         byte[] reply = machine.apply(format.encode(request));
         RequestFormat.refusedBy(reply).ifPresent(version -> {
             throw new IllegalArgumentException("version " + version + " of the machine cannot read " + request
@@ -154,7 +154,7 @@ public abstract class TypedDiskMachine extends DiskMachine implements Typed {
         return true;
     }
 
-    /** A migration that has left a table out fails here, where it can still be mended, and not in some later command. */
+    /** A migration that has left a table out fails here, where it can be mended, and not in some later command. */
     @Override
     protected final void upgrade(Store store) {
         TypedDiskMachine next = playerOf(store.version());

@@ -38,8 +38,7 @@ import java.util.stream.Stream;
  *
  * @param <S> the type of the state: a record, or a sealed interface of records
  */
-public abstract class TypedMachine<S>
-        implements SessionMachine, Versioned, Typed, Sized, Freezable, CanonicalSnapshot {
+public abstract class TypedMachine<S> implements SessionMachine, Versioned, Typed, Sized, Freezable, CanonicalSnapshot {
     /** Made at the first use, because the fields of a subclass are not set in this class's constructor. */
     private volatile Definition<S> definition;
 
@@ -199,8 +198,7 @@ public abstract class TypedMachine<S>
             return previous().shapes(version);
         }
         String ofState = "the state " + Shapes.of(TypeArguments.of(getClass(), TypedMachine.class));
-        return Stream.concat(Stream.of(ofState), requests().shapes())
-                .collect(Collectors.toCollection(TreeSet::new));
+        return Stream.concat(Stream.of(ofState), requests().shapes()).collect(Collectors.toCollection(TreeSet::new));
     }
 
     @Override

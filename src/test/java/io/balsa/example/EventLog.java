@@ -40,7 +40,12 @@ public final class EventLog extends TypedDiskMachine {
 
     private List<Event> read(StoreView view, Read read) {
         Position first = new Position(read.stream(), read.from());
-        return events.scan(view).withLeading(read.stream()).from(first).values().limit(100).toList();
+        return events.scan(view)
+                .withLeading(read.stream())
+                .from(first)
+                .values()
+                .limit(100)
+                .toList();
     }
 }
 // end machine

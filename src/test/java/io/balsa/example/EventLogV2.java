@@ -53,6 +53,11 @@ public final class EventLogV2 extends TypedDiskMachine {
 
     private List<Event> read(StoreView view, Read read) {
         Position first = new Position(read.stream(), read.from());
-        return events.scan(view).withLeading(read.stream()).from(first).values().limit(100).toList();
+        return events.scan(view)
+                .withLeading(read.stream())
+                .from(first)
+                .values()
+                .limit(100)
+                .toList();
     }
 }

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -42,7 +43,7 @@ final class TableTest {
 
     @Test
     void scansHaveTheRowsOfASortedMapAndNoneOfOtherTables() {
-        TreeMap<Key, Long> model = new TreeMap<>(ORDER);
+        Map<Key, Long> model = new TreeMap<>(ORDER);
         withStore(store -> {
             for (String name : List.of("s", "t-", "tt", "u")) {
                 new Table<>(name, Key.class, Long.class, Codecs.jackson()).put(store, key(), -1L);
@@ -55,7 +56,7 @@ final class TableTest {
         });
     }
 
-    private void change(Store store, TreeMap<Key, Long> model, long value) {
+    private void change(Store store, Map<Key, Long> model, long value) {
         Key key = key();
         assertThat(table.get(store, key).orElse(null)).isEqualTo(model.get(key));
         if (random.nextInt(3) == 0) {
@@ -81,11 +82,12 @@ final class TableTest {
         return new Narrowed(next.scan(), next.wanted().and(wide.wanted()));
     }
 
-    private static void assertRows(Narrowed narrowed, TreeMap<Key, Long> model) {
+    private static void assertRows(Narrowed narrowed, Map<Key, Long> model) {
         List<Key> keys = new ArrayList<>(model.keySet());
         keys.removeIf(narrowed.wanted().negate());
         assertThat(narrowed.scan().rows().toList())
-                .isEqualTo(keys.stream().map(key -> new Row<>(key, model.get(key))).toList());
+                .isEqualTo(
+                        keys.stream().map(key -> new Row<>(key, model.get(key))).toList());
         Collections.reverse(keys);
         assertThat(narrowed.scan().descending().keys().toList()).isEqualTo(keys);
     }

@@ -12,6 +12,7 @@ import io.balsa.example.EventLog.Append;
 import io.balsa.example.EventLogV2;
 import io.balsa.example.EventLogV2.GetHead;
 import io.balsa.machine.PlayedShapes;
+import io.balsa.machine.SessionMachine.Origin;
 import io.balsa.model.Decisions;
 import io.balsa.sim.SimDisk;
 import io.balsa.storage.FolderRefusedException;
@@ -48,7 +49,9 @@ final class TypedDiskMachineTest {
                     ? newHandlers().after(new Adder(version - 1, true), this::migrate)
                     : newHandlers().version(version);
             return numbered.onCommand(Add.class, this::add)
-                    .onQuery(Sum.class, (view, sum) -> version * sums.get(view, "").orElse(0L));
+                    .onQuery(
+                            Sum.class,
+                            (view, sum) -> version * sums.get(view, "").orElse(0L));
         }
 
         private void migrate(Adder old, Store store) {
@@ -159,6 +162,17 @@ final class TypedDiskMachineTest {
     }
 
     @Test
+    void aCommandThatIsTriedForTheQuotaChangesNothing() {
+        Adder adder = new Adder(1, true);
+        adder.applyInTest(new Add(5));
+        Origin origin = new Origin(2, 0, 0);
+
+        assertThat(adder.mayGrow(origin, adder.encode(new Add(1)))).isFalse();
+        assertThat(adder.mayGrow(origin, adder.encode(new Add(1_000)))).isTrue();
+        assertThat(adder.queryInTest(new Sum())).isEqualTo(5);
+    }
+
+    @Test
     void aCommandIsDecodedByAnyVersionThatKnowsIt() {
         Custom custom = Custom.afterAdder(String.class, Long.class, (old, store) -> {});
 
@@ -190,7 +204,8 @@ final class TypedDiskMachineTest {
         for (Custom changed : List.of(
                 new Custom(Changed.Key.class, Before.Value.class),
                 new Custom(Before.Key.class, Changed.Value.class),
-                new Custom(Before.Key.class, Before.Value.class, (it, none) -> none.onQuery(Sum.class, (v, q) -> 0L)))) {
+                new Custom(
+                        Before.Key.class, Before.Value.class, (it, none) -> none.onQuery(Sum.class, (v, q) -> 0L)))) {
             assertThatThrownBy(() -> new PlayedShapes(changed, files))
                     .isInstanceOf(FolderRefusedException.class)
                     .hasMessageContaining("make the change a new version");

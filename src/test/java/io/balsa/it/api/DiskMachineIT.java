@@ -83,9 +83,9 @@ final class DiskMachineIT {
         // begin start
         try (Raft raft = Raft.start(config, new EventLog())) {
             TypedClient log = TypedClient.of(raft);
-            long number = log.submit(new Append("cart-7", "opened")).toCompletableFuture().join();
-            List<Event> events = log.read(new Read("cart-7", number)).toCompletableFuture().join();
-            assertThat(events).extracting(Event::text).containsExactly("opened");
+            CompletionStage<List<Event>> read = log.submit(new Append("cart-7", "opened"))
+                    .thenCompose(number -> log.read(new Read("cart-7", number)));
+            assertThat(read.toCompletableFuture().join().get(0).text()).isEqualTo("opened");
         }
         // end start
     }
@@ -141,7 +141,8 @@ final class DiskMachineIT {
     void inThePekkoExtensionASlowQueryKeepsItsViewAndDelaysNoCommand() {
         Slow slow = new Slow();
         try (PekkoApplications applications = new PekkoApplications(folder, 1, "")) {
-            BalsaSetup setup = BalsaSetup.create(() -> NamedMachines.of(new Bank()).with("slow", slow));
+            BalsaSetup setup =
+                    BalsaSetup.create(() -> NamedMachines.of(new Bank()).with("slow", slow));
             Balsa balsa = Balsa.get(applications.create(applications.setup(0).withSetup(setup)));
             TypedClient client = TypedClient.of(balsa.connection().machine("slow"));
             join(client.submit(new Put(1)));
@@ -165,12 +166,18 @@ final class DiskMachineIT {
 
     private Config config() {
         return ConfigFactory.parseMap(Map.of(
-                        "cluster-id", "shop",
-                        "node-id", "node-1",
-                        "peers.node-1", "127.0.0.1:" + port,
-                        "data-dir", folder.toString(),
-                        "warmup", "off",
-                        "client.timeout", Duration.ofMinutes(1)))
+                        "cluster-id",
+                        "shop",
+                        "node-id",
+                        "node-1",
+                        "peers.node-1",
+                        "127.0.0.1:" + port,
+                        "data-dir",
+                        folder.toString(),
+                        "warmup",
+                        "off",
+                        "client.timeout",
+                        Duration.ofMinutes(1)))
                 .atKey("raft");
     }
 }
