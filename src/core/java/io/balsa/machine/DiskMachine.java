@@ -28,7 +28,8 @@ import java.util.function.Function;
  * for determinism, exceptions and the size of answers apply.
  *
  * <p>An object that no node runs has its keys on the heap, so a unit test can call {@link #apply(long, byte[])} and
- * {@link #query(byte[])} directly. While a node runs the machine, a program must call none of its methods.
+ * {@link #query(byte[])} directly. So give a node the machine itself, and no wrapper around it. While a node runs the
+ * machine, a program must call none of its methods.
  */
 @LowLevel
 public abstract class DiskMachine implements SessionMachine, Watchable, Versioned, Freezable, Stored {
@@ -49,7 +50,8 @@ public abstract class DiskMachine implements SessionMachine, Watchable, Versione
 
     /**
      * Answers a query from the state after one entry of the log. It runs on one of {@code raft.store.readers} threads,
-     * while commands go on. If it throws, only this query is refused.
+     * while commands go on. If it throws, or reads for longer than {@code raft.store.max-query-time}, only this query is
+     * refused.
      *
      * @return the answer, never null
      */
@@ -57,7 +59,8 @@ public abstract class DiskMachine implements SessionMachine, Watchable, Versione
 
     /**
      * Returns whether a query that waits for a change has its answer; see {@link Watchable}. Commands wait meanwhile,
-     * and it is called again after the state has changed, so read a key or two. By default no query waits.
+     * and it is called again after the state has changed, so read a key or two. They also wait while a query is answered
+     * that has had to wait. By default no query waits.
      */
     protected boolean isReady(byte[] query, StoreView view) {
         return true;
@@ -105,7 +108,7 @@ public abstract class DiskMachine implements SessionMachine, Watchable, Versione
 
     /** A machine that has caught an exception of the store must not get its result used. */
     private <T> T checked(T result) {
-        space.store().requireSound();
+        space.store().requireComplete();
         return result;
     }
 
