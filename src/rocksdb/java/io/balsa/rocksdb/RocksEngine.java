@@ -11,6 +11,7 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
@@ -19,6 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.stream.Collectors;
@@ -39,6 +41,8 @@ final class RocksEngine implements Engine {
 
     /** If a write fails with less free space than this, in bytes, the disk counts as full. */
     private static final long ALMOST_FULL = 1 << 20;
+
+    private static final Duration STOPPED_PAUSE = Duration.ofMillis(5);
 
     private final Path root;
     private final String folder;
@@ -102,15 +106,39 @@ final class RocksEngine implements Engine {
 
     @Override
     public void write(Iterator<Entry> entries) throws StorageFullException {
-        change(() -> {
-            try (WriteBatch batch = new WriteBatch()) {
+        try (WriteBatch batch = new WriteBatch()) {
+            change(() -> {
                 while (entries.hasNext()) {
                     add(entries.next(), batch);
                 }
-                database.write(options.writing(), batch);
-                return batch.count();
+                return batch;
+            });
+            while (!change(() -> writeUnlessStopped(batch))) {
+                if (root.toFile().getUsableSpace() < options.memoryBytes()) {
+                    throw new StorageFullException("no room for a compaction");
+                }
+                LockSupport.parkNanos(STOPPED_PAUSE.toNanos());
             }
-        });
+        }
+    }
+
+    /** RocksDB stops writes until its compactions have caught up, and would wait for ever if those find no room. */
+    private boolean writeUnlessStopped(WriteBatch batch) throws RocksDBException {
+        try {
+            database.write(options.writingAtOnce(), batch);
+            return true;
+        } catch (RocksDBException e) {
+            if (statusOf(e)
+                    .filter(status -> status.getCode() == Status.Code.Incomplete)
+                    .isEmpty()) {
+                throw e;
+            }
+        }
+        boolean onlySlowed = database.getLongProperty("rocksdb.is-write-stopped") == 0;
+        if (onlySlowed) {
+            database.write(options.writing(), batch);
+        }
+        return onlySlowed;
     }
 
     private static void add(Entry entry, WriteBatch batch) throws RocksDBException {
@@ -140,19 +168,20 @@ final class RocksEngine implements Engine {
     @Override
     public void verify(String target, List<String> names) {
         Path path = root.resolve(target);
-        read(() -> {
+        Map<String, byte[]> checksums = read(() -> {
             Manifests.check(root, target);
-            Map<String, byte[]> checksums = tablesInManifest(path);
-            if (!checksums.keySet().equals(tablesIn(path))) {
+            Map<String, byte[]> tables = tablesInManifest(path);
+            if (!tables.keySet().equals(tablesIn(path))) {
                 throw new CorruptionException(target, 0, "the engine's manifest does not name the tables that it has");
             }
-            for (String name : names) {
-                if (name.endsWith(TABLE) && !Arrays.equals(checksums.get(name), checksumOf(path.resolve(name)))) {
-                    throw new CorruptionException(target + "/" + name, 0, "the checksum of the table does not match");
-                }
-            }
-            return target;
+            return tables;
         });
+        for (String name : names) {
+            if (name.endsWith(TABLE)
+                    && !Arrays.equals(checksums.get(name), read(() -> checksumOf(path.resolve(name))))) {
+                throw new CorruptionException(target + "/" + name, 0, "the checksum of the table does not match");
+            }
+        }
     }
 
     private static byte[] checksumOf(Path table) throws IOException {
@@ -198,9 +227,9 @@ final class RocksEngine implements Engine {
     }
 
     /** RocksDB refuses writes after it has found the disk full, and goes on by itself when there is room. */
-    private void change(NativeCall<?> call) throws StorageFullException {
+    private <T> T change(NativeCall<T> call) throws StorageFullException {
         try {
-            whileOpen(call);
+            return whileOpen(call);
         } catch (RocksDBException | IOException e) {
             requireRoom(root, e);
             throw failure(folder, e);
