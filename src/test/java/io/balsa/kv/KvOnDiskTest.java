@@ -1,5 +1,7 @@
 package io.balsa.kv;
 
+import java.util.HashMap;
+import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.machine.DiskApplier;
@@ -147,6 +149,28 @@ final class KvOnDiskTest {
         long sequence = sessions[slot] == 0 ? 0 : ++sequences[slot];
         return new Payload.Command(
                 sessions[slot], sequence, sequence, commands.next().encode());
+    }
+
+    /** The machine has only the earliest few hundred on the heap. */
+    @Test
+    void manyValuesExpireAtTheirTimes() throws IOException {
+        KeyValueMachine machine = new KeyValueMachine();
+        machine.attach(new StoreRig().host("", true));
+        machine.formatLevel(FormatLevel.FOURTH, 0);
+        Map<String, Long> ends = new HashMap<>();
+        for (long now = 1; now < 1500; now++) {
+            SessionMachine.Origin origin = new SessionMachine.Origin(now, now, 0);
+            machine.expire(origin);
+            ends.values().removeIf(end -> end <= origin.time());
+            if (now < 700) {
+                String key = "k" + random.nextInt(1000);
+                ends.put(key, now + 1 + random.nextInt(1100));
+                machine.apply(origin, HostedMachine.putExpiring(key, ends.get(key) - now, "").encode());
+            }
+            assertThat(machine.size()).isEqualTo(ends.size());
+            assertThat(machine.nextExpiry())
+                    .isEqualTo(ends.values().stream().min(Long::compare).orElse(SessionMachine.NEVER));
+        }
     }
 
     @Test

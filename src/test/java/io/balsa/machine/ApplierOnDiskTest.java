@@ -1,8 +1,10 @@
 package io.balsa.machine;
 
+import io.balsa.storage.CorruptionException;
 import static io.balsa.machine.ScriptedDiskMachine.bytes;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.model.DiskQuota;
 import io.balsa.model.FormatLevel;
@@ -75,6 +77,36 @@ final class ApplierOnDiskTest {
 
         assertThat(List.of(answer(), answer(), answer())).containsExactlyInAnyOrder("1", "1", "2");
         assertThat(server.inspect(server.queries::count)).isZero();
+    }
+
+    @Test
+    void queriesWhoseTimeIsOverAreNotAnsweredAndFreeTheirReaders() throws InterruptedException {
+        askSlowly(2);
+        server.ask(bytes("get a"), Optional.empty());
+
+        IntStream.range(0, 3).forEach(tick -> server.applier.tell(Applier.Tick.STORE_ROOM));
+
+        expectRejection(Reason.BUSY);
+        machine.proceed.release(2);
+        expectRejection(Reason.REFUSED);
+        expectRejection(Reason.REFUSED);
+        assertThat(query("get a")).isEqualTo("1");
+    }
+
+    @Test
+    void damageThatOnlyTheSnapshotHasIsMendedByTheNextOne() throws IOException {
+        List<StoreFile> files = server.snapshot().files();
+        WatchedDisk.flip(server.disk, FilePool.nameOf(files.get(files.size() - 1)), 0, 0);
+        server.snapshots.pool().forgetChecks();
+        assertThatThrownBy(() -> files.forEach(file -> server.snapshots.checkNextFile()))
+                .isInstanceOf(CorruptionException.class);
+        server.await(Local.SnapshotDamaged.class);
+
+        assertThat(server.submit(commands("get a"))).containsExactly("DONE 1");
+
+        server.snapshot();
+        server.start(new ScriptedDiskMachine(), false);
+        assertThat(query("get a")).isEqualTo("1");
     }
 
     @Test
@@ -253,7 +285,7 @@ final class ApplierOnDiskTest {
 
         List<String> replies = leader.submit(commands);
 
-        assertThat(replies.subList(0, 3)).allMatch(reply -> !reply.equals("DONE ok"));
+        assertThat(replies.subList(0, 3)).doesNotContain("DONE ok");
         assertThat(replies).endsWith("DONE ok", "DONE 2", "DONE 0", "DONE ok", "DONE ok");
         assertThat(server.submit(commands)).isEqualTo(replies);
         assertThat(server.usage()).isEqualTo(leader.usage());
@@ -297,8 +329,12 @@ final class ApplierOnDiskTest {
     }
 
     private void expectRejection() {
+        expectRejection(Reason.NOT_LEADER);
+    }
+
+    private void expectRejection(Reason reason) {
         assertThat(server.client.expectMessageClass(ClientReply.Rejected.class).reason())
-                .isEqualTo(Reason.NOT_LEADER);
+                .isEqualTo(reason);
     }
 
     private String query(String query) {

@@ -1,5 +1,6 @@
 package io.balsa.machine;
 
+import java.util.function.Predicate;
 import com.typesafe.config.ConfigFactory;
 import io.balsa.Consistency;
 import io.balsa.config.Settings;
@@ -96,7 +97,7 @@ public final class DiskApplier implements AutoCloseable {
         writer = KIT.spawn(SnapshotWriter.create(snapshots, raft.ref(), RARE));
         Optional<Snapshot> newest = snapshots.list().stream().findFirst().map(SnapshotFile::snapshot);
         last = newest.map(Snapshot::last).orElse(EntryId.NONE);
-        Settings.Store store = new Settings.Store(keyValuesOnDisk, MEMORY, 2000, 0, 2, Duration.ZERO);
+        Settings.Store store = new Settings.Store(keyValuesOnDisk, MEMORY, 2000, 0, 2, Duration.ZERO, NEVER);
         applier = KIT.spawn(Applier.create(new Applier.Parts(
                 CoordinationMachines.beside(machine),
                 KIT.<LogRead.Read>createTestProbe().ref(),
@@ -193,14 +194,21 @@ public final class DiskApplier implements AutoCloseable {
 
     /** Publishes a snapshot of the present state. One that the applier has begun earlier is discarded. */
     public SnapshotFile snapshot() {
+        return snapshot(true);
+    }
+
+    private SnapshotFile snapshot(boolean mayRepeat) {
         applier.tell(new Applier.TakeSnapshot());
-        Snapshot written = await(Local.SnapshotWritten.class).snapshot();
-        if (written.last().index() < index()) {
+        Local ended = awaitAny(one -> one instanceof Local.SnapshotWritten || one instanceof Local.SnapshotFailed);
+        if (ended instanceof Local.SnapshotFailed failed && !mayRepeat) {
+            throw new AssertionError(failed.reason());
+        }
+        if (!(ended instanceof Local.SnapshotWritten written) || written.snapshot().last().index() < index()) {
             snapshots.discard();
             applier.tell(new Applier.SnapshotEnded(OptionalLong.empty()));
-            return snapshot();
+            return snapshot(false);
         }
-        SnapshotFile file = snapshots.publish(written.last(), 2);
+        SnapshotFile file = snapshots.publish(written.snapshot().last(), 2);
         applier.tell(new Applier.SnapshotEnded(OptionalLong.of(file.bytes())));
         return file;
     }
@@ -241,12 +249,16 @@ public final class DiskApplier implements AutoCloseable {
 
     /** Returns the first message of a kind that the raft actor has got, and that was not returned yet. */
     <T extends Local> T await(Class<T> kind) {
-        while (told.stream().noneMatch(kind::isInstance)) {
+        return kind.cast(awaitAny(kind::isInstance));
+    }
+
+    private Local awaitAny(Predicate<Local> wanted) {
+        while (told.stream().noneMatch(wanted)) {
             told.add(raft.receiveMessage());
         }
-        Local first = told.stream().filter(kind::isInstance).findFirst().orElseThrow();
+        Local first = told.stream().filter(wanted).findFirst().orElseThrow();
         told.remove(first);
-        return kind.cast(first);
+        return first;
     }
 
     void awaitEnd() {

@@ -1,5 +1,6 @@
 package io.balsa.role;
 
+import io.balsa.storage.WatchedDisk;
 import com.typesafe.config.ConfigFactory;
 import io.balsa.config.NodeConfig;
 import io.balsa.kv.KeyValueMachine;
@@ -134,7 +135,7 @@ final class ServerHarness implements AutoCloseable {
         view = new NodeView();
         Environment environment = new Environment(
                 config.settings(),
-                disk,
+                hasKeyValues ? new WatchedDisk(disk) : disk, // snapshots are written beside the log
                 this::link,
                 nanos::get,
                 new SplittableRandom(1),

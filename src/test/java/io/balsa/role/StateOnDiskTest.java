@@ -86,10 +86,10 @@ final class StateOnDiskTest {
     }
 
     @Test
-    void aDamagedServerNeverLeadsUntilASnapshotHasReplacedItsState() {
+    void aDamagedServerTakesNoLeadershipUntilASnapshotHasReplacedItsState() {
         Local damaged = new Local.StoreDamaged(server.status().applied(), new CorruptionException("table", 0, "bad"));
         server.tell(damaged);
-        server.pass(1500);
+        server.pass(900);
         server.tell(new TimeoutNow(voiceOf(N2), server.term()));
         assertThat(server.role()).isEqualTo(Follower.NAME);
         assertThat(alarms()).containsExactly(Alarm.REPLICA_SUSPENDED);
@@ -136,6 +136,10 @@ final class StateOnDiskTest {
     }
 
     private static void configure(ServerHarness follower) {
+        for (NodeId peer : List.of(N2, N3)) {
+            follower.announceFormats(peer, new Hello.Formats(FormatLevel.NEWEST, FormatLevel.NEWEST));
+            follower.announceReplica(peer, applied(0));
+        }
         Map<NodeId, String> members = new TreeMap<>();
         IntStream.rangeClosed(1, 3)
                 .forEach(i -> members.put(NodeId.of("n" + i), "pekko://raft@127.0.0.1:" + (7000 + i) + "/user/raft"));

@@ -209,12 +209,12 @@ final class SnapshotFilesTest {
     @Test
     void aSenderReportsItsDamagedFileAndDoesNotSendItsEnd() throws IOException {
         List<CorruptionException> reported = new ArrayList<>();
-        leader.store.pool().onDamage(reported::add);
+        leader.store.pool().onDamage((file, damage) -> reported.add(damage));
         leader.disk.flip(FilePool.nameOf(files.get(1)), 3, 0);
 
         assertThatThrownBy(() -> follower.receive(leader, 20, 50)).isInstanceOf(NoSuchElementException.class);
 
-        assertThat(reported).singleElement().asString().contains("file1 does not have its hash");
+        assertThat(reported).singleElement().asString().contains("file1", "does not have its hash");
         assertThat(follower.store.ids()).isEmpty();
     }
 

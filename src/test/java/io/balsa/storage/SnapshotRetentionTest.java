@@ -29,18 +29,18 @@ final class SnapshotRetentionTest {
     @Test
     void aSlowTransferOutlastsManySnapshotsAndThenLeavesNothing() throws IOException {
         IncomingSnapshot incoming = follower.store.receive(id(10));
-        for (int i = 1; i <= 12; i++) {
-            leader.send(incoming, 30, 30L * i);
+        for (int i = 1; i <= 40; i++) {
+            leader.send(incoming, 10, 10L * i);
             leader.publish(10 + i, 10 + i);
         }
         leader.send(incoming, 30, Long.MAX_VALUE);
         follower.store.accept(incoming, 1);
         follower.checkNewest(10, 1, 2);
 
-        for (int i = 1; i <= 5; i++) {
-            leader.publish(30 + i, 7);
+        for (int i = 1; i <= 21; i++) {
+            leader.store.expireTransfers();
         }
-        leader.checkOnly(35, 7);
+        leader.checkOnly(50, 50);
     }
 
     @Test

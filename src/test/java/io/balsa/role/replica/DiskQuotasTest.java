@@ -49,6 +49,12 @@ final class DiskQuotasTest {
     }
 
     @Test
+    void keysCountOnTheHeapWhenNoMemberHasThemOnDisk() {
+        assertThat(keyValues(List.of(DiskQuota.NONE), true, disk(9), TOO_LARGE)).isFalse();
+        assertThat(keyValues(List.of(DiskQuota.NONE), false, disk(9), TOO_LARGE)).isTrue();
+    }
+
+    @Test
     void theLogKeepsTheQuotaBesideAllOtherDecisions() {
         Configuration members = Configuration.of(Map.of(NodeId.of("n"), "a")).atFormatLevel(FormatLevel.FOURTH);
         for (Decisions others :
