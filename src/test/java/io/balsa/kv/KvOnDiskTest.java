@@ -1,7 +1,5 @@
 package io.balsa.kv;
 
-import java.util.HashMap;
-import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.machine.DiskApplier;
@@ -16,7 +14,9 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -165,7 +165,9 @@ final class KvOnDiskTest {
             if (now < 700) {
                 String key = "k" + random.nextInt(1000);
                 ends.put(key, now + 1 + random.nextInt(1100));
-                machine.apply(origin, HostedMachine.putExpiring(key, ends.get(key) - now, "").encode());
+                machine.apply(
+                        origin,
+                        HostedMachine.putExpiring(key, ends.get(key) - now, "").encode());
             }
             assertThat(machine.size()).isEqualTo(ends.size());
             assertThat(machine.nextExpiry())

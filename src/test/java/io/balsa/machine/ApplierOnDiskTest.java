@@ -1,6 +1,5 @@
 package io.balsa.machine;
 
-import io.balsa.storage.CorruptionException;
 import static io.balsa.machine.ScriptedDiskMachine.bytes;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -14,6 +13,7 @@ import io.balsa.protocol.Local;
 import io.balsa.protocol.reply.ClientReply;
 import io.balsa.protocol.reply.ClientReply.Reason;
 import io.balsa.sim.SimDisk;
+import io.balsa.storage.CorruptionException;
 import io.balsa.storage.FilePool;
 import io.balsa.storage.ReplicaFiles;
 import io.balsa.storage.StoreFile;

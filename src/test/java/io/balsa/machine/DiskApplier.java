@@ -1,6 +1,5 @@
 package io.balsa.machine;
 
-import java.util.function.Predicate;
 import com.typesafe.config.ConfigFactory;
 import io.balsa.Consistency;
 import io.balsa.config.Settings;
@@ -44,6 +43,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
@@ -203,7 +203,8 @@ public final class DiskApplier implements AutoCloseable {
         if (ended instanceof Local.SnapshotFailed failed && !mayRepeat) {
             throw new AssertionError(failed.reason());
         }
-        if (!(ended instanceof Local.SnapshotWritten written) || written.snapshot().last().index() < index()) {
+        if (!(ended instanceof Local.SnapshotWritten written)
+                || written.snapshot().last().index() < index()) {
             snapshots.discard();
             applier.tell(new Applier.SnapshotEnded(OptionalLong.empty()));
             return snapshot(false);

@@ -23,7 +23,7 @@ final class ScriptedDiskMachine extends DiskMachine {
 
     @Override
     protected byte[] apply(Origin origin, byte[] command, Store store) {
-        String[] words = new String(command, UTF_8).split(" ");
+        String[] words = new String(command, UTF_8).split(" ", -1);
         byte[] key = bytes(words[1]);
         switch (words[0]) {
             case "put" -> store.put(key, bytes(words[2]));
@@ -45,7 +45,7 @@ final class ScriptedDiskMachine extends DiskMachine {
 
     @Override
     protected byte[] query(byte[] query, StoreView view) {
-        String[] words = new String(query, UTF_8).split(" ");
+        String[] words = new String(query, UTF_8).split(" ", -1);
         byte[] key = bytes(words[1]);
         return switch (words[0]) {
             case "count" -> bytes(Long.toString(view.withPrefix(key).count()));

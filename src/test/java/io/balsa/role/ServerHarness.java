@@ -1,6 +1,5 @@
 package io.balsa.role;
 
-import io.balsa.storage.WatchedDisk;
 import com.typesafe.config.ConfigFactory;
 import io.balsa.config.NodeConfig;
 import io.balsa.kv.KeyValueMachine;
@@ -22,6 +21,7 @@ import io.balsa.protocol.Target;
 import io.balsa.protocol.link.Link;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.sim.SimDisk;
+import io.balsa.storage.WatchedDisk;
 import io.balsa.store.Engine;
 import io.balsa.trace.Trace;
 import java.io.InputStream;

@@ -67,12 +67,16 @@ public abstract class EngineContract {
             if (round % 30 == 0) {
                 checkpoint();
             }
-            try (Engine.View view = engine.view()) {
-                for (int i = 0; i < 8; i++) {
-                    byte[] key = Pairs.key(random);
-                    assertThat(hex(view.find(key))).isEqualTo(model.get(hex(key)));
-                    checkPage(view, Pairs.range(random), 1 + random.nextInt(20), 1 + random.nextInt(300));
-                }
+            readSome();
+        }
+    }
+
+    private void readSome() {
+        try (Engine.View view = engine.view()) {
+            for (int i = 0; i < 8; i++) {
+                byte[] key = Pairs.key(random);
+                assertThat(hex(view.find(key))).isEqualTo(model.get(hex(key)));
+                checkPage(view, Pairs.range(random), 1 + random.nextInt(20), 1 + random.nextInt(300));
             }
         }
     }

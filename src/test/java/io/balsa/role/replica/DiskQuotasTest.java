@@ -51,7 +51,8 @@ final class DiskQuotasTest {
     @Test
     void keysCountOnTheHeapWhenNoMemberHasThemOnDisk() {
         assertThat(keyValues(List.of(DiskQuota.NONE), true, disk(9), TOO_LARGE)).isFalse();
-        assertThat(keyValues(List.of(DiskQuota.NONE), false, disk(9), TOO_LARGE)).isTrue();
+        assertThat(keyValues(List.of(DiskQuota.NONE), false, disk(9), TOO_LARGE))
+                .isTrue();
     }
 
     @Test
