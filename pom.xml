@@ -22,6 +22,7 @@
     <module>src/bom</module>
     <module>src/core</module>
     <module>src/client</module>
+    <module>src/rocksdb</module>
     <module>src/server</module>
     <module>src/pekko</module>
     <module>src/pekko/scala3</module>
@@ -54,6 +55,7 @@
     <jline.version>3.30.6</jline.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <micrometer.version>1.17.2</micrometer.version>
+    <rocksdb.version>11.8.1</rocksdb.version>
     <shedlock.version>7.10.1</shedlock.version>
     <spring-boot-3.version>3.5.16</spring-boot-3.version>
     <spring-boot-4.version>4.2.0</spring-boot-4.version>

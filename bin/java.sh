@@ -38,8 +38,8 @@ built() {
     for archive in "$home"/target/balsa-*.tar.gz; do
         lib=${archive%.tar.gz}/lib
         [ -f "$archive" ] && [ -d "$lib" ] || return 1
-        [ -z "$(find "$home/pom.xml" "$home/src/bom" "$home/src/client" "$home/src/core" "$home/src/server" \
-            -newer "$archive" | head -n 1)" ] || return 1
+        [ -z "$(find "$home/pom.xml" "$home/src/bom" "$home/src/client" "$home/src/core" "$home/src/rocksdb" \
+            "$home/src/server" -newer "$archive" | head -n 1)" ] || return 1
     done
 }
 

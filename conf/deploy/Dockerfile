@@ -3,6 +3,7 @@
 #   docker run --rm -p 127.0.0.1:8051:8051 -v balsa:/data balsa:0.2.0
 # This runs a single node with container.conf. To use a configuration of your own, mount the file and name it at the end
 # of the second command. compose.yml has three nodes.
+# State on disk needs libstdc++, which this image has. On Alpine, add the package libstdc++.
 ARG JAVA_IMAGE=eclipse-temurin:17-jre
 FROM ${JAVA_IMAGE}
 

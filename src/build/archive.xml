@@ -1,11 +1,11 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- target/balsa-VERSION.tar.gz: the folder built just before (see folder.xml), under its own name. -->
+<!-- The folder built just before (see folder.xml), under its own name. StoredGzip makes it target/balsa-VERSION.tar.gz. -->
 <assembly xmlns="http://maven.apache.org/ASSEMBLY/2.2.0"
           xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
           xsi:schemaLocation="http://maven.apache.org/ASSEMBLY/2.2.0 http://maven.apache.org/xsd/assembly-2.2.0.xsd">
   <id>archive</id>
   <formats>
-    <format>tar.gz</format>
+    <format>tar</format>
   </formats>
   <baseDirectory>${project.build.finalName}</baseDirectory>
   <fileSets>

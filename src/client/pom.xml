@@ -198,6 +198,7 @@
             <sourceFileInclude>io/balsa/lock/LockReply.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/lock/LockState.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/model/Configuration.java</sourceFileInclude>
+            <sourceFileInclude>io/balsa/model/DiskQuota.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/model/Decisions.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/model/CorruptEntryException.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/model/Entries.java</sourceFileInclude>

@@ -146,6 +146,7 @@
             <sourceFileInclude>io/balsa/lock/LockReply.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/lock/LockState.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/machine/Digestible.java</sourceFileInclude>
+            <sourceFileInclude>io/balsa/machine/DiskMachine.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/machine/Freezable.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/machine/NamedMachines.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/machine/SessionMachine.java</sourceFileInclude>
@@ -155,6 +156,7 @@
             <sourceFileInclude>io/balsa/machine/Watchable.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/model/Configuration.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/model/Decisions.java</sourceFileInclude>
+            <sourceFileInclude>io/balsa/model/DiskQuota.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/model/CorruptEntryException.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/model/Entries.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/model/EntryId.java</sourceFileInclude>
@@ -175,6 +177,8 @@
             <sourceFileInclude>io/balsa/role/Environment.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/role/NodeView.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/role/RaftNode.java</sourceFileInclude>
+            <sourceFileInclude>io/balsa/store/Store.java</sourceFileInclude>
+            <sourceFileInclude>io/balsa/store/StoreView.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/trace/RaftEvent.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/transport/LinkLogFilter.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/transport/SystemLogger.java</sourceFileInclude>
@@ -201,6 +205,7 @@
             <sourceFileInclude>io/balsa/protocol/package-info.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/protocol/reply/package-info.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/role/package-info.java</sourceFileInclude>
+            <sourceFileInclude>io/balsa/store/package-info.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/trace/package-info.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/transport/package-info.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/typed/package-info.java</sourceFileInclude>

@@ -24,6 +24,13 @@
       <groupId>io.balsa</groupId>
       <artifactId>balsa-core</artifactId>
     </dependency>
+    <!-- For the distribution. A program that depends on this module does not get its 92 MB. -->
+    <dependency>
+      <groupId>io.balsa</groupId>
+      <artifactId>balsa-rocksdb</artifactId>
+      <scope>runtime</scope>
+      <optional>true</optional>
+    </dependency>
     <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-http-core_${scala.binary.version}</artifactId>
@@ -88,11 +95,49 @@
       </activation>
       <build>
         <plugins>
-          <!-- The manual for the distribution, which has no sources: links to them become plain text. -->
+          <!-- mvn package leaves target/balsa-VERSION/ with bin, conf, lib and the manual, and the same as an archive. -->
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-assembly-plugin</artifactId>
+            <configuration>
+              <attach>false</attach>
+              <appendAssemblyId>false</appendAssemblyId>
+              <tarLongFileMode>posix</tarLongFileMode>
+            </configuration>
+            <executions>
+              <execution>
+                <id>folder</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>single</goal>
+                </goals>
+                <configuration>
+                  <outputDirectory>${build.folder}</outputDirectory>
+                  <descriptors>
+                    <descriptor>../build/folder.xml</descriptor>
+                  </descriptors>
+                </configuration>
+              </execution>
+              <execution>
+                <id>archive</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>single</goal>
+                </goals>
+                <configuration>
+                  <outputDirectory>${project.build.directory}</outputDirectory>
+                  <descriptors>
+                    <descriptor>../build/archive.xml</descriptor>
+                  </descriptors>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-antrun-plugin</artifactId>
             <executions>
+              <!-- The manual for the distribution, which has no sources: links to them become plain text. -->
               <execution>
                 <id>manual</id>
                 <phase>prepare-package</phase>
@@ -126,41 +171,22 @@
                   </target>
                 </configuration>
               </execution>
-            </executions>
-          </plugin>
-          <!-- mvn package leaves target/balsa-VERSION/ with bin, conf, lib and the manual, and the same as an archive. -->
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-assembly-plugin</artifactId>
-            <configuration>
-              <outputDirectory>${build.folder}</outputDirectory>
-              <appendAssemblyId>false</appendAssemblyId>
-              <tarLongFileMode>posix</tarLongFileMode>
-            </configuration>
-            <executions>
               <execution>
-                <id>folder</id>
+                <id>gzip</id>
                 <phase>package</phase>
                 <goals>
-                  <goal>single</goal>
+                  <goal>run</goal>
                 </goals>
                 <configuration>
-                  <attach>false</attach>
-                  <descriptors>
-                    <descriptor>../build/folder.xml</descriptor>
-                  </descriptors>
-                </configuration>
-              </execution>
-              <execution>
-                <id>archive</id>
-                <phase>package</phase>
-                <goals>
-                  <goal>single</goal>
-                </goals>
-                <configuration>
-                  <descriptors>
-                    <descriptor>../build/archive.xml</descriptor>
-                  </descriptors>
+                  <target>
+                    <java sourcefile="${project.basedir}/../build/StoredGzip.java" fork="true" failonerror="true">
+                      <jvmarg value="-XX:TieredStopAtLevel=1"/>
+                      <arg file="${project.build.directory}/${project.build.finalName}.tar"/>
+                      <arg file="${distribution}.tar.gz"/>
+                    </java>
+                    <delete file="${project.build.directory}/${project.build.finalName}.tar"/>
+                    <attachartifact file="${distribution}.tar.gz" type="tar.gz"/>
+                  </target>
                 </configuration>
               </execution>
             </executions>

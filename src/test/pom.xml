@@ -51,6 +51,11 @@
     </dependency>
     <dependency>
       <groupId>io.balsa</groupId>
+      <artifactId>balsa-rocksdb</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.balsa</groupId>
       <artifactId>balsa-testkit</artifactId>
       <scope>test</scope>
     </dependency>
@@ -320,12 +325,14 @@
                       <structure name="Balsa">
                         <classfiles>
                           <fileset dir="${build.folder}/core/classes"/>
+                          <fileset dir="${build.folder}/rocksdb/classes"/>
                           <fileset dir="${build.folder}/server/classes"/>
                           <fileset dir="${build.folder}/pekko/classes"/>
                         </classfiles>
                         <sourcefiles encoding="UTF-8">
                           <fileset dir="${maven.multiModuleProjectDirectory}/src/client/java"/>
                           <fileset dir="${maven.multiModuleProjectDirectory}/src/core/java"/>
+                          <fileset dir="${maven.multiModuleProjectDirectory}/src/rocksdb/java"/>
                           <fileset dir="${maven.multiModuleProjectDirectory}/src/server/java"/>
                           <fileset dir="${maven.multiModuleProjectDirectory}/src/pekko/java"/>
                         </sourcefiles>

@@ -110,6 +110,7 @@ build_projects() {
         sed "s/8051/$((port + 1000))/" >"$work/client/src/main/java/Invoice.java"
     project core balsa-core
     project pekko balsa-pekko
+    project rocksdb balsa-rocksdb
     project server balsa
     project testkit balsa-testkit
     project spring balsa-spring-boot-starter "<parent><groupId>org.springframework.boot</groupId>
@@ -123,6 +124,13 @@ build_projects() {
         </project>" >"$work/pom.xml"
     local_repository
     mvn -B -q -f "$work/pom.xml" -Dmaven.repo.local="$work/local" compile dependency:copy-dependencies
+}
+
+# Only a project that asks for RocksDB gets it.
+check_dependencies() {
+    [ "$(cd "$work" && echo */target/dependency/rocksdbjni-* | sed 's|/[^ ]*||g')" = rocksdb ] ||
+        fail "another project than rocksdb has rocksdbjni"
+    [ "$(ls "$work/core/target/dependency" | wc -l)" -eq 26 ] || fail "the core has not 26 jars"
 }
 
 # run NAME EXPECTED WORD...: runs Java with the classes and libraries of a project.
@@ -161,9 +169,11 @@ publish
 check_files
 port=$(free_port)
 build_projects
+check_dependencies
 run_client
 run core 'visit 1' -Dconfig.file="$here/node.conf" Main
 run pekko 'visit 1' -Dconfig.file="$here/node.conf" Main
+run rocksdb 'visit 1' -Dconfig.file="$here/node.conf" Main
 run server 'visit 1' -Dconfig.file="$here/node.conf" -Draft.http.embedded=on -Draft.http.port="$(free_port)" Main
 run testkit 'visit 1' Main
 run spring 'visit 1' -Dbalsa.client.timeout=1m Main

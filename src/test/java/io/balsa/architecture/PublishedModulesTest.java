@@ -33,6 +33,17 @@ final class PublishedModulesTest {
     }
 
     @Test
+    void onlyAProgramThatAsksForRocksDbGetsIt() throws Exception {
+        String passedOn = "/project/dependencies/dependency[contains(artifactId, 'rocksdb') and not(optional='true')]";
+        List<String> modules = new ArrayList<>();
+        for (String module : texts("pom.xml", "/project/modules/module")) {
+            texts(module + "/pom.xml", passedOn).forEach(dependency -> modules.add(module));
+        }
+
+        assertThat(modules).containsExactly("src/rocksdb");
+    }
+
+    @Test
     void noModuleOfTestsIsPublished() throws Exception {
         List<String> modules = texts("pom.xml", "//profile/modules/module");
 
