@@ -24,6 +24,11 @@ public final class CorruptionException extends RuntimeException {
         return file;
     }
 
+    /** Returns whether the file belongs to the state on disk, so that the log and the votes may be sound. */
+    public boolean isOfStore() {
+        return file.startsWith("store/");
+    }
+
     public long offset() {
         return offset;
     }

@@ -30,7 +30,7 @@ public interface Engine extends AutoCloseable {
         /**
          * Loads what the engine needs, so that a node without it fails at its start.
          *
-         * @throws IllegalStateException when the engine cannot run here
+         * @throws io.balsa.storage.FolderRefusedException when the engine is missing or cannot run here
          */
         void prepare(Disk disk);
 

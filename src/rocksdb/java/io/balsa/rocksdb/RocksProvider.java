@@ -2,6 +2,7 @@ package io.balsa.rocksdb;
 
 import io.balsa.model.OwnerOnly;
 import io.balsa.storage.Disk;
+import io.balsa.storage.FolderRefusedException;
 import io.balsa.storage.StorageFullException;
 import io.balsa.store.Engine;
 import java.io.IOException;
@@ -23,8 +24,8 @@ public final class RocksProvider implements Engine.Provider {
     public RocksProvider() {}
 
     /**
-     * Unpacks the native library into the data folder, under a fixed name. In the folder for temporary files each killed
-     * process would leave a copy, so that one is used only when the data folder may not hold programs.
+     * Unpacks the native library into the data folder, under a fixed name. In the folder for temporary files each
+     * killed process would leave a copy, so that one is used only when the data folder may not hold programs.
      */
     @Override
     public void prepare(Disk disk) {
@@ -42,15 +43,14 @@ public final class RocksProvider implements Engine.Provider {
             try {
                 loadFrom(place);
                 return;
-            } catch (IOException | RuntimeException | UnsatisfiedLinkError e) {
+            } catch (IOException | RuntimeException | LinkageError e) {
                 failures.add(e);
             }
         }
-        throw new IllegalStateException(
+        throw new FolderRefusedException(
                 "the native library of RocksDB cannot be loaded (" + failures + "). It needs Linux, macOS or Windows"
                         + " x64 with the C++ runtime, and 20 MB in " + folder + " or java.io.tmpdir, on a file system"
-                        + " that may hold programs",
-                failures.get(0));
+                        + " that may hold programs; nothing is lost");
     }
 
     private static void loadFrom(Optional<Path> folder) throws IOException {

@@ -20,6 +20,12 @@ final class FailureHint {
         if (isCausedBy(failure, StorageException.class)) {
             return Optional.of("check the disk and the permissions of " + folder + ", then start the node again");
         }
+        if (cause(failure, CorruptionException.class)
+                .filter(CorruptionException::isOfStore)
+                .isPresent()) {
+            return Optional.of("check the disk, and run client.sh log verify --data " + folder + ". If it finds no"
+                    + " damage, start the node again; otherwise the only voter of a cluster needs a backup");
+        }
         if (isCausedBy(failure, CorruptionException.class)) {
             return Optional.of("check the disk of " + folder + " and keep the folder: the other members refuse a node"
                     + " that comes back without its votes and its log");

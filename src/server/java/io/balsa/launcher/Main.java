@@ -7,8 +7,10 @@ import io.balsa.config.host.NameCache;
 import io.balsa.config.host.Preloading;
 import io.balsa.measure.ProgramInfo;
 import io.balsa.show.EffectiveConfig;
+import io.balsa.store.Engine;
 import java.nio.file.Path;
 import java.util.Locale;
+import java.util.ServiceLoader;
 import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
 import picocli.CommandLine;
@@ -29,9 +31,10 @@ import picocli.CommandLine.Spec;
         footer = {
             "",
             "Exit codes: 0 stopped when asked, 2 usage, 5 data damaged, 6 configuration",
-            "bad or address in use, 7 data folder of another node or a newer version,",
-            "8 disk failed, 70 internal, 75 this machine does not have the node's address",
-            "yet: start it again later; and 3 from the JVM itself when it is out of memory.",
+            "bad or address in use, 7 data folder of another node or a newer version, or no",
+            "engine or too little heap for its state, 8 disk failed, 70 internal, 75 this",
+            "machine does not have the node's address yet: start it again later; and 3 from",
+            "the JVM itself when it is out of memory.",
         })
 public final class Main implements Callable<Integer> {
     /** A file name in printable ASCII that is neither an option nor an {@code @file} argument of picocli. */
@@ -157,6 +160,14 @@ public final class Main implements Callable<Integer> {
         config.requirePeers();
         config.requireKeys();
         Settings settings = config.settings();
+        if (settings.store().keyValuesOnDisk()
+                && ServiceLoader.load(Engine.Provider.class).findFirst().isEmpty()) {
+            spec.commandLine()
+                    .getErr()
+                    .println("raft.store.key-values = disk needs the jars balsa-rocksdb and rocksdbjni in"
+                            + " lib/: unpack the whole distribution");
+            return NodeExitCode.BAD_CONFIG;
+        }
         spec.commandLine()
                 .getOut()
                 .printf(Locale.ROOT, "%s of %s/%s: ok%n", settings.nodeId(), settings.clusterId(), settings.group());

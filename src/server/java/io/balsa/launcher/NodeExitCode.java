@@ -21,7 +21,10 @@ enum NodeExitCode {
     CORRUPTION(5),
     /** The configuration cannot be used, or another process uses an address in it. */
     BAD_CONFIG(6),
-    /** The data folder belongs to another node, cluster or version, or to a running process. */
+    /**
+     * The data folder belongs to another node, cluster or version, or to a running process; or its state needs an
+     * engine or a heap that this process lacks.
+     */
     REFUSED(7),
     /** A write or a sync has failed. Only a restart can find out what the disk holds. */
     STORAGE_FAILED(8),

@@ -35,6 +35,13 @@ final class FailureHintTest {
     }
 
     @Test
+    void damagedStateOnDiskMayNeedOnlyAnotherStart() {
+        assertThat(FailureHint.after(new CorruptionException("store/work", 0, "block checksum mismatch"), FOLDER))
+                .hasValueSatisfying(
+                        step -> assertThat(step).contains("log verify --data " + FOLDER, "start the node again"));
+    }
+
+    @Test
     void entriesOfANewerVersionNeedThatVersion() {
         assertThat(NodeExitCodeTest.newer()).hasMessageContaining("entry (1@1) is of kind 99");
         assertThat(FailureHint.after(NodeExitCodeTest.newer(), FOLDER))
