@@ -27,6 +27,11 @@ public final class OpenSnapshot implements AutoCloseable {
         this.onClose = onClose;
     }
 
+    /** Returns the number of {@link #files} of the snapshot whose first {@link #next} has returned these bytes. */
+    public static int countFiles(byte[] firstPiece) {
+        return PackedSnapshot.countFiles(firstPiece);
+    }
+
     /** Returns the files of the store that belong to it. */
     public List<StoreFile> files() {
         return description.files();

@@ -59,6 +59,12 @@ final class PackedSnapshot {
         this.snapshotAt = at;
     }
 
+    /** Returns the number of files in the list, from the first bytes of a snapshot of either form. */
+    static int countFiles(byte[] beginning) {
+        boolean packed = beginning.length >= START + Integer.BYTES && beginning[0] == MARK;
+        return packed ? ByteBuffer.wrap(beginning).getInt(START) : 0;
+    }
+
     /** Returns the offset of the snapshot's own file; 0 when it has no other files. */
     long snapshotAt() {
         return snapshotAt;

@@ -15,6 +15,11 @@
  * snapshot/I-T.snapshot   {@link io.balsa.storage.SnapshotStore}: a snapshot up to the entry with index I and term T
  * snapshot/*.damaged      a damaged snapshot that was skipped because the log still had its entries
  * snapshot/*.draft        a snapshot that is being written or received; opening the folder deletes it
+ * store/files/HASH        {@link io.balsa.storage.FilePool}: a file of the state on disk that a snapshot lists
+ * store/files/HASH.part   the beginning of such a file, which a follower keeps until the rest arrives
+ * store/work/             the engine's own files, mostly hard links to those; every start makes them anew
+ * store/checkpoint/       the engine's files for the snapshot that is being written
+ * store/lib/              the engine's native library
  * </pre>
  *
  * <p>A segment is a header and batches of entries. Each batch has a {@code BatchHeader} with a checksum, which chains
@@ -23,7 +28,8 @@
  *
  * <p>A snapshot (§7) is the applied state, which replaces the entries that produced it. Its file never changes after it
  * has got its final name. The same state produces the same bytes on every server, and a leader sends the file to a
- * follower unchanged. It is written, sent, received and read in pieces, so it is never completely in memory.
+ * follower unchanged. It is written, sent, received and read in pieces, so it is never completely in memory. The
+ * snapshot of a state on disk also lists files, which differ from server to server: see {@link io.balsa.store}.
  *
  * <p><b>Syncs.</b> Term and vote are synced before the server sends anything that depends on them. Entries are synced
  * once for each group of batches that the {@link io.balsa.journal.Journal} writes, and acknowledged after that. A
@@ -41,10 +47,10 @@
  * </ul>
  *
  * <p><b>Recovery</b> ({@link io.balsa.storage.Storage#open}) locks the folder, checks that it belongs to this server,
- * and finishes an interrupted truncation. It then reads the whole log. Damage above the index that was known to be
- * synced is a torn tail, which is cut off and reported; damage up to there ends the start with a {@link
- * io.balsa.storage.CorruptionException}. Everything that may exist only in the system's cache is written and synced
- * again. At last the newest intact snapshot is chosen.
+ * and finishes an interrupted truncation. It then reads the log, except old segments that a snapshot with files covers.
+ * Damage above the index that was known to be synced is a torn tail, which is cut off and reported; damage up to there
+ * ends the start with a {@link io.balsa.storage.CorruptionException}. Everything that may exist only in the system's
+ * cache is written and synced again. At last the newest intact snapshot is chosen.
  *
  * <p><b>Caveats.</b> After a failed write or sync only a new process may use the folder, because a later sync would
  * prove nothing. A full disk is not a failure: the log stays as it is until there is room. The mark that says how far

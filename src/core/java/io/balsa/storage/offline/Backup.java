@@ -7,6 +7,7 @@ import io.balsa.model.EntryId;
 import io.balsa.storage.CorruptionException;
 import io.balsa.storage.Disk;
 import io.balsa.storage.FolderRefusedException;
+import io.balsa.storage.OpenSnapshot;
 import io.balsa.storage.StorageException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -17,7 +18,7 @@ import java.util.function.Consumer;
 /**
  * A server's log in one file of {@link Records}: a head, blocks of entries, and an end with the number of entries. If
  * the log was compacted, the newest configuration entry of the snapshot and the snapshot file, in pieces, come before
- * the blocks.
+ * the blocks. The pieces of a state on disk begin with its files.
  *
  * @param disk the folder that holds the file
  * @param name the file's name in that folder
@@ -34,8 +35,10 @@ public record Backup(Disk disk, String name) {
      *
      * @param bytes size of the file
      * @param configuration the newest configuration in the log or the snapshot, if there is one
+     * @param files the number of files of the state on disk in the snapshot
      */
-    public record Summary(BackupHead head, long entries, long bytes, Optional<Configuration> configuration) {}
+    public record Summary(
+            BackupHead head, long entries, long bytes, Optional<Configuration> configuration, int files) {}
 
     /** Saves the folder of a stopped server, as {@link #save(Iterator)} does. */
     public Summary save(FolderCheck source) {
@@ -122,6 +125,7 @@ public record Backup(Disk disk, String name) {
         }
         Records.Part part = in.next();
         in.check((part.kind() == SNAPSHOT) == (last.index() > 0), "the snapshot is missing or unexpected");
+        int files = part.kind() == SNAPSHOT ? OpenSnapshot.countFiles(part.content()) : 0;
         for (; part.kind() == SNAPSHOT; part = in.next()) {
             snapshot.accept(part.content());
         }
@@ -135,12 +139,14 @@ public record Backup(Disk disk, String name) {
             last = block.last();
         }
         long count = last.index() - head.base().index();
-        boolean whole = part.kind() == END
+        in.check(isEnd(part, count) && last.equals(head.last()), "its end is missing or wrong");
+        return new Summary(head, count, in.at(), Optional.ofNullable(newest[0]), files);
+    }
+
+    private static boolean isEnd(Records.Part part, long entries) {
+        return part.kind() == END
                 && part.content().length == Long.BYTES
-                && ByteBuffer.wrap(part.content()).getLong() == count
-                && last.equals(head.last());
-        in.check(whole, "its end is missing or wrong");
-        return new Summary(head, count, in.at(), Optional.ofNullable(newest[0]));
+                && ByteBuffer.wrap(part.content()).getLong() == entries;
     }
 
     private BackupHead head(Records in) throws IOException {

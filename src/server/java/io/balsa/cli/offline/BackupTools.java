@@ -157,8 +157,8 @@ public final class BackupTools {
         }
 
         private static String contents(Backup.Summary summary) {
-            EntryId base = summary.head().base();
-            return (base.index() == 0 ? "" : "the snapshot up to " + base + " and ") + summary.entries() + " entries";
+            return (summary.head().base().index() == 0 ? "" : "the snapshot " + snapshot(summary) + " and ")
+                    + summary.entries() + " entries";
         }
 
         private NodeId self() {
@@ -218,6 +218,11 @@ public final class BackupTools {
         }
     }
 
+    private static String snapshot(Backup.Summary summary) {
+        return "up to " + summary.head().base()
+                + (summary.files() == 0 ? "" : " with " + summary.files() + " files of state on disk");
+    }
+
     private static Answer answer(Path file, Backup.Summary summary) {
         BackupHead head = summary.head();
         Map<NodeId, String> members =
@@ -234,10 +239,13 @@ public final class BackupTools {
         json.put("lastIndex", head.last().index());
         json.put("lastTerm", head.last().term());
         json.put("members", members);
+        if (summary.files() > 0) {
+            json.put("files", summary.files());
+        }
         Table table = new Table("WHAT", "FOUND")
                 .row("file", file + ", " + summary.bytes() + " bytes")
                 .row("of", head.node() + " of cluster " + head.cluster())
-                .row("snapshot", head.base().index() == 0 ? "none: the log is whole" : "up to " + head.base())
+                .row("snapshot", head.base().index() == 0 ? "none: the log is whole" : snapshot(summary))
                 .row("log", summary.entries() + " entries, the last " + head.last())
                 .row("members", members)
                 .row("verdict", "intact");

@@ -59,6 +59,7 @@ public final class LogTools {
             name = "verify",
             description = {
                 "Reads every byte in the data folder of a stopped node and checks it. Changes nothing.",
+                "Of a state on disk it checks the files of the newest snapshot, from which a start makes the others.",
                 "A torn tail is no damage: a crash leaves it, and the next start removes it. Exit code 5 means damage."
             })
     public static final class Verify extends OfflineVerb {
@@ -69,7 +70,7 @@ public final class LogTools {
         void run(Console console) {
             Disk disk = data.disk();
             try (FolderCheck check = FolderCheck.of(disk)) {
-                console.print(new VerifyReport(check, check.contents()).toAnswer());
+                console.print(new VerifyReport(check, check.contents(), check.storeFiles()).toAnswer());
             } catch (CorruptionException damage) {
                 if (console.format() == Answer.Format.JSON) {
                     console.print(VerifyReport.corrupt(disk.toString(), damage));

@@ -33,6 +33,13 @@ public final class OfflineFailure extends RuntimeException {
 
     /** Adds a hint to an exception of the storage; returns any other exception as it is. */
     static RuntimeException of(RuntimeException failure) {
+        if (failure instanceof CorruptionException damage && damage.isOfStore()) {
+            return new OfflineFailure(
+                    Kind.CORRUPT,
+                    failure.getMessage(),
+                    "check the disk, and start the node: it refills itself from the leader. The only voter of a"
+                            + " cluster needs a backup; see State on disk in operations.md");
+        }
         if (failure instanceof CorruptionException) {
             return new OfflineFailure(
                     Kind.CORRUPT, failure.getMessage(), "check the disk, and keep the folder as it is; " + MANUAL);

@@ -56,7 +56,7 @@ public final class Recover extends OfflineVerb {
         Map<String, Object> json = new LinkedHashMap<>();
         Table table = new Table("WHAT", "FOUND");
         try (FolderCheck found = FolderCheck.of(disk)) {
-            found.requireOwner(options);
+            requireUsable(found, options);
             describe(found, settings.bootstrap(), json, table);
         }
         boolean writes = accepted && !dryRun;
@@ -96,6 +96,12 @@ public final class Recover extends OfflineVerb {
                 settings.storage().segmentBytes(),
                 settings.storage().reuseBytes(),
                 () -> 0);
+    }
+
+    /** No other member could refill a state on disk that is damaged. */
+    private static void requireUsable(FolderCheck found, StorageOptions options) {
+        found.requireOwner(options);
+        found.storeFiles();
     }
 
     private static void describe(FolderCheck found, Configuration after, Map<String, Object> json, Table table) {

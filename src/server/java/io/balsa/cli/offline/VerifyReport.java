@@ -8,15 +8,17 @@ import io.balsa.show.Answer;
 import io.balsa.show.Table;
 import io.balsa.storage.CorruptionException;
 import io.balsa.storage.HardState;
+import io.balsa.storage.StoreFile;
 import io.balsa.storage.offline.FolderCheck;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
 /** The answer of {@code log verify}. */
-record VerifyReport(FolderCheck found, FolderCheck.Contents contents) {
+record VerifyReport(FolderCheck found, FolderCheck.Contents contents, List<StoreFile> storeFiles) {
 
     Answer toAnswer() {
         return Answer.of(json(), table());
@@ -49,6 +51,10 @@ record VerifyReport(FolderCheck found, FolderCheck.Contents contents) {
         json.put("configuration", found.configuration().map(at -> new Members(at.getKey(), at.getValue())));
         json.put("truncation", found.finishesTruncation());
         json.put("tornTail", found.tornTail());
+        if (!storeFiles.isEmpty()) {
+            json.put("files", storeFiles.size());
+            json.put("fileBytes", fileBytes());
+        }
         return json;
     }
 
@@ -66,11 +72,11 @@ record VerifyReport(FolderCheck found, FolderCheck.Contents contents) {
                 .row("identity", found.identity().nodeId() + " of cluster " + cluster() + ", storage id " + storageId())
                 .row("ballot", "term " + hardState.currentTerm() + vote)
                 .row("log", contents.entries() + " entries, " + contents.bytes() + " bytes, the last " + found.last())
-                .row("snapshot", found.snapshot().map(VerifyReport::words).orElse("none"))
+                .row("snapshot", found.snapshot().map(this::words).orElse("none"))
                 .row("known synced", "up to index " + found.syncedThrough())
                 .row(
                         "configuration",
-                        found.configuration().map(VerifyReport::words).orElse("none in the log"));
+                        found.configuration().map(VerifyReport::voters).orElse("none in the log"));
         if (found.finishesTruncation()) {
             table.row("truncation", "interrupted by a crash; the next start finishes it");
         }
@@ -83,11 +89,16 @@ record VerifyReport(FolderCheck found, FolderCheck.Contents contents) {
                                 .orElse("intact"));
     }
 
-    private static String words(Snapshot snapshot) {
-        return "intact, up to " + snapshot.last();
+    private String words(Snapshot snapshot) {
+        return "intact, up to " + snapshot.last()
+                + (storeFiles.isEmpty() ? "" : ", with " + storeFiles.size() + " files of " + fileBytes() + " bytes");
     }
 
-    private static String words(Map.Entry<Long, Configuration> configuration) {
+    private long fileBytes() {
+        return storeFiles.stream().mapToLong(StoreFile::size).sum();
+    }
+
+    private static String voters(Map.Entry<Long, Configuration> configuration) {
         return "voters " + configuration.getValue().voters() + " since index " + configuration.getKey();
     }
 
