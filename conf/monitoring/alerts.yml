@@ -45,6 +45,19 @@ groups:
         annotations:
           summary: "The disk of {{ $labels.instance }} has no room for more of the log"
           description: "Free space in its raft.data-dir. The node continues by itself."
+      - alert: BalsaStoreFull
+        expr: raft_alarm{alarm="store-full"} == 1
+        labels: {severity: critical}
+        annotations:
+          summary: "The disk of {{ $labels.instance }} has too little room for the state on disk"
+          description: "It takes no entries. Free space in its raft.data-dir. The node continues by itself."
+      # A node may be refilled between two scrapes, so this lasts for an hour after its count has changed.
+      - alert: BalsaStoreDamaged
+        expr: raft_store_damages > 0 unless raft_store_damages == raft_store_damages offset 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has found a damaged file in its state on disk"
+          description: "It replaces the file by itself. Check its disk."
       - alert: BalsaQuotaNearlyFull
         expr: max by (job, cluster, group) (raft_alarm{alarm="quota-warning"}) == 1
         for: 1m
@@ -74,8 +87,8 @@ groups:
         expr: raft_alarm{alarm="replica-suspended"} == 1
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} is suspended, because its state differs from that of the majority"
-          description: "It answers no reads and does not lead. Run: client.sh refill ID."
+          summary: "{{ $labels.instance }} is suspended: its state differs from that of the majority, or is damaged"
+          description: "It answers no reads and does not lead. Run: client.sh diagnose."
       - alert: BalsaPoisonCommand
         expr: raft_alarm{alarm="poison-command"} == 1
         labels: {severity: critical}
@@ -111,6 +124,14 @@ groups:
         annotations:
           summary: "The state machine of {{ $labels.instance }} is {{ $value }} entries behind"
           description: "It applies more slowly than the cluster commits; reads there are late or refused."
+      # More than the size of the tables, but at least 1 GiB and at most 32 GiB.
+      - alert: BalsaCompactionLags
+        expr: raft_store_compaction_bytes > clamp(raft_store_table_bytes, 2 ^ 30, 2 ^ 35)
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "The engine of {{ $labels.instance }} is far behind with rewriting its files"
+          description: "Writes will slow down. Write less, or give it a faster disk or more raft.store.memory."
       - alert: BalsaHeartbeatsLate
         expr: rate(raft_heartbeats_late_total[5m]) > 0.1
         for: 5m

@@ -211,6 +211,7 @@
             <sourceFileInclude>io/balsa/protocol/reply/Alarm.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/protocol/reply/Digests.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/protocol/reply/MachineVersion.java</sourceFileInclude>
+            <sourceFileInclude>io/balsa/protocol/reply/StoreStatus.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/protocol/reply/ClientReply.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/typed/Codec.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/typed/Codecs.java</sourceFileInclude>

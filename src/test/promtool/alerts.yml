@@ -137,8 +137,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, job: balsa, cluster: a, group: main, instance: a2, alarm: replica-suspended}
             exp_annotations:
-              summary: 'a2 is suspended, because its state differs from that of the majority'
-              description: 'It answers no reads and does not lead. Run: client.sh refill ID.'
+              summary: 'a2 is suspended: its state differs from that of the majority, or is damaged'
+              description: 'It answers no reads and does not lead. Run: client.sh diagnose.'
       - {eval_time: 58m, alertname: BalsaReplicaSuspended, exp_alerts: []}
       - eval_time: 58m
         alertname: BalsaPoisonCommand
@@ -148,3 +148,48 @@ tests:
               summary: 'The state machine of a2 fails on a committed command'
               description: 'It applies nothing until the code is mended or the command is skipped. Run: client.sh diagnose.'
       - {eval_time: 68m, alertname: BalsaPoisonCommand, exp_alerts: []}
+
+  - name: state on disk that is short of room, damaged, or far behind with its compactions
+    interval: 1m
+    input_series:
+      - {series: 'raft_alarm{job="balsa",instance="a1",cluster="a",group="main",alarm="store-full"}', values: '0x4 1x4 0x200'}
+      - {series: 'raft_store_damages{job="balsa",instance="a1",cluster="a",group="main"}', values: '0x9 1x200'}
+      - {series: 'raft_store_damages{job="balsa",instance="a2",cluster="a",group="main"}', values: '_x100 1x110'}
+      - {series: 'raft_store_table_bytes{job="balsa",instance="a1",cluster="a",group="main"}', values: '2e9x40'}
+      - {series: 'raft_store_compaction_bytes{job="balsa",instance="a1",cluster="a",group="main"}', values: '3e9x20 1.5e9x20'}
+      - {series: 'raft_store_table_bytes{job="balsa",instance="a2",cluster="a",group="main"}', values: '1e6x40'}
+      - {series: 'raft_store_compaction_bytes{job="balsa",instance="a2",cluster="a",group="main"}', values: '1e9x40'}
+    alert_rule_test:
+      - eval_time: 8m
+        alertname: BalsaStoreFull
+        exp_alerts:
+          - exp_labels: {severity: critical, job: balsa, cluster: a, group: main, instance: a1, alarm: store-full}
+            exp_annotations:
+              summary: 'The disk of a1 has too little room for the state on disk'
+              description: 'It takes no entries. Free space in its raft.data-dir. The node continues by itself.'
+      - {eval_time: 18m, alertname: BalsaStoreFull, exp_alerts: []}
+      - {eval_time: 8m, alertname: BalsaStoreDamaged, exp_alerts: []}
+      - eval_time: 60m
+        alertname: BalsaStoreDamaged
+        exp_alerts:
+          - exp_labels: {severity: warning, job: balsa, cluster: a, group: main, instance: a1}
+            exp_annotations:
+              summary: 'a1 has found a damaged file in its state on disk'
+              description: 'It replaces the file by itself. Check its disk.'
+      - {eval_time: 80m, alertname: BalsaStoreDamaged, exp_alerts: []}
+      - eval_time: 110m
+        alertname: BalsaStoreDamaged
+        exp_alerts:
+          - exp_labels: {severity: warning, job: balsa, cluster: a, group: main, instance: a2}
+            exp_annotations:
+              summary: 'a2 has found a damaged file in its state on disk'
+              description: 'It replaces the file by itself. Check its disk.'
+      - {eval_time: 10m, alertname: BalsaCompactionLags, exp_alerts: []}
+      - eval_time: 18m
+        alertname: BalsaCompactionLags
+        exp_alerts:
+          - exp_labels: {severity: warning, job: balsa, cluster: a, group: main, instance: a1}
+            exp_annotations:
+              summary: 'The engine of a1 is far behind with rewriting its files'
+              description: 'Writes will slow down. Write less, or give it a faster disk or more raft.store.memory.'
+      - {eval_time: 38m, alertname: BalsaCompactionLags, exp_alerts: []}

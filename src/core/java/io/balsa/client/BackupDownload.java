@@ -95,9 +95,9 @@ public final class BackupDownload {
 
     private static void requireSound(AdminReply.Status source) {
         if (source.alarms().stream().anyMatch(alarm -> alarm.name().equals(Alarm.REPLICA_SUSPENDED))) {
-            throw new UnavailableException(
-                    "the state of " + source.node() + " differs from that of the other nodes, so it is no source for a"
-                            + " backup: try again when another node leads");
+            throw new UnavailableException("the state of " + source.node()
+                    + " differs from that of the other nodes or is damaged, so it is no source for a"
+                    + " backup: try again when another node leads");
         }
     }
 

@@ -118,6 +118,13 @@ public final class LogReader {
         Map<String, String> members = new TreeMap<>();
         file.snapshot().members().members().forEach((id, address) -> members.put(id.name(), address));
         return new AdminReply.SnapshotInfo(
-                file.snapshot().last(), file.snapshot().time(), file.bytes(), file.sessions(), file.machine(), members);
+                file.snapshot().last(),
+                file.snapshot().time(),
+                file.bytes(),
+                file.sessions(),
+                file.machine(),
+                members,
+                Optional.of(new AdminReply.SnapshotFiles(file.files().size(), file.fileBytes()))
+                        .filter(files -> files.count() > 0));
     }
 }

@@ -9,6 +9,9 @@ import java.util.List;
 final class UsageReport {
     private static final int WARNING_PERCENT = 80;
 
+    private static final String MORE_ON_DISK = "delete keys or data of your own state machine, or restart every node"
+            + " with a larger disk or a larger raft.store.quota";
+
     private static final Alarm HOLDERS = new Alarm(
             Alarm.SESSIONS_FULL,
             true,
@@ -55,14 +58,14 @@ final class UsageReport {
         return limit == 0 ? 0 : 100 * used / limit;
     }
 
-    private static Alarm ofQuota(String state, long percent, long limit) {
+    private static Alarm ofQuota(String state, long percent, long limit, String nextStep) {
         boolean full = percent >= 100;
         return new Alarm(
                 full ? Alarm.QUOTA_EXCEEDED : Alarm.QUOTA_WARNING,
                 full,
                 state + " takes " + percent + " % of its quota of " + RefusedCommand.size(limit)
                         + (full ? ", so" : "; at 100 %") + " writes that make it grow are refused",
-                RefusedCommand.Cause.QUOTA.nextStep());
+                nextStep);
     }
 
     /** Of the two quotas, the one that is nearer to its limit raises the alarm. */
@@ -71,8 +74,8 @@ final class UsageReport {
         if (Math.max(percent, percent(onDisk)) >= WARNING_PERCENT) {
             alarms.add(
                     percent >= percent(onDisk)
-                            ? ofQuota("the state", percent, limit)
-                            : ofQuota("the state on disk", percent(onDisk), onDisk.quotaBytes()));
+                            ? ofQuota("the state", percent, limit, RefusedCommand.Cause.QUOTA.nextStep())
+                            : ofQuota("the state on disk", percent(onDisk), onDisk.quotaBytes(), MORE_ON_DISK));
         }
         if (room != Room.ENOUGH) {
             alarms.add(room == Room.NO_HOLDER ? HOLDERS : NO_SESSION);

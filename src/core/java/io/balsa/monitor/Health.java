@@ -69,7 +69,7 @@ public final class Health {
 
     /** Returns the result of each condition for readiness. */
     public List<Check> checks(Status status) {
-        return List.of(leader(status), applied(status), storage(), replica(status));
+        return List.of(leader(status), applied(status), storage(status), replica(status));
     }
 
     /**
@@ -158,7 +158,15 @@ public final class Health {
                 "applied", lag <= maxLag, lag + " entries are committed and not applied, of at most " + maxLag);
     }
 
-    private Check storage() {
+    /** Returns whether a node takes no entries, because its disk has too little room for the state on disk. */
+    public static boolean isStoreFull(Status status) {
+        return status.alarms().stream().anyMatch(alarm -> alarm.name().equals(Alarm.STORE_FULL));
+    }
+
+    private Check storage(Status status) {
+        if (isStoreFull(status)) {
+            return new Check("storage", false, "the disk has too little room for the state on disk");
+        }
         return new Check("storage", !full, full ? "the disk has no room for more of the log" : "the disk has room");
     }
 }

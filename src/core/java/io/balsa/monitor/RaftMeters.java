@@ -11,6 +11,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
@@ -31,6 +32,7 @@ public final class RaftMeters {
     private final Tags tags;
     private final EventCounts events;
     private final PeerMeters peers;
+    private final StoreMeters store;
     private volatile Status status;
 
     /**
@@ -57,6 +59,7 @@ public final class RaftMeters {
                 "Size of the newest snapshot that was taken since the start",
                 events::snapshotBytes);
         this.peers = new PeerMeters(registry, tags);
+        this.store = new StoreMeters(registry, tags);
     }
 
     /** Registers the counters that the node keeps itself. */
@@ -68,12 +71,14 @@ public final class RaftMeters {
     public synchronized void show(Status now) {
         status = now;
         peers.read(now);
+        store.read(now.store());
     }
 
     /** Gives the gauges no value, because the node does not answer. Its last status could still say that it leads. */
     public synchronized void showNothing() {
         status = null;
         peers.clear();
+        store.read(Optional.empty());
     }
 
     private void gauges() {

@@ -28,6 +28,7 @@ import io.balsa.role.read.VoterLease;
 import io.balsa.storage.HardState;
 import io.balsa.storage.ReplicaFiles;
 import io.balsa.storage.Storage;
+import io.balsa.store.Engine;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -404,6 +405,11 @@ final class Node implements Observer.Inspection {
     /** How much of its limits the state uses. */
     Usage usage() {
         return environment.view().applied().usage();
+    }
+
+    /** The figures of the engine; empty without state on disk. */
+    Optional<Engine.Stats> engine() {
+        return environment.view().applied().engine();
     }
 
     /**

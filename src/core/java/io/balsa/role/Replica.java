@@ -5,6 +5,7 @@ import io.balsa.machine.Applier;
 import io.balsa.machine.PlayableVersions;
 import io.balsa.machine.PlayedShapes;
 import io.balsa.machine.StateMachine;
+import io.balsa.machine.StoreUsage;
 import io.balsa.machine.Usage;
 import io.balsa.model.Decisions;
 import io.balsa.model.DiskQuota;
@@ -17,10 +18,12 @@ import io.balsa.protocol.Local;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.protocol.reply.Alarm;
 import io.balsa.protocol.reply.Digests;
+import io.balsa.protocol.reply.StoreStatus;
 import io.balsa.role.replica.Comparison;
 import io.balsa.role.replica.Differences;
 import io.balsa.role.replica.DiskQuotas;
 import io.balsa.storage.ReplicaFiles;
+import io.balsa.store.Engine;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -57,6 +60,7 @@ final class Replica {
     private Optional<String> suspension;
     private boolean suspensionSaved = true;
     private Optional<RuntimeException> damage = Optional.empty();
+    private int damages;
     private boolean storeFull;
     private long damagedSnapshot = -1;
 
@@ -188,6 +192,7 @@ final class Replica {
         } else if (finding instanceof Local.StoreFull room) {
             onRoom(room.full());
         } else if (finding instanceof Local.SnapshotDamaged found) {
+            damages++;
             damagedSnapshot = node.logCompaction().last().index();
             node.logger()
                     .warn("{} replaces a snapshot with a damaged file; check its disk: {}", node.id(), found.problem());
@@ -209,6 +214,7 @@ final class Replica {
         if (!canBeRefilled()) {
             throw found;
         }
+        damages++;
         damage = Optional.of(found);
         node.commitQueue().pause();
         logAlarms(alarms());
@@ -420,7 +426,20 @@ final class Replica {
                 held.index(),
                 isRefilling(),
                 alarms(),
-                versions.playing(committedDecisions()));
+                versions.playing(committedDecisions()),
+                node.engine().map(engine -> storeStatus(usage.onDisk(), engine)));
+    }
+
+    private StoreStatus storeStatus(StoreUsage usage, Engine.Stats engine) {
+        return new StoreStatus(
+                usage.usedBytes(),
+                usage.quotaBytes(),
+                diskQuota.keyValues(),
+                committedDecisions().diskQuota().keyValues(),
+                engine.tableBytes(),
+                engine.memoryBytes(),
+                engine.compactionBytes(),
+                damages);
     }
 
     private Decisions committedDecisions() {

@@ -221,21 +221,32 @@ final class LogVerbs {
 
     @Command(name = "list", description = "Lists the snapshots of every member that answers, the newest first.")
     static final class SnapshotList extends Verb {
+        private static final List<String> HEADINGS =
+                List.of("NODE", "INDEX", "TERM", "BYTES", "LOG FROM", "FILES", "FILE BYTES");
+        private static final List<String> FIELDS =
+                List.of("node", "index", "term", "bytes", "firstIndex", "files", "fileBytes");
+
         @Option(names = "--node", paramLabel = "ID", description = "Only this member.")
         private Optional<String> node = Optional.empty();
 
         @Override
         void run(ClientMain client) {
-            Table table = new Table("NODE", "INDEX", "TERM", "BYTES", "LOG FROM");
             List<Map<String, Object>> all = new ArrayList<>();
             for (ClusterView.Node member : answering(client.cluster().view(), node)) {
                 Snapshots found = await(client.cluster().nodes().snapshots(member.address()));
-                for (SnapshotInfo one : found.snapshots()) {
-                    table.row(member.id(), one.last().index(), one.last().term(), one.bytes(), found.firstIndex());
-                    all.add(fields(member.id(), one, found.firstIndex()));
-                }
+                found.snapshots().forEach(one -> all.add(fields(member.id(), one, found.firstIndex())));
             }
-            print(client, Answer.of(Map.of("snapshots", all), table));
+            print(client, Answer.of(Map.of("snapshots", all), table(all)));
+        }
+
+        /** The last two columns appear only when a snapshot has files. */
+        private static Table table(List<Map<String, Object>> all) {
+            boolean withFiles = all.stream().anyMatch(one -> one.containsKey("files"));
+            int columns = withFiles ? FIELDS.size() : FIELDS.size() - 2;
+            Table table = new Table(HEADINGS.subList(0, columns).toArray(String[]::new));
+            all.forEach(one ->
+                    table.row(FIELDS.stream().limit(columns).map(one::get).toArray()));
+            return table;
         }
     }
 
@@ -286,6 +297,10 @@ final class LogVerbs {
         fields.put("machineBytes", snapshot.machineBytes());
         fields.put("members", snapshot.members());
         fields.put("firstIndex", firstIndex);
+        snapshot.files().ifPresent(files -> {
+            fields.put("files", files.count());
+            fields.put("fileBytes", files.bytes());
+        });
         return fields;
     }
 

@@ -34,8 +34,7 @@ final class WriteCheck {
         List<CompletionStage<?>> asked = new ArrayList<>();
         for (Peer peer : own.peers()) {
             if (peer.voter() && !peer.state().equals(Peer.QUIET)) {
-                asked.add(nodes.condition(peer.address())
-                        .thenAccept(condition -> full.put(peer.node(), condition.fullMillis() >= 0)));
+                asked.add(isFull(peer, own, nodes).thenAccept(isFull -> full.put(peer.node(), isFull)));
             }
             if (own.leader().equals(Optional.of(peer.node()))) {
                 asked.add(nodes.status(peer.address()).thenAccept(leader -> ofLeader.addAll(leader.alarms())));
@@ -45,6 +44,14 @@ final class WriteCheck {
                 asked.stream().map(CompletionStage::toCompletableFuture).toArray(CompletableFuture<?>[]::new));
         return TimerThread.completeAfter(all, null, TIMEOUT)
                 .handle((done, silent) -> of(own, new TreeMap<>(full), ofLeader));
+    }
+
+    /** Only a node with state on disk also asks whether the voter is short of room for such state. */
+    private static CompletionStage<Boolean> isFull(Peer voter, Status own, NodeAdmin nodes) {
+        CompletionStage<Boolean> log = nodes.condition(voter.address()).thenApply(one -> one.fullMillis() >= 0);
+        return own.store().isEmpty()
+                ? log
+                : log.thenCombine(nodes.status(voter.address()), (full, status) -> full || Health.isStoreFull(status));
     }
 
     /**

@@ -188,8 +188,8 @@ public record ClusterView(
         String title = "cluster " + cluster + "  group " + group + "  term " + term + "  leader "
                 + leader.orElse("none") + "  quorum " + quorumWord() + " (" + quorumSize() + " of " + voters() + ")"
                 + "  format level " + formatLevel();
-        return Answer.of(json, title + usage(), table)
-                .followedBy(VersionTable.of(this) + RaisedAlarm.table(RaisedAlarm.in(this)));
+        return Answer.of(json, title + usage() + StoreTable.usage(this), table)
+                .followedBy(StoreTable.of(this) + VersionTable.of(this) + RaisedAlarm.table(RaisedAlarm.in(this)));
     }
 
     /** Returns how much of its quota the state uses, for the title; nothing when there is no quota. */
@@ -265,6 +265,7 @@ public record ClusterView(
         fields.put("agreedIndex", replica.map(Replica::agreedIndex).orElse(null));
         fields.put("alarms", replica.map(Replica::alarms).orElse(List.of()));
         fields.put("versions", replica.map(Replica::versions).orElse(List.of()));
+        fields.put("store", replica.flatMap(Replica::store).orElse(null));
     }
 
     private static Object[] cells(Node node) {

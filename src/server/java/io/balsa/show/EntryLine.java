@@ -2,6 +2,7 @@ package io.balsa.show;
 
 import io.balsa.model.Configuration;
 import io.balsa.model.Decisions;
+import io.balsa.model.DiskQuota;
 import io.balsa.model.Entries;
 import io.balsa.model.FormatLevel;
 import io.balsa.model.LogEntry;
@@ -77,10 +78,16 @@ public record EntryLine(
         return "voters " + configuration.voters()
                 + (level > FormatLevel.FIRST ? ", format level " + level : "")
                 + (decisions.quotaBytes() > 0 ? ", quota " + decisions.quotaBytes() + " bytes" : "")
+                + words(decisions.diskQuota())
                 + (decisions.generation() > 0 ? ", generation " + decisions.generation() : "")
                 + (decisions.restored() ? ", restored" : "")
                 + (skipped.isEmpty() ? "" : ", skips " + skipped)
                 + (decisions.versions().isEmpty() ? "" : ", versions " + decisions.versions());
+    }
+
+    private static String words(DiskQuota quota) {
+        return (quota.bytes() > 0 ? ", quota on disk " + quota.bytes() + " bytes" : "")
+                + (quota.keyValues() ? ", key-values on disk" : "");
     }
 
     /** Adds this entry to a table with the columns of a {@link LogListing}. */

@@ -22,6 +22,7 @@ import io.balsa.protocol.reply.AdminReply.Condition;
 import io.balsa.protocol.reply.AdminReply.LogPage;
 import io.balsa.protocol.reply.AdminReply.MembersChanged;
 import io.balsa.protocol.reply.AdminReply.Peer;
+import io.balsa.protocol.reply.AdminReply.SnapshotFiles;
 import io.balsa.protocol.reply.AdminReply.SnapshotInfo;
 import io.balsa.protocol.reply.AdminReply.SnapshotTaken;
 import io.balsa.protocol.reply.AdminReply.Snapshots;
@@ -69,6 +70,7 @@ final class InMemoryCluster implements Cluster, NodeAdmin {
     private final List<Freshness> asked = new ArrayList<>();
     private final List<String> changes = new ArrayList<>();
     private Optional<MembersChanged.Refusal> changeRefusal = Optional.empty();
+    private Optional<SnapshotFiles> snapshotFiles = Optional.empty();
     private boolean slow;
     private boolean silent;
     private boolean closed;
@@ -81,6 +83,10 @@ final class InMemoryCluster implements Cluster, NodeAdmin {
     InMemoryCluster(int formatLevel) {
         machine.formatLevel(formatLevel, 0);
         append(new Payload.NoOp());
+    }
+
+    void giveSnapshotFiles(int count, long bytes) {
+        snapshotFiles = Optional.of(new SnapshotFiles(count, bytes));
     }
 
     /**
@@ -331,7 +337,7 @@ final class InMemoryCluster implements Cluster, NodeAdmin {
 
     @Override
     public CompletionStage<Snapshots> snapshots(String address) {
-        SnapshotInfo only = new SnapshotInfo(last(), 9, 500, 100, 350, Map.copyOf(MEMBERS));
+        SnapshotInfo only = new SnapshotInfo(last(), 9, 500, 100, 350, Map.copyOf(MEMBERS), snapshotFiles);
         return answer(new Snapshots(1, 1, List.of(only)));
     }
 

@@ -35,6 +35,17 @@ final class SnapshotVerbsTest {
     }
 
     @Test
+    void onlyASnapshotWithFilesShowsThem() {
+        assertThat(clientProcess.run("-o", "text", "snapshot", "list").text()).isEqualTo("n1\t1\t1\t500\t1\n");
+
+        cluster.giveSnapshotFiles(3, 9000);
+
+        assertThat(clientProcess.run("-o", "text", "snapshot", "list").text()).isEqualTo("n1\t1\t1\t500\t1\t3\t9000\n");
+        assertThat(clientProcess.run("-o", "json", "snapshot", "inspect").text())
+                .contains("\"files\":3,\"fileBytes\":9000");
+    }
+
+    @Test
     void aMissingSnapshotIsRefused() {
         Result result = clientProcess.run("snapshot", "inspect", "77");
 

@@ -33,7 +33,8 @@ final class BackupDownloadTest {
 
     private static AdminReply.Status leaderWith(String alarm) {
         List<Alarm> alarms = List.of(new Alarm(alarm, true, "", ""));
-        return leader(Optional.of(new AdminReply.Replica(0, 0, 0, 0, Digests.NONE, 0, 0, false, alarms, List.of())));
+        return leader(Optional.of(
+                new AdminReply.Replica(0, 0, 0, 0, Digests.NONE, 0, 0, false, alarms, List.of(), Optional.empty())));
     }
 
     private static AdminReply.Status leader(Optional<AdminReply.Replica> replica) {

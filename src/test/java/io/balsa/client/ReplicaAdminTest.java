@@ -92,7 +92,10 @@ final class ReplicaAdminTest {
     @Test
     void aDigestIsNotComparedWithTheHashOfASnapshot() throws Exception {
         Digests hash = new Digests(10, List.of(new Digests.Part(Digests.MAIN, 99, false)));
-        members.accept(10).report(digested(10, 7), new Replica(0, 0, 0, 0, hash, 0, 0, false, List.of(), List.of()));
+        members.accept(10)
+                .report(
+                        digested(10, 7),
+                        new Replica(0, 0, 0, 0, hash, 0, 0, false, List.of(), List.of(), Optional.empty()));
 
         assertThat(verified(FOR_EVER).differing()).isEmpty();
     }

@@ -10,6 +10,7 @@ import io.balsa.protocol.reply.AdminReply.Replica;
 import io.balsa.protocol.reply.AdminReply.Status;
 import io.balsa.protocol.reply.Alarm;
 import io.balsa.protocol.reply.Digests;
+import io.balsa.protocol.reply.StoreStatus;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -79,7 +80,18 @@ public final class ScriptedMembers implements ReplicaAdmin.Members {
     public static Replica digested(long index, long value, Alarm... alarms) {
         List<Digests.Part> parts =
                 List.of(new Digests.Part(Digests.MAIN, value, true), new Digests.Part(Digests.SESSIONS, 15, true));
-        return new Replica(2, 3 << 19, 8 << 20, 4, new Digests(index, parts), 5, 0, false, List.of(alarms), List.of());
+        return new Replica(
+                2,
+                3 << 19,
+                8 << 20,
+                4,
+                new Digests(index, parts),
+                5,
+                0,
+                false,
+                List.of(alarms),
+                List.of(),
+                Optional.empty());
     }
 
     public static Replica raising(Alarm... alarms) {
@@ -88,11 +100,20 @@ public final class ScriptedMembers implements ReplicaAdmin.Members {
 
     public static Replica heldAt(long index) {
         Alarm alarm = new Alarm(Alarm.POISON_COMMAND, true, "it fails on " + index, "skip it");
-        return new Replica(0, 0, 0, 0, Digests.NONE, 0, index, false, List.of(alarm), List.of());
+        return new Replica(0, 0, 0, 0, Digests.NONE, 0, index, false, List.of(alarm), List.of(), Optional.empty());
+    }
+
+    /** Returns a replica with state on disk. */
+    public static Replica storing(StoreStatus store) {
+        return new Replica(0, 0, 0, 0, Digests.NONE, 0, 0, false, List.of(), List.of(), Optional.of(store));
+    }
+
+    public static Status storing(String node, StoreStatus store) {
+        return status(node, 1, 20_000, Optional.of(storing(store)));
     }
 
     public static Replica refilling() {
-        return new Replica(0, 0, 0, 0, Digests.NONE, 0, 0, true, List.of(SUSPENDED), List.of());
+        return new Replica(0, 0, 0, 0, Digests.NONE, 0, 0, true, List.of(SUSPENDED), List.of(), Optional.empty());
     }
 
     /** Returns the status of a member that has committed index 20,000 and has a snapshot at 20. The leader is n1. */

@@ -68,9 +68,10 @@ final class HealthTest {
         "replicas-differ, true, true",
         "of-a-later-version, true, true",
         "replica-suspended, true, false",
+        "store-full, true, false",
         "poison-command, true, false"
     })
-    void everyCriticalAlarmIsUnhealthyButOnlyANodeWithoutReadsIsNotReady(String name, boolean critical, boolean ready) {
+    void everyCriticalAlarmIsUnhealthyButOnlyOneOfASingleNodeIsNotReady(String name, boolean critical, boolean ready) {
         Status status = ScriptedMembers.status("n1", new Alarm(name, critical, "what", "next"));
 
         assertThat(failing(status).isEmpty()).isEqualTo(ready);

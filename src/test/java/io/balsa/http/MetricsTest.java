@@ -12,6 +12,7 @@ import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.AdminReply.Peer;
 import io.balsa.protocol.reply.AdminReply.Status;
 import io.balsa.protocol.reply.ClientReply;
+import io.balsa.protocol.reply.StoreStatus;
 import io.balsa.site.ApiList;
 import io.balsa.trace.RaftEvent;
 import java.io.ByteArrayInputStream;
@@ -170,6 +171,24 @@ final class MetricsTest {
         assertThat(meters.scrape(ScriptedMembers.status("n1"))).contains(suspended + "0.0");
     }
 
+    @Test
+    void onlyANodeWithStateOnDiskHasItsMetrics() {
+        assertThat(meters.scrape(ScriptedMembers.status("n1"))).doesNotContain("raft_store_");
+        assertThat(meters.scrape(status("Leader", 90))
+                        .replace("{cluster=\"c\",group=\"main\"}", "")
+                        .lines())
+                .filteredOn(line -> line.startsWith("raft_store_"))
+                .containsExactlyInAnyOrder(
+                        "raft_store_used_bytes 1.0",
+                        "raft_store_quota_bytes 2.0",
+                        "raft_store_key_values 1.0",
+                        "raft_store_table_bytes 3.0",
+                        "raft_store_memory_bytes 4.0",
+                        "raft_store_compaction_bytes 5.0",
+                        "raft_store_damages 6.0");
+        assertThat(meters.scrape(ScriptedMembers.status("n1"))).doesNotContain("raft_store_");
+    }
+
     /** After a failover the new leader must first hear from each follower. */
     @Test
     void aFollowerThatHasNotAnsweredHasNoLag() {
@@ -260,6 +279,6 @@ final class MetricsTest {
                 "id",
                 List.of(self, peer),
                 Optional.empty(),
-                Optional.empty());
+                Optional.of(ScriptedMembers.storing(new StoreStatus(1, 2, true, false, 3, 4, 5, 6))));
     }
 }

@@ -35,6 +35,8 @@ final class GrowingMessagesTest {
             "AdminReply$MembersChanged.reason",
             "AdminReply$Status.formats",
             "AdminReply$Status.replica",
+            "AdminReply$Status.replica.store",
+            "AdminReply$Snapshots.snapshots.0.files",
             "AdminReply$Transferred.reason",
             "ClientRequest$OpenSession.expireAfterMillis",
             "ClientRequest$Query.waitMillis",

@@ -10,6 +10,7 @@ import io.balsa.protocol.reply.Alarm;
 import io.balsa.protocol.reply.ClientReply;
 import io.balsa.protocol.reply.Digests;
 import io.balsa.protocol.reply.MachineVersion;
+import io.balsa.protocol.reply.StoreStatus;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -36,7 +37,8 @@ final class SampleMessages {
             6,
             true,
             List.of(new Alarm(Alarm.QUOTA_WARNING, false, "what", "how")),
-            List.of(new MachineVersion("bank", 2, 1, 3)));
+            List.of(new MachineVersion("bank", 2, 1, 3)),
+            Optional.of(new StoreStatus(1, 2, true, false, 3, 4, 5, 6)));
 
     private final ActorTestKit kit;
 
@@ -101,8 +103,14 @@ final class SampleMessages {
     }
 
     private List<Object> snapshots() {
-        AdminReply.SnapshotInfo snapshot =
-                new AdminReply.SnapshotInfo(LAST, 1, 2, 3, 4, Map.of("n1", "pekko://raft@h:1/user/raft"));
+        AdminReply.SnapshotInfo snapshot = new AdminReply.SnapshotInfo(
+                LAST,
+                1,
+                2,
+                3,
+                4,
+                Map.of("n1", "pekko://raft@h:1/user/raft"),
+                Optional.of(new AdminReply.SnapshotFiles(5, 6)));
         return List.of(
                 new AdminRequest.TriggerSnapshot(TARGET, 1, probe()),
                 new AdminRequest.ListSnapshots(TARGET, 1, probe()),

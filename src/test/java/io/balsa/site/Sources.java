@@ -10,8 +10,12 @@ import java.util.stream.Stream;
 
 /** The sources of the modules that run in production, as text. */
 public final class Sources {
-    private static final List<Path> MODULES =
-            List.of(Path.of("src/client"), Path.of("src/core"), Path.of("src/server"), Path.of("src/pekko"));
+    private static final List<Path> MODULES = List.of(
+            Path.of("src/client"),
+            Path.of("src/core"),
+            Path.of("src/rocksdb"),
+            Path.of("src/server"),
+            Path.of("src/pekko"));
 
     private Sources() {}
 

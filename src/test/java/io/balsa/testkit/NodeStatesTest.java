@@ -43,7 +43,7 @@ final class NodeStatesTest {
     }
 
     private static Status member(int level, int allowed, MachineVersion... versions) {
-        Replica replica = new Replica(0, 0, 0, 0, null, 0, 0, false, List.of(), List.of(versions));
+        Replica replica = new Replica(0, 0, 0, 0, null, 0, 0, false, List.of(), List.of(versions), Optional.empty());
         return new Status(
                 1,
                 "test",

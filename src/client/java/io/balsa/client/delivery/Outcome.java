@@ -83,7 +83,7 @@ public sealed interface Outcome<T> {
         OUT_OF_RANGE,
         /** Every server that answers belongs to another cluster or group. */
         FOREIGN,
-        /** The state has reached {@code raft.quota}, and the command could make it grow. */
+        /** The state has reached {@code raft.quota} or {@code raft.store.quota}, and the command could add to it. */
         QUOTA,
         /** The state machine failed on the command, and an operator had it skipped. */
         SKIPPED,

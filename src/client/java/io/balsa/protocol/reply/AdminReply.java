@@ -56,6 +56,11 @@ public sealed interface AdminReply {
         public List<MachineVersion> versions() {
             return replica.map(Replica::versions).orElse(List.of());
         }
+
+        /** The state on disk of this server; empty when it has none. */
+        public Optional<StoreStatus> store() {
+            return replica.flatMap(Replica::store);
+        }
     }
 
     /**
@@ -71,6 +76,7 @@ public sealed interface AdminReply {
      * @param poisonIndex the index of the command that its machine fails on; 0 for none
      * @param refilling whether it waits for the leader's state
      * @param versions of its state machines that have versions
+     * @param store its state on disk; missing when it has none
      */
     record Replica(
             long generation,
@@ -82,7 +88,8 @@ public sealed interface AdminReply {
             long poisonIndex,
             boolean refilling,
             List<Alarm> alarms,
-            List<MachineVersion> versions) {}
+            List<MachineVersion> versions,
+            Optional<StoreStatus> store) {}
 
     /**
      * The result of a {@link io.balsa.protocol.AdminRequest.Verify}, {@link io.balsa.protocol.AdminRequest.Skip} or
@@ -253,9 +260,23 @@ public sealed interface AdminReply {
      * @param sessionBytes the part of the file that holds the sessions
      * @param machineBytes the part of the file that holds the state machine
      * @param members the members when that entry had been applied, with their addresses
+     * @param files the files of the state on disk that belong to it; missing when it has none
      */
     record SnapshotInfo(
-            EntryId last, long time, long bytes, long sessionBytes, long machineBytes, Map<String, String> members) {}
+            EntryId last,
+            long time,
+            long bytes,
+            long sessionBytes,
+            long machineBytes,
+            Map<String, String> members,
+            Optional<SnapshotFiles> files) {}
+
+    /**
+     * The files of the state on disk in a snapshot. Snapshots share most of them with each other and with the engine.
+     *
+     * @param bytes their size together
+     */
+    record SnapshotFiles(int count, long bytes) {}
 
     /**
      * The result of a {@link io.balsa.protocol.AdminRequest.ChangeMembers}.

@@ -65,6 +65,9 @@ public record RefusedCommand(Cause cause, long used, long limit) {
 
     /** Returns a number of bytes for people to read. */
     public static String size(long bytes) {
+        if (bytes >= 10L << 30) {
+            return String.format(Locale.ROOT, "%.1f GiB", bytes / (1024.0 * 1024 * 1024));
+        }
         return bytes < 1024 * 1024
                 ? bytes / 1024 + " KiB"
                 : String.format(Locale.ROOT, "%.1f MiB", bytes / (1024.0 * 1024));

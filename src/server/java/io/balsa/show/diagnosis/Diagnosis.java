@@ -35,6 +35,7 @@ public record Diagnosis(Optional<ClusterView> view, List<Finding> findings) {
         } else {
             ClusterView seen = ClusterView.of(asked, answers);
             findings.addAll(new MemberChecks(seen, probeResults, thresholds).check());
+            findings.addAll(StoreChecks.check(seen));
             RaisedAlarm.in(seen).forEach(alarm -> findings.add(Finding.of(alarm)));
             view = Optional.of(seen);
         }

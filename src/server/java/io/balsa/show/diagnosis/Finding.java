@@ -32,15 +32,18 @@ public record Finding(Kind kind, String where, Optional<Duration> since, String 
         REFUSED,
         CUT_OFF,
         DISK_FULL,
+        STORE_FULL,
         STALLED,
         QUOTA_WARNING,
         SLOW_DISK,
         LAGGING,
         APPLY_LAG,
+        COMPACTION_LAG,
         NOT_PROMOTED,
         NOT_A_MEMBER,
         CLOCK_DRIFT,
-        VERSION_MIX;
+        VERSION_MIX,
+        STORE_MIX;
 
         /** Returns the name for people and scripts, such as {@code no-quorum}. */
         @Override

@@ -157,8 +157,9 @@ final class MemberChecks {
                     "watch it with client.sh replication; its disk or its network may be too slow"));
         }
         long unapplied = status.commitIndex() - status.applied();
-        boolean held =
-                status.replica().filter(replica -> replica.poisonIndex() > 0).isPresent();
+        boolean held = status.replica()
+                .filter(replica -> replica.poisonIndex() > 0 || replica.refilling())
+                .isPresent();
         if (unapplied > thresholds.lag() && !held) {
             findings.add(Finding.of(
                     Kind.APPLY_LAG,

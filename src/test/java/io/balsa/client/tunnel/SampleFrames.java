@@ -80,7 +80,9 @@ public final class SampleFrames implements TunnelReader.Receiver {
                 new AdminReply.Transferred(1, 2, Optional.empty(), Optional.of("why")),
                 new AdminReply.SnapshotTaken(1, last, Optional.empty()),
                 new AdminReply.Snapshots(
-                        1, 2, List.of(new AdminReply.SnapshotInfo(last, 4, 5, 6, 7, Map.of("n", "a")))),
+                        1,
+                        2,
+                        List.of(new AdminReply.SnapshotInfo(last, 4, 5, 6, 7, Map.of("n", "a"), Optional.empty()))),
                 new AdminReply.MembersChanged(1, 2, Optional.of(AdminReply.MembersChanged.Refusal.TAKEN)),
                 new AdminReply.BackupPiece(1, new byte[] {2}, true, Optional.empty()),
                 new AdminReply.Foreign(1, "c", "g"));

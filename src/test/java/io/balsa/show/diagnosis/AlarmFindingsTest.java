@@ -55,7 +55,7 @@ final class AlarmFindingsTest {
     @Test
     void aMachineThatWaitsForItsNextVersionIsShown() {
         List<MachineVersion> versions = List.of(new MachineVersion("bank", 1, 1, 2));
-        Replica upgraded = new Replica(0, 0, 0, 0, Digests.NONE, 0, 0, false, List.of(), versions);
+        Replica upgraded = new Replica(0, 0, 0, 0, Digests.NONE, 0, 0, false, List.of(), versions, Optional.empty());
         Diagnosis diagnosis = diagnose(status("n1"), status("n2"), status("n3", 1, 20_000, Optional.of(upgraded)));
 
         assertThat(diagnosis.findings()).singleElement().satisfies(found -> assertThat(found.what())
@@ -86,7 +86,7 @@ final class AlarmFindingsTest {
                         + "\"agreedIndex\":5,\"alarms\":[{\"name\":\"quota-warning\",\"critical\":false,");
     }
 
-    private static Diagnosis diagnose(Status... statuses) {
+    static Diagnosis diagnose(Status... statuses) {
         SortedMap<String, String> asked = new TreeMap<>();
         SortedMap<String, ProbeResult> results = new TreeMap<>();
         for (Status status : statuses) {
