@@ -198,6 +198,7 @@
             <sourceFileInclude>io/balsa/lock/LockReply.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/lock/LockState.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/model/Configuration.java</sourceFileInclude>
+            <sourceFileInclude>io/balsa/model/DiskQuota.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/model/Decisions.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/model/CorruptEntryException.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/model/Entries.java</sourceFileInclude>
@@ -210,6 +211,7 @@
             <sourceFileInclude>io/balsa/protocol/reply/Alarm.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/protocol/reply/Digests.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/protocol/reply/MachineVersion.java</sourceFileInclude>
+            <sourceFileInclude>io/balsa/protocol/reply/StoreStatus.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/protocol/reply/ClientReply.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/typed/Codec.java</sourceFileInclude>
             <sourceFileInclude>io/balsa/typed/Codecs.java</sourceFileInclude>
