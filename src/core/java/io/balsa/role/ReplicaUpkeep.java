@@ -59,18 +59,29 @@ final class ReplicaUpkeep {
                 node.clock().now() - node.settings().replica().verifyInterval().toNanos() / 2;
     }
 
-    /** Call it at every heartbeat. */
+    /** Call it at every heartbeat. A damaged leader appends nothing, so that its successor can catch up. */
     void tick() {
+        if (!node.replica().isDamaged()) {
+            keepQuota();
+            keepReplicas();
+        }
+    }
+
+    private void keepQuota() {
         Configuration next = reconfiguration.withQuota(node.configuration());
         if (!next.equals(node.configuration()) && reconfiguration.isIdle()) {
             changeQuota(next);
         }
+    }
+
+    /** A member that is silent for a moment keeps its transfer, but no snapshot is taken for it. */
+    private void keepReplicas() {
         SortedMap<NodeId, Hello.Replica> others = node.peers().replicas();
-        others.keySet().removeIf(node.peers()::isQuiet);
         replication
                 .followers()
                 .forEach((follower, progress) -> progress.setRefillAfter(
                         others.containsKey(follower) ? others.get(follower).refillAfter() : -1));
+        others.keySet().removeIf(node.peers()::isQuiet);
         long wanted = others.values().stream()
                 .mapToLong(Hello.Replica::refillAfter)
                 .max()

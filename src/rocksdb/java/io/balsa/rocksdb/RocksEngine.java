@@ -114,12 +114,16 @@ final class RocksEngine implements Engine {
                 return batch;
             });
             while (!change(() -> writeUnlessStopped(batch))) {
-                if (root.toFile().getUsableSpace() < options.memoryBytes()) {
-                    throw new StorageFullException("no room for a compaction");
-                }
-                LockSupport.parkNanos(STOPPED_PAUSE.toNanos());
+                awaitCompaction();
             }
         }
+    }
+
+    private void awaitCompaction() throws StorageFullException {
+        if (root.toFile().getUsableSpace() < options.memoryBytes()) {
+            throw new StorageFullException("no room for a compaction");
+        }
+        LockSupport.parkNanos(STOPPED_PAUSE.toNanos());
     }
 
     /** RocksDB stops writes until its compactions have caught up, and would wait for ever if those find no room. */

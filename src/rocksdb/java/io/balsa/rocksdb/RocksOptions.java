@@ -17,7 +17,7 @@ import org.rocksdb.WriteOptions;
 
 /** The options of RocksDB for one amount of memory, with the native objects that they name. */
 final class RocksOptions implements AutoCloseable {
-    /** A newer library must write tables that the members with an older one can read. 6 has a checksum in its footer. */
+    /** A newer library must write tables that members with an older one can read. 6 has a checksum in its footer. */
     private static final int TABLE_FORMAT = 6;
 
     private static final long MIB = 1 << 20;

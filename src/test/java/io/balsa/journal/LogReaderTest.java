@@ -1,5 +1,7 @@
 package io.balsa.journal;
 
+import java.io.IOException;
+import io.balsa.storage.SnapshotFolder;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.model.Entries;
@@ -79,6 +81,29 @@ final class LogReaderTest {
         reader.tell(new LogRead.Read(1, 20, 1 << 20, asker.getRef()));
 
         asker.expectTerminated(reader);
+    }
+
+    /** A restart would not read that segment, and the server would end again for the same follower. */
+    @Test
+    void damageThatTheStartHasLeftUnreadIsReportedInsteadOfEntries() throws IOException {
+        SimDisk covered = new SimDisk();
+        StorageOptions options = new StorageOptions("demo", "main", NodeId.of("node-1"), true, 4096, 0, () -> 1);
+        try (Storage storage = Storage.open(covered, options)) {
+            for (long from = 1; from < 1000; from += 20) {
+                storage.log().append(storage.log().epoch(), List.of(entries(from, from + 19)));
+                storage.log().sync();
+            }
+        }
+        new SnapshotFolder(covered).publish(990, 1);
+        String second = covered.list("log").get(1);
+        long first = Long.parseLong(second.substring(0, second.indexOf('.')));
+        covered.flip("log/" + second, 200, 1);
+        TestProbe<Local.Fetched> raft = KIT.createTestProbe();
+
+        KIT.spawn(LogReader.create(Storage.open(covered, options)))
+                .tell(new LogRead.Fetch(7, FOLLOWER, first, 990, 1 << 20, raft.getRef()));
+
+        raft.expectMessage(new Local.Fetched(7, FOLLOWER, Entries.EMPTY, true));
     }
 
     private static Entries entries(long from, long to) {

@@ -180,6 +180,10 @@ final class ServerHarness implements AutoCloseable {
         silent.add(peer);
     }
 
+    void expectEnd() {
+        KIT.createTestProbe().expectTerminated(server);
+    }
+
     /** From now on the peer's {@code Hello} messages name these format levels. */
     void announceFormats(NodeId peer, Hello.Formats read) {
         formats.put(peer, read);

@@ -1,5 +1,6 @@
 package io.balsa.role;
 
+import java.util.TreeSet;
 import static io.balsa.role.ServerHarness.N2;
 import static io.balsa.role.ServerHarness.N3;
 import static io.balsa.role.ServerHarness.voiceOf;
@@ -87,7 +88,7 @@ final class StateOnDiskTest {
 
     @Test
     void aDamagedServerTakesNoLeadershipUntilASnapshotHasReplacedItsState() {
-        Local damaged = new Local.StoreDamaged(server.status().applied(), new CorruptionException("table", 0, "bad"));
+        Local damaged = damage();
         server.tell(damaged);
         server.pass(900);
         server.tell(new TimeoutNow(voiceOf(N2), server.term()));
@@ -100,6 +101,65 @@ final class StateOnDiskTest {
         assertThat(alarms()).isEmpty();
         server.tell(damaged);
         assertThat(alarms()).as("after a late finding about the old state").isEmpty();
+    }
+
+    /** The sound voter has the shorter log, so this server would refuse it its vote for ever. */
+    @Test
+    void aDamagedServerLeadsUntilASoundVoterHasItsLog() {
+        server.tell(damage());
+        assertThat(campaignsWithin(20_000)).isTrue();
+        server.lead();
+        server.awaitDurable();
+        server.pass(100);
+        assertThat(server.role()).isEqualTo(Leader.NAME);
+
+        EntryId last = server.status().last();
+        server.tell(new AppendEntries.Response(voiceOf(N2), server.term(), 0, true, last, last.index(), EntryId.NONE));
+        server.pass(100);
+
+        assertThat(server.role()).isEqualTo(Follower.NAME);
+        assertThat(server.received(N2)).hasAtLeastOneElementOfType(TimeoutNow.class);
+    }
+
+    @Test
+    void aDamagedServerDoesNotCampaignWithoutASoundVoter() {
+        server.tell(damage());
+        for (NodeId peer : List.of(N2, N3)) {
+            server.announceReplica(
+                    peer, new Hello.Replica(0, Digests.NONE, true, 1, 0, 1, List.of(), List.of(), DiskQuota.NONE));
+        }
+
+        assertThat(campaignsWithin(20_000)).isFalse();
+    }
+
+    @Test
+    void aDamagedServerEndsWhenTheOthersAreOnlyLearners() {
+        Configuration all = Configuration.of(members());
+        TreeSet<NodeId> voter = new TreeSet<>(List.of(NodeId.of("n1")));
+        Configuration learners = new Configuration(all.members(), voter, new TreeSet<>());
+        commit(server, new Payload.Reconfigure(learners.atFormatLevel(FormatLevel.FOURTH)));
+
+        server.tell(damage());
+
+        server.expectEnd();
+    }
+
+    private Local damage() {
+        return new Local.StoreDamaged(server.status().applied(), new CorruptionException("table", 0, "bad"));
+    }
+
+    private boolean campaignsWithin(int millis) {
+        for (int passed = 0; passed < millis && server.role().equals(Follower.NAME); passed += 100) {
+            server.pass(100);
+        }
+        return !server.role().equals(Follower.NAME);
+    }
+
+    private static Map<NodeId, String> members() {
+        Map<NodeId, String> members = new TreeMap<>();
+        IntStream.rangeClosed(1, 3)
+                .forEach(i -> members.put(NodeId.of("n" + i), "pekko://raft@127.0.0.1:" + (7000 + i) + "/user/raft"));
+        return members;
     }
 
     private EntryId sendSnapshot() {
@@ -140,12 +200,9 @@ final class StateOnDiskTest {
             follower.announceFormats(peer, new Hello.Formats(FormatLevel.NEWEST, FormatLevel.NEWEST));
             follower.announceReplica(peer, applied(0));
         }
-        Map<NodeId, String> members = new TreeMap<>();
-        IntStream.rangeClosed(1, 3)
-                .forEach(i -> members.put(NodeId.of("n" + i), "pekko://raft@127.0.0.1:" + (7000 + i) + "/user/raft"));
         commit(
                 follower,
-                new Payload.Reconfigure(Configuration.of(members)
+                new Payload.Reconfigure(Configuration.of(members())
                         .atFormatLevel(FormatLevel.FOURTH)
                         .with(Decisions.NONE.withDiskQuota(new DiskQuota(0, true)))));
     }

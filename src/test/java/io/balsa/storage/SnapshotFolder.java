@@ -19,7 +19,7 @@ public final class SnapshotFolder {
     final SimDisk disk;
     public SnapshotStore store;
 
-    SnapshotFolder(SimDisk disk) {
+    public SnapshotFolder(SimDisk disk) {
         this.disk = disk;
         this.store = new SnapshotStore(disk, "demo", "main");
     }
