@@ -1,13 +1,17 @@
 package io.balsa.machine;
 
+import io.balsa.protocol.Client;
 import io.balsa.protocol.ClientRequest;
 import io.balsa.store.FrozenStore;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -29,6 +33,9 @@ final class BackgroundQueries {
 
     /** The views that are being read, with the tick at which each was taken. */
     private final Map<FrozenStore, Long> running = new LinkedHashMap<>();
+
+    /** The request numbers of the queries that wait or run. */
+    private final Map<Client, Set<Long>> requests = new HashMap<>();
 
     private long ticks;
 
@@ -64,13 +71,27 @@ final class BackgroundQueries {
     }
 
     void add(ClientRequest.Query query) {
+        requests.computeIfAbsent(query.client(), first -> new HashSet<>()).add(query.request());
         waiting.addLast(new Queued(query, ticks));
         startReaders();
     }
 
+    /** Returns the queries that a client need not send again, however long they take. */
+    Set<Long> requestsOf(Client client) {
+        return requests.getOrDefault(client, Set.of());
+    }
+
+    private void forget(ClientRequest.Query query) {
+        requests.computeIfPresent(query.client(), (client, numbers) -> {
+            numbers.remove(query.request());
+            return numbers.isEmpty() ? null : numbers;
+        });
+    }
+
     private void startReaders() {
         while (running.size() < readers && !waiting.isEmpty()) {
-            applier.begin(waiting.removeFirst().query(), this::readsStore).ifPresent(this::start);
+            ClientRequest.Query query = waiting.removeFirst().query();
+            applier.begin(query, this::readsStore).ifPresentOrElse(this::start, () -> forget(query));
         }
     }
 
@@ -106,12 +127,15 @@ final class BackgroundQueries {
             }
         });
         while (!waiting.isEmpty() && ticks - waiting.getFirst().since() > mostTicks) {
-            applier.busy(waiting.removeFirst().query());
+            ClientRequest.Query query = waiting.removeFirst().query();
+            forget(query);
+            applier.busy(query);
         }
     }
 
     private void ended(FrozenStore view, QueryAnswers answers, boolean sound) {
         running.remove(view);
+        forget(answers.query());
         applier.end(answers, sound);
         startReaders();
     }

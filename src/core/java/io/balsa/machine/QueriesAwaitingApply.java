@@ -7,8 +7,10 @@ import io.balsa.protocol.WaitingList;
 import io.balsa.protocol.reply.ClientReply.Reason;
 import io.balsa.protocol.reply.WaitingListReply;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.Optional;
 import java.util.PriorityQueue;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
@@ -93,7 +95,9 @@ final class QueriesAwaitingApply {
             open.answered(query); // it is counted as waiting from now on
             serveWhenReady(query, watchable);
         } else if (WaitingList.isQuestion(query)) {
-            byte[] list = WaitingListReply.encode(waitingForChange.requestsOf(query.client()));
+            Set<Long> requests = new HashSet<>(waitingForChange.requestsOf(query.client()));
+            requests.addAll(inBackground.requestsOf(query.client()));
+            byte[] list = WaitingListReply.encode(requests);
             QueryAnswers.only(list, query, applied, limit).send(log);
             open.answered(query);
         } else {

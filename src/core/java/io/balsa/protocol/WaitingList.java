@@ -7,7 +7,7 @@ import java.util.Optional;
 
 /**
  * The request numbers of the queries of one client that wait at a server. The client asks for them to notice that a
- * query or its answer was lost.
+ * query or its answer was lost. The list also has the queries that wait for a reader of the store, or run on one.
  *
  * <p>The question is a {@link ClientRequest.Query} with a time to wait and no queries. It is linearizable, so it does
  * not overtake the queries that were sent before it. The reply is a {@link WaitingListReply}. Servers that do not know

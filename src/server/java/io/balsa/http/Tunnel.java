@@ -42,7 +42,7 @@ final class Tunnel implements TunnelReader.Receiver {
         this.outbox = new TunnelOutbox(shared.backlog());
         this.pending = new TunnelMemory(shared.pending());
         this.waiting = new TunnelMemory(shared.waiting());
-        this.requests = new TunnelRequests(shared, access, () -> open);
+        this.requests = new TunnelRequests(shared, access, () -> open, outbox::send);
         this.subscriptions =
                 new TunnelSubscriptions(shared.gateway().transport(), shared.subscriptions(), outbox, access);
     }

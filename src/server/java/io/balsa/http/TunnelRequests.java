@@ -31,14 +31,17 @@ final class TunnelRequests {
     private final String self;
     private final TunnelAccess access;
     private final BooleanSupplier isOpen;
+    private final Consumer<Frame> news;
 
-    TunnelRequests(TunnelRoutes.Shared shared, TunnelAccess access, BooleanSupplier isOpen) {
+    /** @param news takes the frames that are no answers */
+    TunnelRequests(TunnelRoutes.Shared shared, TunnelAccess access, BooleanSupplier isOpen, Consumer<Frame> news) {
         this.gateway = shared.gateway();
         this.reads = shared.reads();
         this.timeout = shared.config().client().timeout();
         this.self = shared.config().settings().address();
         this.access = access;
         this.isOpen = isOpen;
+        this.news = news;
     }
 
     /**
@@ -71,16 +74,20 @@ final class TunnelRequests {
     }
 
     private void pass(long id, Request request, int bytes, long deadline, Consumer<Frame> answer) {
-        gateway.transport()
-                .relay(new RelayedRequest(
-                        request,
-                        bytes,
-                        deadline,
-                        isOpen,
-                        (outcome, doubt) -> answer.accept(
-                                outcome instanceof Outcome.Done<ClientReply> done
-                                        ? new Frame.Replied(id, doubt, done.value())
-                                        : Frame.Failed.of(id, doubt, outcome))));
+        gateway.transport().relay(new RelayedRequest(request, bytes, deadline, isOpen, new RelayedRequest.Answer() {
+            @Override
+            public void accept(Outcome<ClientReply> outcome, boolean doubt) {
+                answer.accept(
+                        outcome instanceof Outcome.Done<ClientReply> done
+                                ? new Frame.Replied(id, doubt, done.value())
+                                : Frame.Failed.of(id, doubt, outcome));
+            }
+
+            @Override
+            public void atWork() {
+                news.accept(new Frame.AtWork(id));
+            }
+        }));
     }
 
     /** An answer at the end of a part may have no change. If it has one, the next part is answered at once. */

@@ -1,5 +1,6 @@
 package io.balsa.client.delivery;
 
+import io.balsa.Consistency;
 import io.balsa.InternalApi;
 import io.balsa.client.link.Endpoint;
 import io.balsa.protocol.Request;
@@ -65,6 +66,14 @@ public final class InFlightRequests {
     /** Asks a server which queries of this client wait there. Returns the request number. */
     long askForWaitingList(Endpoint endpoint, Target target) {
         endpoint.send(target, ++requests, Request.Query.waiting(0), 0, Long.MAX_VALUE);
+        return requests;
+    }
+
+    /** Asks the same so that any server answers at once. The question may overtake queries. */
+    long askForQueriesAtWork(Endpoint endpoint, Target target) {
+        Request question =
+                new Request.Query(Consistency.STALE, Request.Query.ANY_AGE, true, new byte[0][], Optional.of(0L));
+        endpoint.send(target, ++requests, question, 0, Long.MAX_VALUE);
         return requests;
     }
 

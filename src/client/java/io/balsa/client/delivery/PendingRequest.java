@@ -33,6 +33,9 @@ public abstract class PendingRequest {
     private int unanswered;
     private long sentAt;
 
+    /** When the latest attempt was sent, or its server has last said that it is at work on it. */
+    private long confirmedAt;
+
     PendingRequest(long deadline) {
         this.deadline = deadline;
     }
@@ -121,6 +124,31 @@ public abstract class PendingRequest {
         waiting = false;
         unanswered++;
         sentAt = now;
+        confirmedAt = now;
+    }
+
+    /** Returns whether this is a query that a server answers as soon as it can, which may take long. */
+    boolean isQuery() {
+        return false;
+    }
+
+    final Endpoint server() {
+        return server.orElseThrow();
+    }
+
+    /** Records that the server is at work on the request. */
+    void confirmed(long now) {
+        confirmedAt = now;
+    }
+
+    /** Returns whether it is under way, and its server has said nothing about it for so many nanoseconds. */
+    final boolean isUnconfirmedFor(long nanos, long now) {
+        return !waiting && now - confirmedAt >= nanos;
+    }
+
+    /** Returns whether its server has just said that it is at work on it. */
+    final boolean isAtWork(long now) {
+        return !waiting && confirmedAt != sentAt && now - confirmedAt < 2 * LOST;
     }
 
     /** Returns the text for a request that the servers reject as too large. */
@@ -167,6 +195,6 @@ public abstract class PendingRequest {
         int doublings = Math.max(0, Math.min(unanswered - 1, MOST_DOUBLINGS));
         return !waiting
                 && server.orElseThrow().losesMessages()
-                && now - sentAt - answerAfter() - allowance() >= LOST << doublings;
+                && now - confirmedAt - answerAfter() - allowance() >= LOST << doublings;
     }
 }

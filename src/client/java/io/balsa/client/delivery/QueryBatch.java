@@ -45,6 +45,11 @@ final class QueryBatch extends PendingRequest {
     }
 
     @Override
+    boolean isQuery() {
+        return true;
+    }
+
+    @Override
     boolean isForAnyServer() {
         return !needsLeader && Call.Kind.FOR_ANY_SERVER.contains(calls.get(0).kind());
     }

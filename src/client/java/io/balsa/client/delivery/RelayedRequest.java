@@ -21,6 +21,9 @@ public final class RelayedRequest extends PendingRequest {
     @FunctionalInterface
     public interface Answer {
         void accept(Outcome<ClientReply> outcome, boolean doubt);
+
+        /** A server has said that it is at work on the query. */
+        default void atWork() {}
     }
 
     /**
@@ -40,8 +43,20 @@ public final class RelayedRequest extends PendingRequest {
     }
 
     @Override
+    boolean isQuery() {
+        return request instanceof Request.Query;
+    }
+
+    @Override
+    void confirmed(long now) {
+        super.confirmed(now);
+        answer.atWork();
+    }
+
+    /** A long query outlasts this node's timeout. Its client would send it again, and it would never be answered. */
+    @Override
     boolean isOver(long now) {
-        return super.isOver(now) || !wanted.getAsBoolean();
+        return (super.isOver(now) && !isAtWork(now)) || !wanted.getAsBoolean();
     }
 
     @Override

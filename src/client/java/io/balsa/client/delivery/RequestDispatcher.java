@@ -52,6 +52,7 @@ public final class RequestDispatcher implements CommandBatch.Origin {
     private final Endpoints<?> endpoints;
     private final InFlightRequests inFlight;
     private final LostQueryCheck lostQueryCheck;
+    private final SlowQueryCheck slowQueryCheck;
     private final ClientSettings settings;
     private final LongConsumer release;
     private final SendQueue sendQueue = new SendQueue();
@@ -82,6 +83,7 @@ public final class RequestDispatcher implements CommandBatch.Origin {
         this.endpoints = endpoints;
         this.inFlight = inFlight;
         this.lostQueryCheck = new LostQueryCheck(inFlight);
+        this.slowQueryCheck = new SlowQueryCheck(inFlight);
         this.settings = settings;
         this.release = release;
     }
@@ -132,6 +134,7 @@ public final class RequestDispatcher implements CommandBatch.Origin {
     /** Handles an answer of a server. */
     public void onReply(ClientReply reply, long now) {
         lostQueryCheck.onReply(reply, now);
+        slowQueryCheck.onReply(reply, now);
         inFlight.takeAttempt(reply.request()).ifPresent(attempt -> {
             attempt.endpoint().heard(now);
             if (reply instanceof ClientReply.Rejected rejected) {
@@ -181,9 +184,8 @@ public final class RequestDispatcher implements CommandBatch.Origin {
             refuseAll(Outcome.Refusal.FOREIGN, reason(context.nanos()));
         }
         endpoints.all().forEach(endpoint -> checkSilence(endpoint, context));
-        for (PendingRequest lost : inFlight.select(pending -> pending.isLost(context.nanos()))) {
-            sendAgainInParts(lost);
-        }
+        inFlight.select(pending -> pending.isLost(context.nanos())).forEach(this::sendAgainInParts);
+        slowQueryCheck.askIfDue(context.target(), context.nanos());
         sendPending(context);
     }
 

@@ -43,7 +43,7 @@ public final class Failover extends Endpoint {
     private final int endpoints;
     private final Runnable onChange;
 
-    /** The requests whose answers are due, oldest first, each with the time at which it was sent. */
+    /** The requests whose answers are due, oldest first, each with the time at which it was sent or last at work. */
     private final Map<Long, Long> due = new LinkedHashMap<>();
 
     private volatile Optional<TunnelSocket> current = Optional.empty();
@@ -160,6 +160,12 @@ public final class Failover extends Endpoint {
                 onState(state, now);
             } else if (search.isAttempt(socket)) {
                 onGreeting(socket, state, now);
+            }
+            return false;
+        }
+        if (frame instanceof Frame.AtWork) {
+            if (isCurrent && due.remove(frame.id()) != null) {
+                due.put(frame.id(), now);
             }
             return false;
         }

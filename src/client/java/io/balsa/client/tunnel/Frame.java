@@ -51,6 +51,9 @@ public sealed interface Frame {
      */
     record Replied(long id, boolean doubt, ClientReply reply) implements Frame {}
 
+    /** A server is at work on a relayed query, so the node is not stuck. The answer is yet to come. */
+    record AtWork(long id) implements Frame {}
+
     /** The answer of a member. */
     record Answered(long id, AdminReply reply) implements Frame {}
 

@@ -43,6 +43,7 @@ final class FrameCodec {
     private static final int ANSWERED = 69;
     private static final int FAILED = 70;
     private static final int DELIVER = 71;
+    private static final int AT_WORK = 72;
 
     /** A value is encoded as its position here. */
     private static final List<Consistency> CONSISTENCIES =
@@ -82,6 +83,8 @@ final class FrameCodec {
             out.text(state.target().cluster()).text(state.target().group()).text(state.address());
             out.flag(state.hasLeader());
             return STATE;
+        } else if (frame instanceof Frame.AtWork) {
+            return AT_WORK;
         }
         return frame instanceof Frame.Ping ? PING : writeOfSubscription(frame, out);
     }
@@ -168,6 +171,7 @@ final class FrameCodec {
             case ANSWERED -> AdminCodec.readAnswer(id, in);
             case FAILED -> new Frame.Failed(id, in.flag(), in.optionalText().map(FrameCodec::refusal), in.text());
             case DELIVER -> new Frame.Deliver(id, in.number(), in.number(), in.bytes());
+            case AT_WORK -> new Frame.AtWork(id);
             default -> new Frame.Unknown(id);
         };
     }
