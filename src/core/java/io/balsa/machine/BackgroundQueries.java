@@ -96,7 +96,7 @@ final class BackgroundQueries {
     }
 
     private void start(QueryAnswers answers) {
-        Map<byte[], Function<FrozenStore, byte[]>> steps = new IdentityHashMap<>();
+        IdentityHashMap<byte[], Function<FrozenStore, byte[]>> steps = new IdentityHashMap<>();
         for (byte[] query : answers.query().queries()) {
             store.queryInBackground(query).ifPresent(step -> steps.put(query, step));
         }

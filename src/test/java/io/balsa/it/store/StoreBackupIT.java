@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
 import io.balsa.Consistency;
+import io.balsa.cli.InProcessClient;
 import io.balsa.client.Connection;
 import io.balsa.client.Verification;
 import io.balsa.it.fixture.KeyValueClient;
@@ -65,18 +66,7 @@ final class StoreBackupIT {
                 nodes.ids().stream().map(id -> id + "=" + nodes.endpoint(id)).collect(Collectors.joining(","));
         for (String id : nodes.ids()) {
             String data = second.resolve("data").toString();
-            Shell.Result restored = nodes.verb(
-                    "backup",
-                    "restore",
-                    file,
-                    "--data",
-                    data,
-                    "--node",
-                    id,
-                    "--new-cluster-id",
-                    "second",
-                    "--peers",
-                    peers);
+            InProcessClient.Ended restored = InProcessClient.run(Shell.HOME, "backup", "restore", file, "--data=" + data, "--node=" + id, "--new-cluster-id=second", "--peers=" + peers);
             assertThat(restored.code()).as(restored.err()).isZero();
             assertThat(new StoreFolder(nodes.data(id)).pool()).isNotEmpty();
         }

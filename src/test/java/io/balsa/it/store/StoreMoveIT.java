@@ -8,7 +8,6 @@ import io.balsa.client.Connection;
 import io.balsa.coordination.Coordination;
 import io.balsa.coordination.Held;
 import io.balsa.coordination.SharedMap;
-import io.balsa.coordination.Watch;
 import io.balsa.it.fixture.KeyValueClient;
 import io.balsa.it.fixture.NodeProcesses;
 import io.balsa.it.fixture.Waiting;
@@ -51,10 +50,9 @@ final class StoreMoveIT {
 
     @Test
     void keysSessionsWatchesAndLocksSurviveTheWayToDiskAndBack() throws Exception {
-        try (Coordination observer = Coordination.of(cluster.load().client(), Waiting.LIMIT);
-                Watch unused = observer.map("m")
-                        .watchAll(change -> watched.compute(
-                                change.key(), (key, old) -> change.value().orElse(null)))) {
+        try (Coordination observer = Coordination.of(cluster.load().client(), Waiting.LIMIT)) {
+            observer.map("m")
+                    .watchAll(change -> watched.compute(change.key(), (key, old) -> change.value().orElse(null)));
             try (Coordination holder = Coordination.of(cluster.load().client(), Waiting.LIMIT)) {
                 Held lock = holder.lock("l").acquire(Waiting.LIMIT);
                 SharedMap map = holder.map("m");
