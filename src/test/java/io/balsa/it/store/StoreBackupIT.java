@@ -66,7 +66,15 @@ final class StoreBackupIT {
                 nodes.ids().stream().map(id -> id + "=" + nodes.endpoint(id)).collect(Collectors.joining(","));
         for (String id : nodes.ids()) {
             String data = second.resolve("data").toString();
-            InProcessClient.Ended restored = InProcessClient.run(Shell.HOME, "backup", "restore", file, "--data=" + data, "--node=" + id, "--new-cluster-id=second", "--peers=" + peers);
+            InProcessClient.Ended restored = InProcessClient.run(
+                    Shell.HOME,
+                    "backup",
+                    "restore",
+                    file,
+                    "--data=" + data,
+                    "--node=" + id,
+                    "--new-cluster-id=second",
+                    "--peers=" + peers);
             assertThat(restored.code()).as(restored.err()).isZero();
             assertThat(new StoreFolder(nodes.data(id)).pool()).isNotEmpty();
         }

@@ -52,7 +52,8 @@ final class StoreMoveIT {
     void keysSessionsWatchesAndLocksSurviveTheWayToDiskAndBack() throws Exception {
         try (Coordination observer = Coordination.of(cluster.load().client(), Waiting.LIMIT)) {
             observer.map("m")
-                    .watchAll(change -> watched.compute(change.key(), (key, old) -> change.value().orElse(null)));
+                    .watchAll(change -> watched.compute(
+                            change.key(), (key, old) -> change.value().orElse(null)));
             try (Coordination holder = Coordination.of(cluster.load().client(), Waiting.LIMIT)) {
                 Held lock = holder.lock("l").acquire(Waiting.LIMIT);
                 SharedMap map = holder.map("m");
