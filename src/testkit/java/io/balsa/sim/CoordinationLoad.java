@@ -44,7 +44,7 @@ final class CoordinationLoad {
                 .with(CoordinationMachines.LOCKS, new ObservedMachine<>(new LockMachine(), of(process, locks::check)))
                 .with(
                         CoordinationMachines.KEYS,
-                        new ObservedMachine<>(new KeyValueMachine(), of(process, keys::check)));
+                        new ObservedMachine.KeyValues(new KeyValueMachine(), of(process, keys::check)));
     }
 
     /** Reports violations, because an actor would catch them. What a dead process still does is ignored. */

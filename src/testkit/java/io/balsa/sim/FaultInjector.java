@@ -39,10 +39,12 @@ final class FaultInjector {
                 cluster, faultSchedule, clientPopulation, plan.runConditions().network());
     }
 
-    /** Schedules all faults of the plan. */
+    /** Schedules the faults of the plan, except those of {@link StoreFaults}. */
     void begin() {
         for (PlannedFault plannedFault : plan.plannedFaults()) {
-            environment.runtime().after(plannedFault.at().toNanos(), () -> inject(plannedFault));
+            if (!plannedFault.fault().isOfStore()) {
+                environment.runtime().after(plannedFault.at().toNanos(), () -> inject(plannedFault));
+            }
         }
     }
 

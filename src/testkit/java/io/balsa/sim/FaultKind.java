@@ -55,6 +55,15 @@ enum FaultKind {
     PROGRAM_CUT_OFF,
     /** Such a program crashes and starts again under the same name. */
     PROGRAM_DIES,
+
+    /** A server is killed or loses its power in a checkpoint, a transfer, a start or a write of its engine. */
+    STORE_CRASH,
+
+    /** A bit changes in a file of the store, or the file is deleted; in a run always on the same server. */
+    STORE_DAMAGE,
+
+    /** A disk reports too little room for the state on disk, and may be full, for a while. */
+    STORE_FULL,
     /**
      * A server is cut off until the others have dropped entries that it needs, and another fault happens while it
      * catches up.
@@ -80,6 +89,11 @@ enum FaultKind {
     /** Whether it happens to programs that use locks or watch keys. */
     boolean isOfPrograms() {
         return this == PROGRAM_PAUSES || this == PROGRAM_CUT_OFF || this == PROGRAM_DIES;
+    }
+
+    /** Whether it needs state on disk. */
+    boolean isOfStore() {
+        return this == STORE_CRASH || this == STORE_DAMAGE || this == STORE_FULL;
     }
 
     /** Whether it waits for a certain moment; the others happen at any time. */

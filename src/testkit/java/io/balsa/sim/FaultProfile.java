@@ -16,7 +16,10 @@ enum FaultProfile {
     SNAPSHOTS,
     LEASES,
     /** All kinds of faults, on clusters whose clients use locks, keys that expire, and watches. */
-    LOCKS;
+    LOCKS,
+
+    /** All kinds of faults, on clusters with state on disk. A third of them have the clients of {@link #LOCKS}. */
+    STORE;
 
     private static final Set<FaultKind> OF_DISKS = EnumSet.of(
             FaultKind.CRASH,
@@ -72,17 +75,17 @@ enum FaultProfile {
      * Whether its runs may have faults that wait for a certain moment, and conditions that make rare situations likely.
      */
     boolean hasTriggeredFaults() {
-        return this == ALL || this == SNAPSHOTS || this == LEASES || this == LOCKS;
+        return this == ALL || this == SNAPSHOTS || this == LEASES || this == LOCKS || this == STORE;
     }
 
     /** Whether many of its runs together have all kinds of faults. */
     boolean hasAllFaults() {
-        return this == ALL || this == LOCKS;
+        return this == ALL || this == LOCKS || this == STORE;
     }
 
     boolean allows(FaultKind fault) {
         return switch (this) {
-            case ALL, LOCKS -> true;
+            case ALL, LOCKS, STORE -> true;
             case PLAIN -> !fault.isTriggered();
             case DISK -> OF_DISKS.contains(fault);
             case NETWORK -> OF_NETWORKS.contains(fault);

@@ -10,9 +10,11 @@ import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
  * Runs one seed: clients send requests while faults happen. Then the faults end, and the cluster must elect a leader,
@@ -34,6 +36,7 @@ final class FaultRun {
     private final ClientPopulation clientPopulation;
     private final FaultInjector faultInjector;
     private final ReplicaOperator replicaOperator;
+    private final Optional<StoreRun> storeRun;
     private final ClientHistory clientHistory = new ClientHistory();
     private final EventCounts counts = new EventCounts();
 
@@ -42,7 +45,7 @@ final class FaultRun {
         Arrays.stream(FaultKind.values()).forEach(kind -> counts.add(kind.name(), 0));
         environment = SimEnvironment.of(plan.seed(), plan.runConditions().tuning());
         prepare.accept(environment);
-        if (plan.runConditions().locks()) {
+        if (plan.hasNamedMachines()) {
             environment.newestFormats();
         }
         environment.contestedLeases(plan.runConditions().contestedLeases());
@@ -54,6 +57,7 @@ final class FaultRun {
         faultInjector = new FaultInjector(cluster, plan, clientPopulation, counts);
         replicaOperator = new ReplicaOperator(cluster, plan);
         replicaOperator.configure();
+        storeRun = plan.storeConditions().map(conditions -> new StoreRun(cluster, conditions, counts));
     }
 
     /** Records in the history of the clients which commands the network delivers twice. */
@@ -99,7 +103,7 @@ final class FaultRun {
                 faultRun.counts, faultRun.environment.runtime().traceHash().value());
     }
 
-    private void execute() {
+    private void start() {
         environment.network().use(plan.runConditions().network());
         environment.slowDisks(plan.runConditions().slowestSync());
         environment.slowMachines(plan.runConditions().slowestApply());
@@ -107,23 +111,32 @@ final class FaultRun {
         environment.driftingClocks(
                 plan.runConditions().driftingClocks() || plan.runConditions().contestedLeases() ? DRIFT : 0);
         cluster.boot();
-        if (plan.runConditions().locks()) {
-            await(() -> formatLevel() >= FormatLevel.THIRD, "all servers use the formats of locks");
+        if (plan.hasNamedMachines()) {
+            await(() -> formatLevel() >= FormatLevel.THIRD, "all servers use the formats of named machines");
         }
+    }
+
+    private void execute() {
+        start();
         clientPopulation.start();
+        storeRun.ifPresent(store -> store.begin(plan));
         faultInjector.begin();
         replicaOperator.begin();
         cluster.runFor(plan.reduction().span());
+        storeRun.ifPresent(StoreRun::endFaults);
         faultInjector.end();
         cluster.runFor(TEN_ELECTION_TIMEOUTS);
         awaitWithin(LONGEST_TRANSFER, cluster.clusterState()::hasLeader, "a leader within ten election timeouts");
         await(faultInjector.membershipFaults()::isDone, "every server that lost its disk is known by its new one");
         clientPopulation.close();
         await(clientPopulation::isIdle, "every client gets its answer");
+        storeRun.ifPresent(store -> store.finish(this::await));
         awaitComparison();
         await(cluster.clusterState()::isSettled, "all logs are equal");
         checkStates();
+        storeRun.ifPresent(StoreRun::takeLastSnapshots);
         checkNonMembersDisturbNoMember();
+        storeRun.ifPresent(StoreRun::checkEnd);
         count();
     }
 
@@ -162,6 +175,7 @@ final class FaultRun {
         ReferenceLog reference = cluster.safety().reference();
         Map<Long, String> applied = new TreeMap<>(reference.applied());
         applied.putAll(clientPopulation.appliedByOtherMachines());
+        storeRun.ifPresent(store -> applied.putAll(store.applied()));
         cluster.messageChecks().sessionChecks().check(reference.committed(), applied);
         checkStateHashes();
     }
@@ -171,10 +185,18 @@ final class FaultRun {
      * them.
      */
     private void checkStateHashes() {
+        running().stream()
+                .collect(Collectors.partitioningBy(server -> server.settings().store().keyValuesOnDisk()))
+                .values()
+                .forEach(this::checkStateHashes);
+    }
+
+    /** @param servers with the key-value store in the same place, because the hash is one of their snapshots */
+    private void checkStateHashes(List<SimServer> servers) {
         List<Applier.Hashed> hashes = new ArrayList<>();
-        running().forEach(server -> server.requestStateHash(hashes::add));
-        await(() -> hashes.size() == running().size(), "every server sends its state hash");
-        if (new HashSet<>(hashes).size() != 1) {
+        servers.forEach(server -> server.requestStateHash(hashes::add));
+        await(() -> hashes.size() == servers.size(), "every server sends its state hash");
+        if (new HashSet<>(hashes).size() > 1) {
             throw new Violation("State hashes", "they differ: " + hashes);
         }
         counts.add("hashes", hashes.size());
@@ -204,7 +226,7 @@ final class FaultRun {
         counts.add("expiredByTime", cluster.messageChecks().sessionChecks().expired());
         counts.add("refused", clientHistory.refusals());
         clientPopulation.count(counts);
-        if (!plan.runConditions().locks()) { // with locks, most commands are for other state machines
+        if (!plan.hasNamedMachines()) { // otherwise many commands are for other state machines
             int applied = running().get(0).machine().words().size();
             counts.add("dedupeHits", cluster.safety().reference().committedCommands() - applied);
         }

@@ -114,7 +114,7 @@ final class MinimumCounts {
     }
 
     private static long withoutLocks(FaultKind fault) {
-        if (fault.isOfPrograms()) {
+        if (fault.isOfPrograms() || fault.isOfStore()) {
             return 0;
         }
         return fault == FaultKind.BIT_FLIP ? FOR_BIT_FLIPS : FOR_OTHER_FAULTS;

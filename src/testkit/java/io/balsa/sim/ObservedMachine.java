@@ -14,13 +14,18 @@ import io.balsa.model.Holding;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
+import io.balsa.store.FrozenStore;
+import io.balsa.machine.Stored;
+import io.balsa.kv.KeyValueMachine;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** Passes everything on to a state machine of production, and lets an observer see each step that changes its state. */
-final class ObservedMachine<M extends SessionMachine & Watchable & Freezable & CanonicalSnapshot & Sized & Holdings>
+class ObservedMachine<M extends SessionMachine & Watchable & Freezable & CanonicalSnapshot & Sized & Holdings>
         implements SessionMachine,
                 Watchable,
                 Freezable,
@@ -36,6 +41,46 @@ final class ObservedMachine<M extends SessionMachine & Watchable & Freezable & C
     ObservedMachine(M machine, Observer observer) {
         this.machine = machine;
         this.observer = observer;
+    }
+
+    /** Also passes on what a machine needs whose state may be on disk. */
+    static final class KeyValues extends ObservedMachine<KeyValueMachine> implements Stored {
+        private final Stored stored;
+
+        KeyValues(KeyValueMachine machine, Observer observer) {
+            super(machine, observer);
+            this.stored = machine;
+        }
+
+        @Override
+        public void attach(Host host) {
+            stored.attach(host);
+        }
+
+        @Override
+        public boolean isMovable() {
+            return stored.isMovable();
+        }
+
+        @Override
+        public long storedBytes() {
+            return stored.storedBytes();
+        }
+
+        @Override
+        public boolean mayGrow(Origin origin, byte[] command) {
+            return stored.mayGrow(origin, command);
+        }
+
+        @Override
+        public Optional<Function<FrozenStore, byte[]>> queryInBackground(byte[] query) {
+            return stored.queryInBackground(query);
+        }
+
+        @Override
+        public ContentHash contentHash() {
+            return stored.contentHash();
+        }
     }
 
     /** What the host has asked the machine to do. */

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Consumer;
 
 /**
  * The disk as one incarnation of a server sees it: syncs take time, operations can fail, and access ends with the
@@ -47,6 +48,7 @@ final class ProcessDisk implements Disk {
         private Optional<Runnable> onSync = Optional.empty();
         private Optional<Runnable> onOverwrite = Optional.empty();
         private Optional<Runnable> onCrash = Optional.empty();
+        private Consumer<String> beforeUse = name -> {};
         private int syncsUntilCrash;
         private boolean failed;
         private long hangNanos;
@@ -115,6 +117,11 @@ final class ProcessDisk implements Disk {
             Optional<Runnable> taken = onSync;
             onSync = Optional.empty();
             return taken;
+        }
+
+        /** Sets who is told the name of each file before it is opened, linked, renamed or deleted. It may crash. */
+        void beforeEachUse(Consumer<String> listener) {
+            beforeUse = listener;
         }
 
         /** Lets the next read fail. */
@@ -217,27 +224,27 @@ final class ProcessDisk implements Disk {
 
     @Override
     public Disk.File open(String name) throws IOException {
-        beginOperation();
+        beginOperation(name);
         return new ProcessFile(disk.open(name));
     }
 
     @Override
     public void rename(String from, String to) throws IOException {
-        beginOperation();
+        beginOperation(from);
         faults.failWriteIfDue();
         disk.rename(from, to);
     }
 
     @Override
     public void delete(String name) throws IOException {
-        beginOperation();
+        beginOperation(name);
         faults.failWriteIfDue();
         disk.delete(name);
     }
 
     @Override
     public void link(String from, String to) throws IOException {
-        beginOperation();
+        beginOperation(to);
         faults.failWriteIfDue();
         disk.link(from, to);
     }
@@ -276,6 +283,12 @@ final class ProcessDisk implements Disk {
         public void close() throws IOException {
             lock.close();
         }
+    }
+
+    private void beginOperation(String name) throws IOException {
+        beginOperation();
+        faults.beforeUse.accept(name);
+        checkProcessIsUp();
     }
 
     private void beginOperation() throws IOException {

@@ -40,7 +40,7 @@ final class ReplicaOperator {
             Duration interval = Duration.ofMillis(50L << random.nextInt(5));
             environment.replicas(node -> new Settings.Replica(
                     SMALLEST_QUOTA + Math.floorMod(-node.name().hashCode(), 5), interval, false));
-            int oldest = plan.runConditions().locks() ? FormatLevel.THIRD : FormatLevel.FIRST;
+            int oldest = plan.hasNamedMachines() ? FormatLevel.THIRD : FormatLevel.FIRST;
             // A member with a damaged disk cannot be upgraded, and would keep the cluster at its level.
             boolean upgrades =
                     random.nextBoolean() && !plan.runConditions().faults().contains(FaultKind.BIT_FLIP);

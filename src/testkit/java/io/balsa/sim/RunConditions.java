@@ -68,7 +68,7 @@ record RunConditions(
                 random.nextInt(3) == 0,
                 profile.hasTriggeredFaults() && (random.nextInt(6) == 0 || profile == FaultProfile.LEASES),
                 profile.hasTriggeredFaults() && random.nextInt(4) == 0,
-                profile == FaultProfile.LOCKS);
+                profile == FaultProfile.LOCKS || (profile == FaultProfile.STORE && random.nextInt(3) == 0));
     }
 
     /** Three of four clusters take snapshots, each after at most 300 entries. */
@@ -76,10 +76,10 @@ record RunConditions(
         boolean tight = random.nextBoolean();
         boolean loose = profile.hasTriggeredFaults() && random.nextInt(3) == 0;
         Tuning tuning = loose ? Tuning.LOOSE : tight ? Tuning.TIGHT : Tuning.ORDINARY;
-        if (random.nextInt(4) == 0 && profile != FaultProfile.SNAPSHOTS) {
+        if (random.nextInt(4) == 0 && profile != FaultProfile.SNAPSHOTS && profile != FaultProfile.STORE) {
             return tuning;
         }
-        long logBytes = 1L << random.nextInt(10, 20);
+        long logBytes = 1L << random.nextInt(10, profile == FaultProfile.STORE ? 16 : 20);
         return tuning.withSnapshots(new Settings.Snapshots(
                 profile == FaultProfile.SNAPSHOTS ? logBytes / 16 : logBytes,
                 2,
@@ -100,6 +100,7 @@ record RunConditions(
      */
     private static List<FaultKind> drawFaults(SplittableRandom random, FaultProfile profile) {
         List<FaultKind> drawn = new ArrayList<>(Arrays.stream(FaultKind.values())
+                .filter(fault -> !fault.isOfStore())
                 .filter(fault -> profile.hasTriggeredFaults() || !fault.isTriggered())
                 .filter(fault -> profile == FaultProfile.LOCKS || !fault.isOfPrograms())
                 .filter(fault -> random.nextInt(5) < (fault.isOfPrograms() ? 4 : 2) && profile.allows(fault))

@@ -2,7 +2,9 @@ package io.balsa.sim;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 
 /**
@@ -32,7 +34,9 @@ record RunPlan(
         SplittableRandom random = new SplittableRandom(seed);
         RunConditions runConditions = RunConditions.drawn(random, profile);
         List<PlannedFault> plannedFaults = new ArrayList<>();
-        for (PlannedFault plannedFault : drawFaults(random, runConditions.faults())) {
+        List<PlannedFault> drawn = drawFaults(random, runConditions.faults());
+        StoreConditions.of(seed, profile, reduction).ifPresent(store -> addStoreFaults(drawn, store, random));
+        for (PlannedFault plannedFault : drawn) {
             boolean happens = !reduction.without().contains(plannedFault.number())
                     && plannedFault.at().compareTo(reduction.span()) < 0;
             if (happens) {
@@ -67,12 +71,31 @@ record RunPlan(
         return plannedFaults;
     }
 
+    private static void addStoreFaults(List<PlannedFault> drawn, StoreConditions store, SplittableRandom random) {
+        int number = drawn.size();
+        drawn.removeIf(plannedFault -> store.excludes(plannedFault.fault()));
+        for (long at = 3L * drawPause(random); at < FAULT_PERIOD.toMillis(); at += 3L * drawPause(random)) {
+            drawn.add(new PlannedFault(++number, Duration.ofMillis(at), store.nextFault(random), random.nextLong()));
+        }
+        drawn.sort(Comparator.comparing(PlannedFault::at));
+    }
+
+    /** How the servers keep state on disk; empty when they have none. */
+    Optional<StoreConditions> storeConditions() {
+        return StoreConditions.of(seed, profile, reduction);
+    }
+
+    /** Whether the servers have machines with names, which need format level 3. */
+    boolean hasNamedMachines() {
+        return runConditions.locks() || storeConditions().isPresent();
+    }
+
     private static int drawPause(SplittableRandom random) {
         return random.nextInt(SHORTEST_PAUSE_MILLIS, LONGEST_PAUSE_MILLIS);
     }
 
     @Override
     public String toString() {
-        return "seed " + seed + ", " + runConditions + ", " + plannedFaults.size() + " faults";
+        return "seed " + seed + ", " + runConditions + storeConditions().map(store -> ", " + store).orElse("") + ", " + plannedFaults.size() + " faults";
     }
 }

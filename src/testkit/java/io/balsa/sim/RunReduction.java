@@ -46,7 +46,10 @@ record RunReduction(Set<Integer> without, Set<Disturbance> calm, Duration span) 
         /** Some servers are preferred as leaders. */
         PREFERENCES,
         /** Servers are upgraded, their replicas are compared, and operators refill some. */
-        COMPARISONS
+        COMPARISONS,
+
+        /** Servers have state on disk. */
+        STATE_ON_DISK
     }
 
     /**

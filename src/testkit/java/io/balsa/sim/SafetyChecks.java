@@ -3,6 +3,7 @@ package io.balsa.sim;
 import io.balsa.machine.PoisonCommandException;
 import io.balsa.model.Configuration;
 import io.balsa.model.EntryId;
+import io.balsa.model.FormatLevel;
 import io.balsa.model.NodeId;
 import io.balsa.role.Observer.Inspection;
 import io.balsa.storage.CorruptionException;
@@ -42,7 +43,7 @@ final class SafetyChecks implements SimServer.Watcher {
     private final LeaderChecks leaderChecks;
     private Optional<Violation> firstViolation = Optional.empty();
     private final Map<NodeId, Long> snapshotsSeen = new TreeMap<>();
-    private Runnable otherChecks = () -> {};
+    private final List<Runnable> otherChecks = new ArrayList<>();
     private final ReplicaChecks replicaChecks = new ReplicaChecks();
     private Optional<Consumer<SimServer>> afterPoison = Optional.empty();
     private boolean scriptedPeers;
@@ -166,12 +167,20 @@ final class SafetyChecks implements SimServer.Watcher {
         boolean waitsForRoom = server.stoppedForLackOfRoom() && isCausedBy(cause, StorageFullException.class);
         if (server.hasBitRot() && isRefusal(cause)) {
             server.retire();
+        } else if (cannotBeRefilled(server) && isCausedBy(cause, CorruptionException.class)) {
+            server.bootSoon();
         } else if (afterPoison.isPresent() && isCausedBy(cause, PoisonCommandException.class)) {
             afterPoison.get().accept(server);
         } else if (!waitsForRoom && !server.diskFaults().hasFailed()) {
             Throwable why = cause.orElseGet(() -> new IllegalStateException("without a cause"));
             report(new Violation(server.id() + " ended by itself", why));
         }
+    }
+
+    /** Below format level 4 a server with a damaged store ends. Its snapshot has no files, so its next start works. */
+    private boolean cannotBeRefilled(SimServer server) {
+        return server.mayHaveDamagedStore()
+                && observed(server.id()).configuration().formatLevel() < FormatLevel.FOURTH;
     }
 
     /** Returns a watcher that checks only why processes end. */
@@ -211,7 +220,7 @@ final class SafetyChecks implements SimServer.Watcher {
             throw violation;
         });
         checkEventRate();
-        otherChecks.run();
+        otherChecks.forEach(Runnable::run);
         if (process == SimProcess.NONE) {
             return;
         }
@@ -230,9 +239,9 @@ final class SafetyChecks implements SimServer.Watcher {
         }
     }
 
-    /** Sets another check that runs after every event. */
+    /** Adds a check that runs after every event. */
     void alsoCheck(Runnable check) {
-        otherChecks = check;
+        otherChecks.add(check);
     }
 
     /** Keeps a violation that was found inside an actor, to be thrown after the event, where no actor can catch it. */

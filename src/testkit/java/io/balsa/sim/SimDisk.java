@@ -233,9 +233,10 @@ public final class SimDisk implements Disk {
         return names.containsKey(name);
     }
 
-    /** Sets what {@link #room} returns; nothing else depends on that. */
+    /** Sets what {@link #room} returns; no operation depends on that. */
     public void reportRoom(long bytes) {
         room = bytes;
+        hasBeenFull |= bytes < Long.MAX_VALUE;
     }
 
     /** Unlimited by default, as with a quota: then only a write shows that the disk is full. */

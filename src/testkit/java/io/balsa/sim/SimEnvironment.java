@@ -44,6 +44,9 @@ final class SimEnvironment {
     private int formatLevel = FormatLevel.FIRST;
     private final Set<NodeId> upgraded = new TreeSet<>();
     private Function<NodeId, Settings.Replica> replicas = node -> new Settings.Replica(0, Duration.ZERO, false);
+    private Function<NodeId, Settings.Store> stores =
+            node -> new Settings.Store(false, 1 << 20, 1 << 11, 0, 2, Duration.ZERO);
+    private long flushBytes = 1 << 12;
     private long wallClockAtStart = SimServer.WALL_CLOCK_AT_START;
     private BiFunction<SimProcess, StateMachine, StateMachine> machines = (process, main) -> main;
 
@@ -180,10 +183,11 @@ final class SimEnvironment {
     /**
      * Lets the servers that start from now on have other state machines beside that of the simulator.
      *
-     * @param all makes a group of machines from the process of a server and its main machine
+     * @param all makes a group of machines from the process of a server and the machines that it has so far
      */
     void addMachines(BiFunction<SimProcess, StateMachine, StateMachine> all) {
-        machines = all;
+        BiFunction<SimProcess, StateMachine, StateMachine> before = machines;
+        machines = (process, main) -> all.apply(process, before.apply(process, main));
     }
 
     /** Returns what the server in this process hosts, given its main machine. */
@@ -233,6 +237,17 @@ final class SimEnvironment {
     /** Sets the quota and the comparisons of each server that starts from now on. */
     void replicas(Function<NodeId, Settings.Replica> settings) {
         replicas = settings;
+    }
+
+    /** Sets how each server that starts from now on keeps state on disk, and the size of its engine's new tables. */
+    void stores(Function<NodeId, Settings.Store> settings, long tableBytes) {
+        stores = settings;
+        flushBytes = tableBytes;
+    }
+
+    /** Returns the engines for a new process. */
+    SimEngine.Provider newEngines() {
+        return new SimEngine.Provider(flushBytes);
     }
 
     /** The wall clock of all servers, in ms since 1970. */
@@ -311,7 +326,7 @@ final class SimEnvironment {
                 new Settings.Tracing(Optional.empty(), 0, 0),
                 false,
                 replicas.apply(node),
-                new Settings.Store(false, 1 << 20, 1 << 16, 0, 2, Duration.ZERO));
+                stores.apply(node));
     }
 
     private Settings.Storage storage() {

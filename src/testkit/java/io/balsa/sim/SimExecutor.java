@@ -3,6 +3,7 @@ package io.balsa.sim;
 import com.typesafe.config.Config;
 import java.util.List;
 import java.util.concurrent.AbstractExecutorService;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.dispatch.DispatcherPrerequisites;
@@ -11,24 +12,31 @@ import org.apache.pekko.dispatch.ExecutorServiceFactory;
 
 /** Hands every task to the {@link SimRuntime}. */
 final class SimExecutor extends AbstractExecutorService {
-    private final SimRuntime runtime = SimRuntime.current();
+    private final Executor tasks;
     private boolean down;
 
-    /** Named in the configuration of every dispatcher. */
+    private SimExecutor(Executor tasks) {
+        this.tasks = tasks;
+    }
+
+    /** Named in the configuration of every dispatcher. One with {@code background = on} runs no actors. */
     public static final class Configurator extends ExecutorServiceConfigurator {
+        private final boolean background;
         public Configurator(Config config, DispatcherPrerequisites prerequisites) {
             super(config, prerequisites);
+            background = config.hasPath("background");
         }
 
         @Override
         public ExecutorServiceFactory createExecutorServiceFactory(String id, ThreadFactory threads) {
-            return SimExecutor::new;
+            return () -> new SimExecutor(
+                    background ? SimRuntime.current()::executeInBackground : SimRuntime.current()::execute);
         }
     }
 
     @Override
     public void execute(Runnable task) {
-        runtime.execute(task);
+        tasks.execute(task);
     }
 
     @Override

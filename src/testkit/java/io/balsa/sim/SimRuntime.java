@@ -40,6 +40,7 @@ final class SimRuntime {
     private boolean silencesDead;
     private long now;
     private long stalled;
+    private long slowestBackground;
     private long order;
     private long events;
     private TraceHash traceHash = new TraceHash();
@@ -59,6 +60,17 @@ final class SimRuntime {
 
         ActorState(SimProcess process) {
             this.process = process;
+        }
+    }
+
+    /** Work of a process that belongs to no actor. It waits for the disk like one, and dies with its process. */
+    private record BackgroundTask(ActorState state, Runnable work) implements Runnable {
+
+        @Override
+        public void run() {
+            if (state.process.isUp()) {
+                work.run();
+            }
         }
     }
 
@@ -108,6 +120,7 @@ final class SimRuntime {
         silencesDead = false;
         now = 0;
         stalled = 0;
+        slowestBackground = 0;
         events = 0;
     }
 
@@ -151,6 +164,17 @@ final class SimRuntime {
     void execute(Runnable task) {
         checkThread();
         ready.add(task);
+    }
+
+    /** Sets the longest time between the submission of a background task and its run. Tasks overtake each other. */
+    void slowBackground(Duration longest) {
+        slowestBackground = longest.toNanos();
+    }
+
+    /** Runs a task in the running process, beside its actors. */
+    void executeInBackground(Runnable work) {
+        BackgroundTask task = new BackgroundTask(new ActorState(runningProcess), work);
+        after(slowestBackground == 0 ? 0 : random.nextLong(slowestBackground), () -> ready.add(task));
     }
 
     /** Runs an action after a delay, which is counted from the time that the running task sees. */
@@ -258,8 +282,7 @@ final class SimRuntime {
     }
 
     private void run(Runnable task) {
-        ActorState actor =
-                task instanceof Mailbox mailbox ? actorStates.computeIfAbsent(mailbox, SimRuntime::stateOf) : null;
+        ActorState actor = ownerOf(task);
         long busyUntil = actor == null ? now : Math.max(actor.busyUntil, actor.process.pausedUntil());
         boolean busy = busyUntil > now || (actor != null && actor.unsent > 0);
         if (busy && actor.process.isUp()) {
@@ -277,6 +300,14 @@ final class SimRuntime {
         runningActor = Optional.empty();
         stalled = 0;
         finishEvent();
+    }
+
+    /** Returns null for a task of the actor system itself. */
+    private ActorState ownerOf(Runnable task) {
+        if (task instanceof BackgroundTask background) {
+            return background.state();
+        }
+        return task instanceof Mailbox mailbox ? actorStates.computeIfAbsent(mailbox, SimRuntime::stateOf) : null;
     }
 
     private static ActorState stateOf(Mailbox mailbox) {

@@ -17,7 +17,6 @@ import io.balsa.storage.HardState;
 import io.balsa.storage.Storage;
 import io.balsa.storage.StorageFullException;
 import io.balsa.storage.StorageOptions;
-import io.balsa.store.Engine;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -41,6 +40,8 @@ final class SimServer {
      */
     private static final int MAX_TRIES = 20;
 
+    private static final long RESTART_NANOS = 200_000_000;
+
     private final SimEnvironment environment;
     private final NodeId id;
     private final Function<NodeId, SimServer> others;
@@ -51,6 +52,7 @@ final class SimServer {
     private Incarnation current = Incarnation.NONE;
     private boolean spare;
     private boolean damaged;
+    private boolean damagedStore;
     private boolean endedBeforeRecovery;
     private boolean retired;
 
@@ -89,6 +91,7 @@ final class SimServer {
         private final NodeView view = new NodeView();
         private SimProcess process = SimProcess.NONE;
         private SimMachine machine = SimMachine.of(false, SimMachine.Watcher.NONE);
+        private SimEngine.Provider engines = new SimEngine.Provider();
         private Optional<ActorRef<RaftMessage>> ref = Optional.empty();
         private Optional<Inspection> inspection = Optional.empty();
         private Optional<Leadership> leadership = Optional.empty();
@@ -219,6 +222,28 @@ final class SimServer {
     /** Whether a bit of its disk has ever changed by itself. */
     boolean hasBitRot() {
         return damaged;
+    }
+
+    /** A file of its store gets damaged, which it must survive. */
+    void expectDamagedStore() {
+        damagedStore = true;
+    }
+
+    boolean mayHaveDamagedStore() {
+        return damagedStore || damaged;
+    }
+
+    SimEngine.Provider engines() {
+        return current.engines;
+    }
+
+    /** Starts it again after a while, as its supervisor would. */
+    void bootSoon() {
+        environment.runtime().after(RESTART_NANOS, () -> {
+            if (!isUp()) {
+                boot();
+            }
+        });
     }
 
     /** Whether it has found its disk damaged; only an operator could replace it. */
@@ -364,6 +389,7 @@ final class SimServer {
     private Behavior<RaftMessage> behavior(Incarnation incarnation, SimProcess process) {
         ProcessDisk files = new ProcessDisk(disk, environment, process, diskFaults);
         incarnation.machine = SimMachine.of(environment.hasFreezableMachines(), new MachineWatcher(process));
+        incarnation.engines = environment.newEngines();
         return RaftNode.create(new Environment(
                 settings,
                 files,
@@ -375,7 +401,7 @@ final class SimServer {
                 new StateObserver(incarnation, files),
                 environment.trace().traceOf(process),
                 environment::wallMillis,
-                Engine.Provider.onClassPath()));
+                incarnation.engines));
     }
 
     /** Passes on what the state machine of one process does. */

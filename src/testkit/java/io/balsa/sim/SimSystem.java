@@ -11,6 +11,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.ChildFailed;
+import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.Terminated;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.BehaviorBuilder;
@@ -50,7 +51,7 @@ final class SimSystem {
               }
             }
             raft { node-dispatcher = %1$s, journal-dispatcher = %1$s, applier-dispatcher = %1$s }
-            raft.store-dispatcher = %1$s
+            raft.store-dispatcher = %1$s { background = on }
             """.formatted(DISPATCHER))
             .withFallback(ConfigFactory.parseResources("balsa-pekko.conf"))
             .withFallback(ConfigFactory.defaultReferenceUnresolved())
@@ -69,6 +70,8 @@ final class SimSystem {
         // order of events, and only in the first run of a JVM.
         SerializationExtension.get(system);
         CoordinatedShutdown.get(system);
+        // A dispatcher without tasks sets a timer for its end. The first run drops this task, so it never has none.
+        system.dispatchers().lookup(DispatcherSelector.fromConfig("raft.store-dispatcher")).execute(() -> {});
         runtime.drain();
     }
 

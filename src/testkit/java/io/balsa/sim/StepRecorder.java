@@ -1,6 +1,5 @@
 package io.balsa.sim;
 
-import io.balsa.machine.FormatLevelAware;
 import io.balsa.machine.NamedMachines;
 import io.balsa.machine.SessionMachine.Origin;
 import io.balsa.machine.StateMachine;
@@ -10,16 +9,13 @@ import io.balsa.sim.replay.MachineCopy;
 import io.balsa.sim.replay.Step;
 import io.balsa.sim.replay.StepProgress;
 import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
-import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * Records the steps of the user's machines in a cluster, and compares the replies of the replicas. The steps at an
@@ -49,7 +45,7 @@ final class StepRecorder {
         NamedMachines group = NamedMachines.of(machine);
         int process = ++processes;
         Map<String, StateMachine> observed = new HashMap<>();
-        group.sections().forEach((name, part) -> observed.put(name, new Calls(server, process, name, part).proxy()));
+        group.sections().forEach((name, part) -> observed.put(name, MachineProxy.of(part, new Calls(server, process, name, part))));
         NamedMachines hosted = NamedMachines.of(observed.get(""));
         for (String name : group.names()) {
             hosted = name.isEmpty() ? hosted : hosted.with(name, observed.getOrDefault(name, hosted.main()));
@@ -108,16 +104,6 @@ final class StepRecorder {
             }
         }
 
-        /** The host asks which interfaces a machine has, so the proxy has those of the machine. */
-        StateMachine proxy() {
-            Class<?>[] interfaces = Stream.concat(supertypes(machine.getClass()), Stream.of(FormatLevelAware.class))
-                    .filter(type ->
-                            type.isInterface() && type.getPackageName().equals(StateMachine.class.getPackageName()))
-                    .distinct()
-                    .toArray(Class<?>[]::new);
-            return (StateMachine) Proxy.newProxyInstance(StateMachine.class.getClassLoader(), interfaces, this);
-        }
-
         @Override
         public Object invoke(Object proxy, Method method, Object[] arguments) throws Throwable {
             switch (method.getName()) {
@@ -125,14 +111,13 @@ final class StepRecorder {
                     Origin origin =
                             arguments[0] instanceof Origin given ? given : new Origin((Long) arguments[0], 0, 0);
                     record(Step.of(Step.Kind.COMMAND, name, origin, ((byte[]) arguments[1]).clone()));
-                    return compared(origin.index(), (byte[]) call(method, arguments));
+                    return compared(origin.index(), (byte[]) MachineProxy.call(machine, method, arguments));
                 }
                 case "formatLevel" -> {
                     formatLevel = Math.max(formatLevel, (Integer) arguments[0]);
                     configurationIndex = (Long) arguments[1];
-                    return machine instanceof FormatLevelAware ? call(method, arguments) : null;
                 }
-                case "query" ->
+                case "query", "queryInBackground" ->
                     progress.begin(
                             Step.of(Step.Kind.QUERY, name, new Origin(newestIndex, 0, 0), (byte[]) arguments[0]));
                 case "sessionEnded" ->
@@ -143,15 +128,7 @@ final class StepRecorder {
                 case "restore" -> countRestore();
                 default -> {}
             }
-            return call(method, arguments);
-        }
-
-        private Object call(Method method, Object[] arguments) throws Throwable {
-            try {
-                return method.invoke(machine, arguments);
-            } catch (InvocationTargetException e) {
-                throw e.getCause();
-            }
+            return MachineProxy.call(machine, method, arguments);
         }
 
         private void countRestore() {
@@ -188,11 +165,5 @@ final class StepRecorder {
             }
             return reply;
         }
-    }
-
-    private static Stream<Class<?>> supertypes(Class<?> type) {
-        Stream<Class<?>> direct =
-                Stream.concat(Stream.ofNullable(type.getSuperclass()), Stream.of(type.getInterfaces()));
-        return Stream.concat(Stream.of(type), direct.flatMap(StepRecorder::supertypes));
     }
 }

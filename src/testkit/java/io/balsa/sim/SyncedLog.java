@@ -3,13 +3,15 @@ package io.balsa.sim;
 import io.balsa.model.EntryId;
 import io.balsa.model.TermRanges;
 import io.balsa.storage.Storage;
+import io.balsa.storage.StoreFile;
+import java.util.Optional;
 
 /** The log and the snapshot that a server would find after a power cut that loses all that is not synced. */
 final class SyncedLog {
     private SyncedLog() {}
 
     static boolean holds(SimServer server, EntryId entry) {
-        try (Storage storage = Storage.open(server.disk().syncedCopy(), server.storageOptions())) {
+        try (Storage storage = afterPowerCut(server)) {
             TermRanges terms = storage.log().terms();
             boolean included = entry.index() <= snapshotOf(storage).index()
                     && entry.index() < terms.base().index();
@@ -19,9 +21,20 @@ final class SyncedLog {
 
     /** The last entry that the newest snapshot includes. */
     static EntryId snapshotOf(SimServer server) {
-        try (Storage storage = Storage.open(server.disk().syncedCopy(), server.storageOptions())) {
+        try (Storage storage = afterPowerCut(server)) {
             return snapshotOf(storage);
         }
+    }
+
+    /** @throws Violation when the newest snapshot lacks a file of the store */
+    private static Storage afterPowerCut(SimServer server) {
+        SimDisk left = server.disk().syncedCopy();
+        Storage storage = Storage.open(left, server.storageOptions());
+        Optional<StoreFile> lacking = storage.snapshot().flatMap(newest -> StoreFiles.unusable(left, newest));
+        if (lacking.isPresent() && !server.mayHaveDamagedStore()) {
+            throw new Violation("The files of a snapshot are durable", server.id() + " would lose " + lacking.get());
+        }
+        return storage;
     }
 
     private static EntryId snapshotOf(Storage storage) {
