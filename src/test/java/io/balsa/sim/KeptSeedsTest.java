@@ -11,8 +11,8 @@ import org.junit.jupiter.api.Test;
 /** Seeds that once failed. */
 @Tag("long")
 final class KeptSeedsTest {
-    /** These seeds failed in clusters that did not compare their replicas. */
-    private static final Set<Disturbance> AS_FOUND = Set.of(Disturbance.COMPARISONS);
+    /** These seeds failed in clusters that did not compare their replicas, and had no state on disk. */
+    private static final Set<Disturbance> AS_FOUND = Set.of(Disturbance.COMPARISONS, Disturbance.STATE_ON_DISK);
 
     /**
      * A leader that was paused gets acknowledgements of entries that the follower has dropped since, for the next
@@ -28,7 +28,7 @@ final class KeptSeedsTest {
     /** A bit is to change on a full disk, whose log must first begin anew after a snapshot. */
     @Test
     void aBitMayChangeOnAFullDisk() {
-        RunReduction fourSeconds = new RunReduction(Set.of(), Set.of(), Duration.ofSeconds(4));
+        RunReduction fourSeconds = new RunReduction(Set.of(), Set.of(Disturbance.STATE_ON_DISK), Duration.ofSeconds(4));
         assertThat(Seeds.run(RunPlan.of(651, FaultProfile.ALL, fourSeconds)).hash())
                 .isNotZero();
     }

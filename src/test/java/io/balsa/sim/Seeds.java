@@ -3,6 +3,7 @@ package io.balsa.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.util.List;
 
 /**
  * Runs seeds one after another, each with faults and with all checks.
@@ -28,6 +29,16 @@ final class Seeds {
     static void runWithLocks() {
         EventCounts total = run(FaultProfile.LOCKS, 1, 1, FEW ? 2 : 6);
         assertThat(total.get("grants")).isPositive();
+    }
+
+    /** Runs a few seeds with state on disk. More of them are among those of {@link #runHalf}. */
+    static void runWithStore() {
+        EventCounts total = new EventCounts();
+        for (long seed = 1; seed <= 2; seed++) {
+            total.add(run(RunPlan.of(seed, FaultProfile.STORE)).counts());
+        }
+        assertThat(List.of("storeReads", "filesReceived", "restoresRead", "movesToDisk", "damageRefilled"))
+                .allSatisfy(name -> assertThat(total.get(name)).as(name).isPositive());
     }
 
     /**

@@ -19,16 +19,18 @@ final class ClientPopulation {
     private final List<FloodingClient> floodingClients = new ArrayList<>();
     private final Optional<CoordinationLoad> coordinationLoad;
 
-    ClientPopulation(Cluster cluster, ClientHistory clientHistory, RunConditions runConditions) {
+    ClientPopulation(Cluster cluster, ClientHistory clientHistory, RunPlan plan) {
+        RunConditions runConditions = plan.runConditions();
         this.cluster = cluster;
         this.clientHistory = clientHistory;
         boolean locks = runConditions.locks();
-        for (int i = 1; i <= (locks ? 1 : 3); i++) {
+        boolean few = locks || plan.profile() == FaultProfile.STORE; // other programs take their place
+        for (int i = 1; i <= (few ? 1 : 3); i++) {
             clients.add(new SimulatedClient("c" + i, cluster, clientHistory, true));
         }
         clients.add(new SimulatedClient("c4", cluster, clientHistory, false));
         coordinationLoad = locks ? Optional.of(new CoordinationLoad(cluster)) : Optional.empty();
-        if (!locks) {
+        if (!few) {
             addOthers(runConditions);
         }
         if (runConditions.largeCommands()) {

@@ -45,6 +45,11 @@ final class ModelStore implements Store {
     }
 
     @Override
+    public Stream<Entry> startingAt(byte[] from) {
+        return having(key -> Arrays.compareUnsigned(key, from) >= 0);
+    }
+
+    @Override
     public Stream<Entry> range(byte[] from, byte[] to) {
         return having(key -> Arrays.compareUnsigned(key, from) >= 0 && Arrays.compareUnsigned(key, to) < 0);
     }

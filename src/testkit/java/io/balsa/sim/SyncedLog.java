@@ -2,6 +2,8 @@ package io.balsa.sim;
 
 import io.balsa.model.EntryId;
 import io.balsa.model.TermRanges;
+import io.balsa.model.FormatLevel;
+import io.balsa.storage.SnapshotFile;
 import io.balsa.storage.Storage;
 import io.balsa.storage.StoreFile;
 import java.util.Optional;
@@ -26,7 +28,7 @@ final class SyncedLog {
         }
     }
 
-    /** @throws Violation when the newest snapshot lacks a file of the store */
+    /** @throws Violation when the newest snapshot lacks a file of the store, or must have none */
     private static Storage afterPowerCut(SimServer server) {
         SimDisk left = server.disk().syncedCopy();
         Storage storage = Storage.open(left, server.storageOptions());
@@ -34,7 +36,14 @@ final class SyncedLog {
         if (lacking.isPresent() && !server.mayHaveDamagedStore()) {
             throw new Violation("The files of a snapshot are durable", server.id() + " would lose " + lacking.get());
         }
+        if (storage.snapshot().filter(SyncedLog::isTooNew).isPresent()) {
+            throw new Violation("Older versions can read a snapshot", server.id() + " has files below format level 4");
+        }
         return storage;
+    }
+
+    private static boolean isTooNew(SnapshotFile file) {
+        return !file.files().isEmpty() && file.snapshot().members().formatLevel() < FormatLevel.FOURTH;
     }
 
     private static EntryId snapshotOf(Storage storage) {

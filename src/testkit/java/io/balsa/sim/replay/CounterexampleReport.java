@@ -1,5 +1,6 @@
 package io.balsa.sim.replay;
 
+import io.balsa.machine.DiskMachine;
 import io.balsa.machine.StateMachine;
 import io.balsa.typed.TypedMachine;
 import java.util.ArrayList;
@@ -158,12 +159,24 @@ final class CounterexampleReport {
         text.lines().forEach(line -> lines.add("  " + line));
     }
 
+    /** A machine on disk has no code for snapshots that could be wrong. */
+    private String adviceFor(Cause cause) {
+        boolean ofSnapshot = cause == Cause.SNAPSHOT_INCOMPLETE || cause == Cause.RESTORE_KEEPS_OLD_STATE;
+        if (!ofSnapshot || requests.machines().stream().noneMatch(DiskMachine.class::isInstance)) {
+            return cause.advice;
+        }
+        String onDisk = "A machine on disk loses its fields at a restart: keep all that it remembers in the store.";
+        return requests.machines().stream().allMatch(DiskMachine.class::isInstance)
+                ? onDisk
+                : onDisk + " In a machine on the heap: " + cause.advice;
+    }
+
     private String withAdvice(Cause cause) {
         List<String> suspects = SuspectLines.of(cause, requests.machines());
         if (!suspects.isEmpty()) {
             add("Lines to look at:", String.join("\n", suspects));
         }
-        lines.add(cause.advice.replaceAll("(.{1," + WIDTH + "})(?: |$)", "$1\n").strip());
+        lines.add(adviceFor(cause).replaceAll("(.{1," + WIDTH + "})(?: |$)", "$1\n").strip());
         lines.add("To repeat only this seed, add .seed(" + seed + ") before .run().");
         if (cause == Cause.OTHER_JVM || cause == Cause.NOT_EMPTY) {
             lines.add("If it passes alone, an earlier seed has left something in a static field.");

@@ -1,6 +1,8 @@
 package io.balsa.sim.replay;
 
 import io.balsa.machine.StateMachine;
+import io.balsa.store.KeyRange;
+import io.balsa.store.Space;
 import io.balsa.typed.TypedMachine;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
@@ -68,6 +70,8 @@ final class FieldValues {
             set.forEach(element -> values.put(path + "[" + text(element) + "]", "present"));
         } else if (value instanceof Collection<?> list) {
             addParts(path, list.toArray());
+        } else if (value instanceof Space space) {
+            addPairs(path.replaceFirst("space$", "store"), space);
         } else if (value instanceof Optional<?> optional) {
             add(path, optional.orElse(null));
         } else if (value.getClass().isArray() && !(value instanceof byte[])) {
@@ -97,6 +101,11 @@ final class FieldValues {
                 throw new IllegalStateException(field + " was made accessible", e);
             }
         }
+    }
+
+    /** The keys and values of a machine on disk. */
+    private void addPairs(String path, Space space) {
+        space.iterate(KeyRange.ALL).forEachRemaining(pair -> add(path + "[" + text(pair.key()) + "]", pair.value()));
     }
 
     private static boolean isOfJdk(Class<?> type) {
