@@ -74,7 +74,7 @@ final class Incident {
                 .subList(0, servers);
         spare = NodeId.of("S" + (servers + 1));
         cluster = Cluster.in(environment, voters, List.of(spare));
-        population = new ClientPopulation(cluster, history, conditions);
+        population = new ClientPopulation(cluster, history, conditions, FaultProfile.PLAIN);
         client = new SimulatedClient("writer", cluster, history, true);
         settings(node -> 0L, false);
     }

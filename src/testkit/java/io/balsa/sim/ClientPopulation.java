@@ -19,12 +19,11 @@ final class ClientPopulation {
     private final List<FloodingClient> floodingClients = new ArrayList<>();
     private final Optional<CoordinationLoad> coordinationLoad;
 
-    ClientPopulation(Cluster cluster, ClientHistory clientHistory, RunPlan plan) {
-        RunConditions runConditions = plan.runConditions();
+    ClientPopulation(Cluster cluster, ClientHistory clientHistory, RunConditions runConditions, FaultProfile profile) {
         this.cluster = cluster;
         this.clientHistory = clientHistory;
         boolean locks = runConditions.locks();
-        boolean few = locks || plan.profile() == FaultProfile.STORE; // other programs take their place
+        boolean few = locks || profile == FaultProfile.STORE; // other programs take their place
         for (int i = 1; i <= (few ? 1 : 3); i++) {
             clients.add(new SimulatedClient("c" + i, cluster, clientHistory, true));
         }

@@ -53,7 +53,7 @@ final class FaultRun {
         cluster = Cluster.in(
                 environment, plan.runConditions().ids(), plan.runConditions().spares());
         environment.network().addTap(new DuplicateRecorder());
-        clientPopulation = new ClientPopulation(cluster, clientHistory, plan);
+        clientPopulation = new ClientPopulation(cluster, clientHistory, plan.runConditions(), plan.profile());
         faultInjector = new FaultInjector(cluster, plan, clientPopulation, counts);
         replicaOperator = new ReplicaOperator(cluster, plan);
         replicaOperator.configure();

@@ -55,7 +55,7 @@ record RunConditions(
      */
     static RunConditions drawn(SplittableRandom random, FaultProfile profile) {
         return new RunConditions(
-                random.nextInt(4) == 0 ? 5 : 3,
+                random.nextInt(profile == FaultProfile.STORE ? 8 : 4) == 0 ? 5 : 3,
                 drawNetwork(random),
                 Duration.ofMillis(random.nextBoolean() ? 0 : 1L << random.nextInt(6)),
                 Duration.ofMillis(random.nextInt(4) == 0 ? 1L << random.nextInt(4) : 0),
