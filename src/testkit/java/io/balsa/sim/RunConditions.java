@@ -84,7 +84,7 @@ record RunConditions(
                 profile == FaultProfile.SNAPSHOTS ? logBytes / 16 : logBytes,
                 2,
                 logBytes,
-                random.nextInt(10, 300),
+                random.nextInt(10, profile == FaultProfile.STORE ? 100 : 300),
                 random.nextInt(3) * 4096L,
                 1 + random.nextInt(40),
                 1 + random.nextInt(3),

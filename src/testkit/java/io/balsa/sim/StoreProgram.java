@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 /** A program that writes and reads a machine on disk, and compares each answer with the model at its index. */
 final class StoreProgram extends ClientProgram {
     private static final int MOST_AT_ONCE = 4;
-    private static final int LONGEST_PAUSE_MILLIS = 60;
+    private static final int LONGEST_PAUSE_MILLIS = 160;
     private static final List<Freshness> FRESHNESS = List.of(
             Freshness.of(Consistency.LINEARIZABLE), Freshness.linearizableAnywhere(), Freshness.of(Consistency.STALE));
 

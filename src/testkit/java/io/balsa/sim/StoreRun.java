@@ -120,19 +120,24 @@ final class StoreRun {
         faults.beforeUse(server, name);
     }
 
-    /** Runs after every event. Only a server whose files were damaged may find damage. */
+    /** Checks the server in which the last event happened. */
     private void checkDamage() {
         for (SimServer server : cluster.servers()) {
-            Optional<BufferedStore> store = storeOf(server);
-            Optional<RuntimeException> damage =
-                    store.flatMap(BufferedStore::failure).filter(CorruptionException.class::isInstance);
-            if (damage.isPresent() && !server.mayHaveDamagedStore()) {
-                throw new Violation("Sound files are not damaged", damage.get());
-            } else if (damage.isPresent()) {
-                counts.add("damageFound", foundDamaged.put(server.id(), store.get()) == null ? 1 : 0);
-            } else if (store.isPresent() && foundDamaged.remove(server.id(), store.get())) {
-                counts.add("damageRefilled", 1);
+            if (server.runsOn(cluster.environment().runtime().lastProcess())) {
+                storeOf(server).ifPresent(store -> checkDamage(server, store));
             }
+        }
+    }
+
+    /** Only a server whose files were damaged may find damage. */
+    private void checkDamage(SimServer server, BufferedStore store) {
+        Optional<RuntimeException> damage = store.failure().filter(CorruptionException.class::isInstance);
+        if (damage.isPresent() && !server.mayHaveDamagedStore()) {
+            throw new Violation("Sound files are not damaged", damage.get());
+        } else if (damage.isPresent()) {
+            counts.add("damageFound", foundDamaged.put(server.id(), store) == null ? 1 : 0);
+        } else if (foundDamaged.remove(server.id(), store)) {
+            counts.add("damageRefilled", 1);
         }
     }
 

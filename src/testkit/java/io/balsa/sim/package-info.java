@@ -25,6 +25,7 @@
  * faults          FaultInjector; TriggeredFaults has those that wait for a certain moment
  * members         MembershipFaults changes the members, and takes disks away
  * replicas        ReplicaOperator has them compared, upgrades the servers one by one, and refills some
+ * state on disk   StoreRun adds machines on a SimEngine, StoreProgram uses them, and StoreFaults disturbs them
  * </pre>
  *
  * <p><b>What is checked.</b> A check that fails ends the run with a {@link Violation} that names the property.
@@ -44,6 +45,8 @@
  * For every step of the state machines for locks and keys, on every server:
  *   LockChecks          a lock has one holder, who knows when it ends; queues are served in order, and fences rise
  *   KeyChecks           values end in time, and watchers miss no change
+ * For every step, answer and restore of the machines that may be on disk:
+ *   StoreModel          keys and values are those of a sorted map that has got the same commands
  * At the end of a run:
  *   ClientHistory       no command is applied twice, and reads and writes are linearizable
  *   SessionChecks       no command of an expired session was applied (thesis §6.3)
