@@ -45,7 +45,7 @@ final class SimEnvironment {
     private final Set<NodeId> upgraded = new TreeSet<>();
     private Function<NodeId, Settings.Replica> replicas = node -> new Settings.Replica(0, Duration.ZERO, false);
     private Function<NodeId, Settings.Store> stores =
-            node -> new Settings.Store(false, 1 << 20, 1 << 11, 0, 2, Duration.ZERO);
+            node -> new Settings.Store(false, 1 << 20, 1 << 11, 0, 2, Duration.ZERO, Duration.ofMinutes(1));
     private long flushBytes = 1 << 12;
     private long wallClockAtStart = SimServer.WALL_CLOCK_AT_START;
     private BiFunction<SimProcess, StateMachine, StateMachine> machines = (process, main) -> main;

@@ -23,6 +23,7 @@ final class StoreRun {
     static final long MEMORY_BYTES = 16 << 20;
 
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration LONGEST_QUERY = Duration.ofMinutes(1);
     private static final String FINAL_PAIRS = "Final pairs are the model's";
 
     /** An idle server has the view of its applier, and one for each machine whose last snapshot has failed. */
@@ -74,7 +75,7 @@ final class StoreRun {
                 };
         long quota = conditions.quotaBytes() == 0 ? 0 : conditions.quotaBytes() + 100L * number;
         return new Settings.Store(
-                onDisk, MEMORY_BYTES, conditions.bufferBytes(), quota, conditions.readers(), CHECK_INTERVAL);
+                onDisk, MEMORY_BYTES, conditions.bufferBytes(), quota, conditions.readers(), CHECK_INTERVAL, LONGEST_QUERY);
     }
 
     private StateMachine withMachines(SimProcess process, StateMachine others) {
