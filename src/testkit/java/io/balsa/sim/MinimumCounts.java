@@ -16,6 +16,11 @@ final class MinimumCounts {
     /** For the faults that other profiles have too. Those of programs take their place. */
     private static final long FOR_OTHER_FAULTS_WITH_LOCKS = 8;
 
+    private static final long FOR_STORE_FAULTS = 45;
+
+    /** Half of the seeds with state on disk leave some of the other faults out. */
+    private static final long FOR_OTHER_FAULTS_WITH_STORE = 4;
+
     /** For damaged disks, which never come together with changes of members. */
     private static final long FOR_BIT_FLIPS = 12;
 
@@ -65,6 +70,10 @@ final class MinimumCounts {
             Map.entry("equalDigests", 4000L),
             Map.entry("agreements", 5000L),
             Map.entry("refills", 7L),
+            Map.entry("storesCompared", 25L),
+            Map.entry("storeReads", 2000L),
+            Map.entry("restoresRead", 50L),
+            Map.entry("filesReceived", 20L),
             Map.entry("dedupeHits", 1000L));
 
     private static final Map<String, Long> WITH_LOCKS = Map.ofEntries(
@@ -84,6 +93,31 @@ final class MinimumCounts {
             Map.entry("changesWatched", 15_000L),
             Map.entry("gaps", 20L));
 
+    private static final Map<String, Long> WITH_STORE = Map.ofEntries(
+            Map.entry("hashes", 100L),
+            Map.entry("events", 1_500_000L),
+            Map.entry("elections", 150L),
+            Map.entry("snapshots", 4000L),
+            Map.entry("installed", 80L),
+            Map.entry("comparedClusters", 70L),
+            Map.entry("equalDigests", 4000L),
+            Map.entry("valuesExpired", 200L),
+            Map.entry("changesWatched", 3000L),
+            Map.entry("storesCompared", 200L),
+            Map.entry("storeWrites", 10_000L),
+            Map.entry("storeReads", 10_000L),
+            Map.entry("restoresRead", 500L),
+            Map.entry("filesReceived", 250L),
+            Map.entry("movesToDisk", 30L),
+            Map.entry("movesToHeap", 20L),
+            Map.entry("damageRefilled", 15L),
+            Map.entry("crashesInCheckpoint", 20L),
+            Map.entry("crashesInTransfer", 10L),
+            Map.entry("crashesInStart", 35L),
+            Map.entry("crashesInFlush", 30L),
+            Map.entry("overDiskQuota", 100L),
+            Map.entry("withinDiskQuota", 100L));
+
     private MinimumCounts() {}
 
     /** Lists what happened too seldom, with its count and the minimum; empty when everything happened often enough. */
@@ -97,10 +131,13 @@ final class MinimumCounts {
      */
     static String below(EventCounts total, FaultProfile profile, Duration span) {
         double hundreds = (double) total.get("seeds") / SEEDS * span.toMillis() / RunPlan.FAULT_PERIOD.toMillis();
-        boolean locks = profile == FaultProfile.LOCKS;
-        Map<String, Long> minimums = new TreeMap<>(locks ? WITH_LOCKS : PER_HUNDRED_SEEDS);
+        Map<String, Long> minimums = new TreeMap<>(switch (profile) {
+            case LOCKS -> WITH_LOCKS;
+            case STORE -> WITH_STORE;
+            default -> PER_HUNDRED_SEEDS;
+        });
         for (FaultKind fault : FaultKind.values()) {
-            minimums.put(fault.name(), locks ? withLocks(fault) : withoutLocks(fault));
+            minimums.put(fault.name(), minimumOf(fault, profile));
         }
         return minimums.entrySet().stream()
                 .filter(minimum -> total.get(minimum.getKey()) < (long) (minimum.getValue() * hundreds))
@@ -109,12 +146,29 @@ final class MinimumCounts {
                 .collect(Collectors.joining(", "));
     }
 
+    private static long minimumOf(FaultKind fault, FaultProfile profile) {
+        if (profile == FaultProfile.STORE) {
+            return withStore(fault);
+        }
+        if (fault.isOfStore()) {
+            return FOR_STORE_FAULTS / 8; // a quarter of the seeds have state on disk
+        }
+        return profile == FaultProfile.LOCKS ? withLocks(fault) : withoutLocks(fault);
+    }
+
+    private static long withStore(FaultKind fault) {
+        if (fault.isOfStore()) {
+            return FOR_STORE_FAULTS;
+        }
+        return fault.isOfPrograms() ? 0 : FOR_OTHER_FAULTS_WITH_STORE;
+    }
+
     private static long withLocks(FaultKind fault) {
         return fault.isOfPrograms() ? FOR_OTHER_FAULTS : FOR_OTHER_FAULTS_WITH_LOCKS;
     }
 
     private static long withoutLocks(FaultKind fault) {
-        if (fault.isOfPrograms() || fault.isOfStore()) {
+        if (fault.isOfPrograms()) {
             return 0;
         }
         return fault == FaultKind.BIT_FLIP ? FOR_BIT_FLIPS : FOR_OTHER_FAULTS;
