@@ -3,7 +3,9 @@ package io.balsa.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.util.Iterator;
 import java.util.List;
+import java.util.stream.LongStream;
 
 /**
  * Runs seeds one after another, each with faults and with all checks.
@@ -31,14 +33,23 @@ final class Seeds {
         assertThat(total.get("grants")).isPositive();
     }
 
-    /** Runs a few seeds with state on disk. More of them are among those of {@link #runHalf}. */
+    /** Runs seeds whose state moves and gets damaged, until all that has happened; one or two usually do. */
     static void runWithStore() {
+        List<String> events = List.of("storeReads", "filesReceived", "restoresRead", "movesToDisk", "damageRefilled");
         EventCounts total = new EventCounts();
-        for (long seed = 1; seed <= 2; seed++) {
-            total.add(run(RunPlan.of(seed, FaultProfile.STORE)).counts());
+        Iterator<RunPlan> plans = LongStream.iterate(1, seed -> seed + 1)
+                .mapToObj(seed -> RunPlan.of(seed, FaultProfile.STORE))
+                .filter(plan -> isRich(plan.storeConditions().orElseThrow()))
+                .limit(10)
+                .iterator();
+        while (plans.hasNext() && events.stream().anyMatch(name -> total.get(name) == 0)) {
+            total.add(run(plans.next()).counts());
         }
-        assertThat(List.of("storeReads", "filesReceived", "restoresRead", "movesToDisk", "damageRefilled"))
-                .allSatisfy(name -> assertThat(total.get(name)).as(name).isPositive());
+        assertThat(events).allSatisfy(name -> assertThat(total.get(name)).as(name).isPositive());
+    }
+
+    private static boolean isRich(StoreConditions store) {
+        return store.damage() && store.ranges() && store.keyValues() == StoreConditions.Placement.CHANGING;
     }
 
     /**

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.example.EventLog;
 import io.balsa.kv.KeyValueMachine;
 import io.balsa.machine.DiskMachine;
 import io.balsa.machine.NamedMachines;
@@ -71,6 +72,17 @@ final class DiskMachinesTest {
                 .run();
 
         assertThat(report.snapshots()).isPositive();
+    }
+
+    @Test
+    void aSoundTypedMachinePassesASimulation() {
+        Simulation.Report report = Simulation.of(EventLog::new)
+                .commands(random -> new EventLog.Append(name(random), name(random)))
+                .queries(random -> new EventLog.Read(name(random), random.nextInt(5)))
+                .seeds(3)
+                .run();
+
+        assertThat(report.queries()).isPositive();
     }
 
     @Test

@@ -109,12 +109,12 @@ final class StoreRun {
         return applied;
     }
 
-    /** A follower begins to receive a file only when it has no intact one with that hash. */
+    /** A follower begins to receive a file only when it has no intact one with that hash, or cannot read it. */
     private void beforeUse(SimServer server, String name) {
         if (name.endsWith(StoreFiles.PART) && !server.disk().exists(name)) {
             counts.add("filesReceived", 1);
             String whole = name.substring(0, name.length() - StoreFiles.PART.length());
-            if (StoreFiles.isIntact(server.disk(), whole)) {
+            if (StoreFiles.isIntact(server.disk(), whole) && !server.diskFaults().hasFailed()) {
                 cluster.safety().report(new Violation("Only missing files are sent", server.id() + " has " + whole));
             }
         }
@@ -130,10 +130,10 @@ final class StoreRun {
         }
     }
 
-    /** Only a server whose files were damaged may find damage. */
+    /** Only a server whose files were damaged, or whose disk has failed to read one, may find damage. */
     private void checkDamage(SimServer server, BufferedStore store) {
         Optional<RuntimeException> damage = store.failure().filter(CorruptionException.class::isInstance);
-        if (damage.isPresent() && !server.mayHaveDamagedStore()) {
+        if (damage.isPresent() && !server.mayHaveDamagedStore() && !server.diskFaults().hasFailed()) {
             throw new Violation("Sound files are not damaged", damage.get());
         } else if (damage.isPresent()) {
             counts.add("damageFound", foundDamaged.put(server.id(), store) == null ? 1 : 0);

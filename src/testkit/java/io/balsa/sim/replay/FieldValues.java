@@ -23,6 +23,9 @@ final class FieldValues {
     private static final int MOST_VALUES = 20_000;
     private static final int MOST_DEPTH = 32;
 
+    /** Their fields hold handlers and codecs, and no state of the user. */
+    private static final Set<Class<?>> OF_TYPED_MACHINES = Set.of(TypedMachine.class, TypedDiskMachine.class, Table.class);
+
     private final Map<String, String> values = new TreeMap<>();
 
     /** The objects on the way to the current one. */
@@ -86,10 +89,8 @@ final class FieldValues {
     }
 
     private void addFields(String path, Object value) {
-        for (Class<?> type = value.getClass();
-                !isOfJdk(type) && type != TypedMachine.class && type != TypedDiskMachine.class && type != Table.class;
-                type = type.getSuperclass()) {
-            for (Field field : type.getDeclaredFields()) {
+        for (Class<?> type = value.getClass(); !isOfJdk(type); type = type.getSuperclass()) {
+            for (Field field : OF_TYPED_MACHINES.contains(type) ? new Field[0] : type.getDeclaredFields()) {
                 addField(join(path, field.getName()), field, value);
             }
         }
