@@ -45,7 +45,8 @@ final class Seeds {
         while (plans.hasNext() && events.stream().anyMatch(name -> total.get(name) == 0)) {
             total.add(run(plans.next()).counts());
         }
-        assertThat(events).allSatisfy(name -> assertThat(total.get(name)).as(name).isPositive());
+        assertThat(events)
+                .allSatisfy(name -> assertThat(total.get(name)).as(name).isPositive());
     }
 
     private static boolean isRich(StoreConditions store) {

@@ -186,7 +186,8 @@ final class FaultRun {
      */
     private void checkStateHashes() {
         running().stream()
-                .collect(Collectors.partitioningBy(server -> server.settings().store().keyValuesOnDisk()))
+                .collect(Collectors.partitioningBy(
+                        server -> server.settings().store().keyValuesOnDisk()))
                 .values()
                 .forEach(this::checkStateHashes);
     }

@@ -131,11 +131,12 @@ final class MinimumCounts {
      */
     static String below(EventCounts total, FaultProfile profile, Duration span) {
         double hundreds = (double) total.get("seeds") / SEEDS * span.toMillis() / RunPlan.FAULT_PERIOD.toMillis();
-        Map<String, Long> minimums = new TreeMap<>(switch (profile) {
-            case LOCKS -> WITH_LOCKS;
-            case STORE -> WITH_STORE;
-            default -> PER_HUNDRED_SEEDS;
-        });
+        Map<String, Long> minimums = new TreeMap<>(
+                switch (profile) {
+                    case LOCKS -> WITH_LOCKS;
+                    case STORE -> WITH_STORE;
+                    default -> PER_HUNDRED_SEEDS;
+                });
         for (FaultKind fault : FaultKind.values()) {
             minimums.put(fault.name(), minimumOf(fault, profile));
         }

@@ -1,5 +1,6 @@
 package io.balsa.sim;
 
+import io.balsa.kv.KeyValueMachine;
 import io.balsa.machine.CanonicalSnapshot;
 import io.balsa.machine.FormatLevelAware;
 import io.balsa.machine.Freezable;
@@ -9,19 +10,18 @@ import io.balsa.machine.NewestIndexAware;
 import io.balsa.machine.SessionMachine;
 import io.balsa.machine.Sized;
 import io.balsa.machine.StateMachine;
+import io.balsa.machine.Stored;
 import io.balsa.machine.Watchable;
 import io.balsa.model.Holding;
+import io.balsa.store.FrozenStore;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
-import io.balsa.store.FrozenStore;
-import io.balsa.machine.Stored;
-import io.balsa.kv.KeyValueMachine;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Passes everything on to a state machine of production, and lets an observer see each step that changes its state. */

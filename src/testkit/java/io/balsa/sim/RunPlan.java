@@ -96,6 +96,7 @@ record RunPlan(
 
     @Override
     public String toString() {
-        return "seed " + seed + ", " + runConditions + storeConditions().map(store -> ", " + store).orElse("") + ", " + plannedFaults.size() + " faults";
+        return "seed " + seed + ", " + runConditions
+                + storeConditions().map(store -> ", " + store).orElse("") + ", " + plannedFaults.size() + " faults";
     }
 }

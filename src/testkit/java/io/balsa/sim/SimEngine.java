@@ -389,7 +389,9 @@ public final class SimEngine implements Engine {
 
         private NavigableMap<byte[], byte[]> merged(KeyRange range) throws IOException {
             requireHeld();
-            if (range.to().filter(to -> Arrays.compareUnsigned(range.from(), to) >= 0).isPresent()) {
+            if (range.to()
+                    .filter(to -> Arrays.compareUnsigned(range.from(), to) >= 0)
+                    .isPresent()) {
                 throw new IllegalArgumentException("the end of a range must be above its beginning");
             }
             NavigableMap<byte[], byte[]> merged = SimTable.noPairs();

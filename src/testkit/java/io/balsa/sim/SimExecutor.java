@@ -22,6 +22,7 @@ final class SimExecutor extends AbstractExecutorService {
     /** Named in the configuration of every dispatcher. One with {@code background = on} runs no actors. */
     public static final class Configurator extends ExecutorServiceConfigurator {
         private final boolean background;
+
         public Configurator(Config config, DispatcherPrerequisites prerequisites) {
             super(config, prerequisites);
             background = config.hasPath("background");

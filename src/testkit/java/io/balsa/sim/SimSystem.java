@@ -71,7 +71,9 @@ final class SimSystem {
         SerializationExtension.get(system);
         CoordinatedShutdown.get(system);
         // A dispatcher without tasks sets a timer for its end. The first run drops this task, so it never has none.
-        system.dispatchers().lookup(DispatcherSelector.fromConfig("raft.store-dispatcher")).execute(() -> {});
+        system.dispatchers()
+                .lookup(DispatcherSelector.fromConfig("raft.store-dispatcher"))
+                .execute(() -> {});
         runtime.drain();
     }
 

@@ -45,7 +45,9 @@ final class StepRecorder {
         NamedMachines group = NamedMachines.of(machine);
         int process = ++processes;
         Map<String, StateMachine> observed = new HashMap<>();
-        group.sections().forEach((name, part) -> observed.put(name, MachineProxy.of(part, new Calls(server, process, name, part))));
+        group.sections()
+                .forEach((name, part) ->
+                        observed.put(name, MachineProxy.of(part, new Calls(server, process, name, part))));
         NamedMachines hosted = NamedMachines.of(observed.get(""));
         for (String name : group.names()) {
             hosted = name.isEmpty() ? hosted : hosted.with(name, observed.getOrDefault(name, hosted.main()));

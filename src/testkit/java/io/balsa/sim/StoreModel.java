@@ -76,7 +76,11 @@ final class StoreModel {
     void checkGrowth(long index, byte[] command, boolean grows) {
         ModelStore next = at(index - 1).copy();
         subject.execute(command, next);
-        require("The quota refuses what grows", index, next.bytes() > at(index - 1).bytes(), grows);
+        require(
+                "The quota refuses what grows",
+                index,
+                next.bytes() > at(index - 1).bytes(),
+                grows);
     }
 
     private ModelStore at(long index) {

@@ -1,8 +1,8 @@
 package io.balsa.sim;
 
 import io.balsa.Applied;
-import io.balsa.client.delivery.Freshness;
 import io.balsa.Consistency;
+import io.balsa.client.delivery.Freshness;
 import io.balsa.model.MachineAddress;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -65,6 +65,10 @@ final class StoreProgram extends ClientProgram {
 
     private void await(CompletionStage<Applied> request, String count, Consumer<Applied> check) {
         open++;
-        process().await(request, check.andThen(checked -> counts.add(count, 1)).andThen(checked -> open--), () -> open--);
+        process()
+                .await(
+                        request,
+                        check.andThen(checked -> counts.add(count, 1)).andThen(checked -> open--),
+                        () -> open--);
     }
 }

@@ -75,7 +75,13 @@ final class StoreRun {
                 };
         long quota = conditions.quotaBytes() == 0 ? 0 : conditions.quotaBytes() + 100L * number;
         return new Settings.Store(
-                onDisk, MEMORY_BYTES, conditions.bufferBytes(), quota, conditions.readers(), CHECK_INTERVAL, LONGEST_QUERY);
+                onDisk,
+                MEMORY_BYTES,
+                conditions.bufferBytes(),
+                quota,
+                conditions.readers(),
+                CHECK_INTERVAL,
+                LONGEST_QUERY);
     }
 
     private StateMachine withMachines(SimProcess process, StateMachine others) {
@@ -114,7 +120,8 @@ final class StoreRun {
         if (name.endsWith(StoreFiles.PART) && !server.disk().exists(name)) {
             counts.add("filesReceived", 1);
             String whole = name.substring(0, name.length() - StoreFiles.PART.length());
-            if (StoreFiles.isIntact(server.disk(), whole) && !server.diskFaults().hasFailed()) {
+            if (StoreFiles.isIntact(server.disk(), whole)
+                    && !server.diskFaults().hasFailed()) {
                 cluster.safety().report(new Violation("Only missing files are sent", server.id() + " has " + whole));
             }
         }
@@ -133,7 +140,9 @@ final class StoreRun {
     /** Only a server whose files were damaged, or whose disk has failed to read one, may find damage. */
     private void checkDamage(SimServer server, BufferedStore store) {
         Optional<RuntimeException> damage = store.failure().filter(CorruptionException.class::isInstance);
-        if (damage.isPresent() && !server.mayHaveDamagedStore() && !server.diskFaults().hasFailed()) {
+        if (damage.isPresent()
+                && !server.mayHaveDamagedStore()
+                && !server.diskFaults().hasFailed()) {
             throw new Violation("Sound files are not damaged", damage.get());
         } else if (damage.isPresent()) {
             counts.add("damageFound", foundDamaged.put(server.id(), store) == null ? 1 : 0);
@@ -143,7 +152,8 @@ final class StoreRun {
     }
 
     private Optional<BufferedStore> storeOf(SimServer server) {
-        return server.inspection().flatMap(running -> replicas.get(server.id()).get(0).store());
+        return server.inspection()
+                .flatMap(running -> replicas.get(server.id()).get(0).store());
     }
 
     /**
@@ -178,9 +188,9 @@ final class StoreRun {
         replicas.get(server.id()).forEach(StoreReplica::readAll);
         return storeOf(server).orElseThrow().isSound()
                 && !server.inspection().orElseThrow().replicaStatus().refilling()
-                && StoreFiles.snapshots(server.disk()).stream()
-                        .limit(1)
-                        .allMatch(newest -> StoreFiles.unusable(server.disk(), newest).isEmpty());
+                && StoreFiles.snapshots(server.disk()).stream().limit(1).allMatch(newest -> StoreFiles.unusable(
+                                server.disk(), newest)
+                        .isEmpty());
     }
 
     /** Has the members take a last snapshot, which deletes the files that they no longer need. */

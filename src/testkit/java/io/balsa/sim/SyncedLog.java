@@ -1,8 +1,8 @@
 package io.balsa.sim;
 
 import io.balsa.model.EntryId;
-import io.balsa.model.TermRanges;
 import io.balsa.model.FormatLevel;
+import io.balsa.model.TermRanges;
 import io.balsa.storage.SnapshotFile;
 import io.balsa.storage.Storage;
 import io.balsa.storage.StoreFile;

@@ -176,7 +176,9 @@ final class CounterexampleReport {
         if (!suspects.isEmpty()) {
             add("Lines to look at:", String.join("\n", suspects));
         }
-        lines.add(adviceFor(cause).replaceAll("(.{1," + WIDTH + "})(?: |$)", "$1\n").strip());
+        lines.add(adviceFor(cause)
+                .replaceAll("(.{1," + WIDTH + "})(?: |$)", "$1\n")
+                .strip());
         lines.add("To repeat only this seed, add .seed(" + seed + ") before .run().");
         if (cause == Cause.OTHER_JVM || cause == Cause.NOT_EMPTY) {
             lines.add("If it passes alone, an earlier seed has left something in a static field.");

@@ -24,7 +24,8 @@ final class FieldValues {
     private static final int MOST_DEPTH = 32;
 
     /** Their fields hold handlers and codecs, and no state of the user. */
-    private static final Set<Class<?>> OF_TYPED_MACHINES = Set.of(TypedMachine.class, TypedDiskMachine.class, Table.class);
+    private static final Set<Class<?>> OF_TYPED_MACHINES =
+            Set.of(TypedMachine.class, TypedDiskMachine.class, Table.class);
 
     private final Map<String, String> values = new TreeMap<>();
 
