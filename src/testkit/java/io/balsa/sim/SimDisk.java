@@ -185,7 +185,7 @@ public final class SimDisk implements Disk {
     /** A copy of this disk as the worst power cut would leave it: with nothing but what is synced. */
     SimDisk syncedCopy() {
         SimDisk left = new SimDisk();
-        Map<SimFile, SimFile> copies = new IdentityHashMap<>();
+        IdentityHashMap<SimFile, SimFile> copies = new IdentityHashMap<>();
         syncedNames.forEach((name, file) ->
                 left.names.put(name, copies.computeIfAbsent(file, original -> new SimFile(original.synced()))));
         left.syncedNames.putAll(left.names);

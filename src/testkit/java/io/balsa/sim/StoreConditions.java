@@ -48,10 +48,11 @@ record StoreConditions(
     }
 
     private static StoreConditions drawn(SplittableRandom random) {
-        int place = Math.min(random.nextInt(6), Placement.CHANGING.ordinal());
+        Placement[] all = Placement.values();
+        Placement place = all[Math.min(random.nextInt(6), all.length - 1)]; // half of the runs have the last
         return new StoreConditions(
-                Placement.values()[place],
-                random.nextInt(3) > 0 || Placement.values()[place] == Placement.HEAP,
+                place,
+                random.nextInt(3) > 0 || place == Placement.HEAP,
                 random.nextBoolean(),
                 1 << random.nextInt(8, 15),
                 1 << random.nextInt(6, 12),

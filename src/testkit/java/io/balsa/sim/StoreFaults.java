@@ -7,7 +7,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 
 /** Injects those faults of a {@link RunPlan} that concern the state on disk. */
 final class StoreFaults {
@@ -22,18 +21,25 @@ final class StoreFaults {
 
     /** What a server is doing when it goes down, known by the files that it uses. */
     private enum Moment {
-        CHECKPOINT("crashesInCheckpoint", name -> name.startsWith(StoreFiles.CHECKPOINT) || name.endsWith(".new")),
-        TRANSFER("crashesInTransfer", name -> name.endsWith(StoreFiles.PART) || name.contains("received")),
+        CHECKPOINT("crashesInCheckpoint"),
+        TRANSFER("crashesInTransfer"),
         /** Also the move between heap and disk, which is part of a start. */
-        START("crashesInStart", name -> name.startsWith("store/") || name.startsWith("snapshot")),
-        FLUSH("crashesInFlush", name -> name.startsWith(StoreFiles.WORK));
+        START("crashesInStart"),
+        FLUSH("crashesInFlush");
 
         private final String count;
-        private final Predicate<String> uses;
 
-        Moment(String count, Predicate<String> uses) {
+        Moment(String count) {
             this.count = count;
-            this.uses = uses;
+        }
+
+        boolean uses(String name) {
+            return switch (this) {
+                case CHECKPOINT -> name.startsWith(StoreFiles.CHECKPOINT) || name.endsWith(".new");
+                case TRANSFER -> name.endsWith(StoreFiles.PART) || name.contains("received");
+                case START -> name.startsWith("store/") || name.startsWith("snapshot");
+                case FLUSH -> name.startsWith(StoreFiles.WORK);
+            };
         }
     }
 
@@ -104,7 +110,7 @@ final class StoreFaults {
     /** A server is about to open, link, rename or delete a file. */
     void beforeUse(SimServer server, String name) {
         Ambush ambush = ambushes.get(server.id());
-        if (ambush == null || !ambush.moment.uses.test(name) || ambush.uses-- > 0) {
+        if (ambush == null || !ambush.moment.uses(name) || ambush.uses-- > 0) {
             return;
         }
         ambushes.remove(server.id());
