@@ -212,6 +212,9 @@ final class Replication {
         long now = node.clock().now();
         for (Progress progress : followers.values()) {
             progress.snapshotTransfer().ifPresent(transfer -> transfer.tick(timeout, now));
+            if (progress.snapshotTransfer().filter(SnapshotTransfer::isUnreadable).isPresent()) {
+                progress.endSnapshot(); // not sooner, or each answer to an earlier chunk would begin a transfer
+            }
         }
     }
 
@@ -227,7 +230,7 @@ final class Replication {
         }
         SnapshotTransfer transfer = progress.snapshotTransfer().get();
         if (chunk.data().isEmpty()) {
-            progress.endSnapshot(); // a newer snapshot has replaced it on disk; the next heartbeat starts with that one
+            transfer.markUnreadable(); // it was replaced or is damaged; the next heartbeat starts with the newest
             return;
         }
         if (transfer.send(chunk.offset(), chunk.data().get().length, chunk.done())) {

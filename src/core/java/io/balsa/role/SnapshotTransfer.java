@@ -20,6 +20,7 @@ final class SnapshotTransfer {
     private boolean reading;
     private boolean complete;
     private boolean paused;
+    private boolean unreadable;
 
     /**
      * @param snapshot its last included entry
@@ -53,6 +54,15 @@ final class SnapshotTransfer {
     /** The chunk at {@link #next} is being read. */
     void read() {
         reading = true;
+    }
+
+    /** A chunk could not be read. No other is read, because that one still counts as being read. */
+    void markUnreadable() {
+        unreadable = true;
+    }
+
+    boolean isUnreadable() {
+        return unreadable;
     }
 
     /** Whether a chunk that was read is still the next one to send. If so, it counts as sent. */

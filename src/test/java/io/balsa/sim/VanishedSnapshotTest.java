@@ -5,7 +5,10 @@ import static io.balsa.sim.Cluster.S2;
 import static io.balsa.sim.Cluster.S3;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.config.Settings;
+import io.balsa.machine.NamedMachines;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** A follower needs a snapshot that is no longer on the leader's disk, because a newer one has replaced it. */
@@ -30,6 +33,38 @@ final class VanishedSnapshotTest {
         cluster.expect(S1).leads();
         write(cluster, 2 * EVERY);
         cluster.settle();
+    }
+
+    /** The chunks before the missing file are answered, and each answer must not begin the transfer again. */
+    @Test
+    void aMissingFileOfTheStoreCausesNoFloodOfChunks() {
+        Cluster cluster = clusterOnDisk();
+        cluster.elect(S1).settle().runFor(Duration.ofSeconds(1)).crash(S3);
+        cluster.runFor(Duration.ofSeconds(2)); // the leader sends no snapshot to a member that it does not hear
+        write(cluster, 10 * EVERY);
+        cluster.runFor(Duration.ofMillis(100));
+        SimServer leader = cluster.server(S1);
+        leader.expectDamagedStore();
+        leader.disk().names().stream()
+                .filter(name -> name.startsWith(StoreFiles.POOL))
+                .forEach(leader.disk()::remove);
+        leader.diskFaults().hang(Duration.ofMillis(250).toNanos()); // so the next snapshot takes a while
+
+        cluster.restart(S3).runFor(Duration.ofMillis(200));
+
+        assertThat(cluster.messageChecks().chunks()).isBetween(1L, 50L);
+        write(cluster, 2 * EVERY);
+        cluster.settle();
+    }
+
+    /** The list of the files takes several chunks. */
+    private static Cluster clusterOnDisk() {
+        Settings.Snapshots limits =
+                new Settings.Snapshots(1 << 20, 1, 1 << 20, EVERY, 0, 1, 2, 16, 4, Duration.ofSeconds(1), Long.MAX_VALUE);
+        SimEnvironment environment = SimEnvironment.of(1, SimEnvironment.Tuning.LOOSE.withSnapshots(limits));
+        environment.newestFormats();
+        environment.addMachines((process, main) -> NamedMachines.of(main).with(RangeMachine.NAME, new RangeMachine()));
+        return Cluster.in(environment, List.of(S1, S2, S3), List.of()).boot();
     }
 
     private static void write(Cluster cluster, int count) {
