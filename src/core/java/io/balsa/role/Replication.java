@@ -212,7 +212,9 @@ final class Replication {
         long now = node.clock().now();
         for (Progress progress : followers.values()) {
             progress.snapshotTransfer().ifPresent(transfer -> transfer.tick(timeout, now));
-            if (progress.snapshotTransfer().filter(SnapshotTransfer::isUnreadable).isPresent()) {
+            if (progress.snapshotTransfer()
+                    .filter(SnapshotTransfer::isUnreadable)
+                    .isPresent()) {
                 progress.endSnapshot(); // not sooner, or each answer to an earlier chunk would begin a transfer
             }
         }

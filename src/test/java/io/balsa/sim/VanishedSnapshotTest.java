@@ -59,8 +59,8 @@ final class VanishedSnapshotTest {
 
     /** The list of the files takes several chunks. */
     private static Cluster clusterOnDisk() {
-        Settings.Snapshots limits =
-                new Settings.Snapshots(1 << 20, 1, 1 << 20, EVERY, 0, 1, 2, 16, 4, Duration.ofSeconds(1), Long.MAX_VALUE);
+        Settings.Snapshots limits = new Settings.Snapshots(
+                1 << 20, 1, 1 << 20, EVERY, 0, 1, 2, 16, 4, Duration.ofSeconds(1), Long.MAX_VALUE);
         SimEnvironment environment = SimEnvironment.of(1, SimEnvironment.Tuning.LOOSE.withSnapshots(limits));
         environment.newestFormats();
         environment.addMachines((process, main) -> NamedMachines.of(main).with(RangeMachine.NAME, new RangeMachine()));

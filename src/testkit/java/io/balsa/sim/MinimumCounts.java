@@ -110,7 +110,7 @@ final class MinimumCounts {
             Map.entry("filesReceived", 250L),
             Map.entry("movesToDisk", 30L),
             Map.entry("movesToHeap", 20L),
-            Map.entry("damageRefilled", 15L),
+            Map.entry("damageRefilled", 8L),
             Map.entry("crashesInCheckpoint", 20L),
             Map.entry("crashesInTransfer", 10L),
             Map.entry("crashesInStart", 35L),

@@ -220,9 +220,16 @@ public final class SimEngine implements Engine {
         }
         replace(first, first + 2, merged);
         for (SimTable input : inputs) {
-            disk.delete(input.name());
+            deleteIfPresent(input.name());
         }
         closeUnused();
+    }
+
+    /** A table that has vanished is still read through its open file. */
+    private void deleteIfPresent(String name) throws IOException {
+        if (disk.exists(name)) {
+            disk.delete(name);
+        }
     }
 
     private int sizeWithNext(int at) {
@@ -240,9 +247,7 @@ public final class SimEngine implements Engine {
             next.add(from, opened.get(opened.size() - 1));
             use(next);
         } catch (StorageFullException noRoom) {
-            if (disk.exists(name)) {
-                disk.delete(name);
-            }
+            deleteIfPresent(name);
             throw noRoom;
         }
     }
