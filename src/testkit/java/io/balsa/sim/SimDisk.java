@@ -185,7 +185,7 @@ public final class SimDisk implements Disk {
     /** A copy of this disk as the worst power cut would leave it: with nothing but what is synced. */
     SimDisk syncedCopy() {
         SimDisk left = new SimDisk();
-        Map<SimFile, SimFile> copies = new IdentityHashMap<>();
+        IdentityHashMap<SimFile, SimFile> copies = new IdentityHashMap<>();
         syncedNames.forEach((name, file) ->
                 left.names.put(name, copies.computeIfAbsent(file, original -> new SimFile(original.synced()))));
         left.syncedNames.putAll(left.names);
@@ -233,9 +233,10 @@ public final class SimDisk implements Disk {
         return names.containsKey(name);
     }
 
-    /** Sets what {@link #room} returns; nothing else depends on that. */
+    /** Sets what {@link #room} returns; no operation depends on that. */
     public void reportRoom(long bytes) {
         room = bytes;
+        hasBeenFull |= bytes < Long.MAX_VALUE;
     }
 
     /** Unlimited by default, as with a quota: then only a write shows that the disk is full. */

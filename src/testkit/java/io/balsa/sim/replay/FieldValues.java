@@ -1,6 +1,8 @@
 package io.balsa.sim.replay;
 
 import io.balsa.machine.StateMachine;
+import io.balsa.store.KeyRange;
+import io.balsa.store.Space;
 import io.balsa.typed.Table;
 import io.balsa.typed.TypedDiskMachine;
 import io.balsa.typed.TypedMachine;
@@ -20,6 +22,10 @@ import java.util.stream.IntStream;
 final class FieldValues {
     private static final int MOST_VALUES = 20_000;
     private static final int MOST_DEPTH = 32;
+
+    /** Their fields hold handlers and codecs, and no state of the user. */
+    private static final Set<Class<?>> OF_TYPED_MACHINES =
+            Set.of(TypedMachine.class, TypedDiskMachine.class, Table.class);
 
     private final Map<String, String> values = new TreeMap<>();
 
@@ -70,6 +76,8 @@ final class FieldValues {
             set.forEach(element -> values.put(path + "[" + text(element) + "]", "present"));
         } else if (value instanceof Collection<?> list) {
             addParts(path, list.toArray());
+        } else if (value instanceof Space space) {
+            addPairs(path.replaceFirst("space$", "store"), space);
         } else if (value instanceof Optional<?> optional) {
             add(path, optional.orElse(null));
         } else if (value.getClass().isArray() && !(value instanceof byte[])) {
@@ -82,10 +90,8 @@ final class FieldValues {
     }
 
     private void addFields(String path, Object value) {
-        for (Class<?> type = value.getClass();
-                !isOfJdk(type) && type != TypedMachine.class && type != TypedDiskMachine.class && type != Table.class;
-                type = type.getSuperclass()) {
-            for (Field field : type.getDeclaredFields()) {
+        for (Class<?> type = value.getClass(); !isOfJdk(type); type = type.getSuperclass()) {
+            for (Field field : OF_TYPED_MACHINES.contains(type) ? new Field[0] : type.getDeclaredFields()) {
                 addField(join(path, field.getName()), field, value);
             }
         }
@@ -99,6 +105,11 @@ final class FieldValues {
                 throw new IllegalStateException(field + " was made accessible", e);
             }
         }
+    }
+
+    /** The keys and values of a machine on disk. */
+    private void addPairs(String path, Space space) {
+        space.iterate(KeyRange.ALL).forEachRemaining(pair -> add(path + "[" + text(pair.key()) + "]", pair.value()));
     }
 
     private static boolean isOfJdk(Class<?> type) {
