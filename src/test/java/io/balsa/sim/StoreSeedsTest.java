@@ -4,7 +4,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Some seeds with state on disk. {@code bin/sim.sh --profile store} runs more of them. */
-@Tag("slow")
+@Tag("long")
 final class StoreSeedsTest {
 
     @Test

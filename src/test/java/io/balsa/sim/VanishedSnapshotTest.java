@@ -7,7 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.config.Settings;
 import io.balsa.machine.NamedMachines;
+import io.balsa.protocol.InstallSnapshot;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -49,10 +51,13 @@ final class VanishedSnapshotTest {
                 .filter(name -> name.startsWith(StoreFiles.POOL))
                 .forEach(leader.disk()::remove);
         leader.diskFaults().hang(Duration.ofMillis(250).toNanos()); // so the next snapshot takes a while
+        List<Long> offsets = new ArrayList<>();
+        cluster.onEach(InstallSnapshot.Request.class, chunk -> offsets.add(chunk.offset()));
 
         cluster.restart(S3).runFor(Duration.ofMillis(200));
 
-        assertThat(cluster.messageChecks().chunks()).isBetween(1L, 50L);
+        // One beginning at the first contact, one at each of four heartbeats, and one for the new snapshot.
+        assertThat(offsets).filteredOn(offset -> offset == 0).hasSizeBetween(1, 6);
         write(cluster, 2 * EVERY);
         cluster.settle();
     }
