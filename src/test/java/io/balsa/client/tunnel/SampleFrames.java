@@ -60,6 +60,7 @@ public final class SampleFrames implements TunnelReader.Receiver {
     static List<Frame> ofNode() {
         Status[] statuses = Status.values();
         return List.of(
+                new Frame.AtWork(7),
                 new Frame.State(0, new Target("c", "g"), "a", true),
                 new Frame.Replied(
                         1, true, new ClientReply.Submitted(1, statuses, new long[] {1, 2, 3, 4}, new byte[4][1])),
