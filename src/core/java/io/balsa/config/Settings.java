@@ -233,7 +233,7 @@ public record Settings(
      * @param quotaBytes {@code raft.store.quota}: how large this server lets the state on disk grow; 0 for no limit
      * @param readers {@code raft.store.readers}: queries that may read the store at once
      * @param checkInterval {@code raft.store.check-interval}: pause between two checks of all files; 0 for no check
-     * @param maxQueryTime {@code raft.store.max-query-time}: how long a query may read, and may wait for a reader
+     * @param maxQueryTime {@code raft.store.max-query-time}: how long a query may read
      */
     @InternalApi
     public record Store(

@@ -66,7 +66,7 @@ public final class LogReader {
             Entries found = log.read(fetch.fromIndex(), fetch.toIndex(), fetch.maxBytes());
             fetch.replyTo().tell(new Local.Fetched(fetch.epoch(), fetch.follower(), found));
         } catch (CorruptionException damage) {
-            if (!log.wasDeferred(fetch.fromIndex())) {
+            if (log.afterDeferred(fetch.fromIndex()).isEmpty()) {
                 throw damage;
             }
             fetch.replyTo().tell(new Local.Fetched(fetch.epoch(), fetch.follower(), Entries.EMPTY, true));
@@ -75,8 +75,13 @@ public final class LogReader {
     }
 
     private static Behavior<LogRead> onRead(SegmentedLog log, LogRead.Read read) {
-        Entries found = log.read(read.fromIndex(), read.toIndex(), read.maxBytes());
-        read.replyTo().tell(new LogRead.Found(read.fromIndex(), found, log.firstIndex()));
+        try {
+            Entries found = log.read(read.fromIndex(), read.toIndex(), read.maxBytes());
+            read.replyTo().tell(new LogRead.Found(read.fromIndex(), found, log.firstIndex()));
+        } catch (CorruptionException damage) {
+            long next = log.afterDeferred(read.fromIndex()).orElseThrow(() -> damage);
+            read.replyTo().tell(new LogRead.Found(read.fromIndex(), Entries.EMPTY, next)); // as if it were compacted
+        }
         return Behaviors.same();
     }
 

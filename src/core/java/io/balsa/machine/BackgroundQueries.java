@@ -3,6 +3,7 @@ package io.balsa.machine;
 import io.balsa.protocol.Client;
 import io.balsa.protocol.ClientRequest;
 import io.balsa.store.FrozenStore;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -20,15 +21,19 @@ import java.util.stream.Stream;
  * Queries that read the store, which other threads answer while commands are applied. A query gets its view only when a
  * reader is free: a later state is as good, and the queries that wait then keep no old writes in memory.
  *
- * <p>A query may wait for a reader, and then read, for a limited time each. So queries whose clients have given up, and
- * one that never ends, cannot keep all others out. Time is measured in ticks.
+ * <p>A query may wait for a reader, and then read, for a limited time each. So queries that never end cannot keep all others
+ * out for ever. Time is measured in ticks.
  */
 final class BackgroundQueries {
+    /** A client that still waits sends its query again, and that of one which has given up takes no reader. */
+    private static final Duration LONGEST_WAIT = Duration.ofSeconds(2);
+
     private final StoreHost store;
     private final Background background;
     private final OnApplier applier;
     private final int readers;
     private final long mostTicks;
+    private final long mostWaitingTicks;
     private final Deque<Queued> waiting = new ArrayDeque<>();
 
     /** The views that are being read, with the tick at which each was taken. */
@@ -59,6 +64,7 @@ final class BackgroundQueries {
         this.background = background;
         this.readers = disk.settings().readers();
         this.mostTicks = 1 + disk.settings().maxQueryTime().dividedBy(disk.fullRetry());
+        this.mostWaitingTicks = Math.min(mostTicks, 1 + LONGEST_WAIT.dividedBy(disk.fullRetry()));
         this.applier = applier;
     }
 
@@ -126,7 +132,7 @@ final class BackgroundQueries {
                 view.cancel("the query has taken longer than raft.store.max-query-time; ask for less at a time");
             }
         });
-        while (!waiting.isEmpty() && ticks - waiting.getFirst().since() > mostTicks) {
+        while (!waiting.isEmpty() && ticks - waiting.getFirst().since() > mostWaitingTicks) {
             ClientRequest.Query query = waiting.removeFirst().query();
             forget(query);
             applier.busy(query);

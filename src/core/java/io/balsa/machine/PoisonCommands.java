@@ -163,12 +163,19 @@ final class PoisonCommands {
                 apply.run();
                 return Optional.empty();
             } catch (PoisonCommandException again) {
-                if (writes.hasOverflowed()) {
-                    files.deletePoisonIndex(); // there is no way back from so many writes
-                }
+                forgetIfOverflowed(writes);
                 writes.rollBack();
                 return Optional.of(again);
+            } finally {
+                forgetIfOverflowed(writes); // also by keys that expire at this entry, which ends the process
             }
+        }
+    }
+
+    /** There is no way back from so many writes, so the next start applies the command without a trial. */
+    private void forgetIfOverflowed(BufferedStore.Trial writes) {
+        if (writes.hasOverflowed()) {
+            files.deletePoisonIndex();
         }
     }
 

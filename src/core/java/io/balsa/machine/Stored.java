@@ -44,7 +44,7 @@ public interface Stored {
         return new FolderRefusedException("the key-value store has been on disk, and would take "
                 + RefusedCommand.size(bytes) + " of heap, more than this node's raft.quota of "
                 + RefusedCommand.size(quota) + ": set raft.store.key-values = disk, or give the node more heap;"
-                + " nothing is lost");
+                + " if keys were deleted since, take a snapshot on disk first; nothing is lost");
     }
 
     /** Is called once, before the machine has applied anything. */

@@ -191,7 +191,7 @@ final class Replica {
             onDamage(found.damage());
         } else if (finding instanceof Local.StoreFull room) {
             onRoom(room.full());
-        } else if (finding instanceof Local.SnapshotDamaged found) {
+        } else if (finding instanceof Local.SnapshotDamaged found && damagedSnapshot() < 0) {
             damages++;
             damagedSnapshot = node.logCompaction().last().index();
             node.logger()

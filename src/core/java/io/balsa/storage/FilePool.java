@@ -30,6 +30,9 @@ public final class FilePool {
     /** The hashes of the files that this process has found intact, since the last {@link #forgetChecks}. */
     private final Set<String> checked = ConcurrentHashMap.newKeySet();
 
+    /** The files that were found damaged since then. */
+    private final Set<StoreFile> reported = ConcurrentHashMap.newKeySet();
+
     /** The hashes of the files of the snapshot that this server is writing. */
     private final Set<String> drafted = new HashSet<>();
 
@@ -107,6 +110,7 @@ public final class FilePool {
     /** Makes all files count as not read yet. */
     public void forgetChecks() {
         checked.clear();
+        reported.clear();
     }
 
     /** Returns whether the pool has a name for the file, whatever its content is. */
@@ -138,7 +142,7 @@ public final class FilePool {
     /** Checks the first of these files that was not checked yet, and returns its size; empty when there is none. */
     OptionalLong checkOneOf(List<StoreFile> files) throws IOException {
         for (StoreFile file : files) {
-            if (!isChecked(file)) {
+            if (!isChecked(file) && !reported.contains(file)) {
                 check(file);
                 return OptionalLong.of(file.size());
             }
@@ -160,6 +164,7 @@ public final class FilePool {
 
     private CorruptionException damaged(StoreFile file, String how) {
         checked.remove(file.hash());
+        reported.add(file);
         CorruptionException damage =
                 new CorruptionException(nameOf(file), 0, "the engine's file " + file.name() + " " + how);
         onDamage.accept(file, damage);

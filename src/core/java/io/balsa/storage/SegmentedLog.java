@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.OptionalLong;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 
@@ -264,9 +265,16 @@ public final class SegmentedLog {
         }
     }
 
-    /** Returns whether the start has left the segment of an entry unread. The next start would not see its damage. */
-    public boolean wasDeferred(long index) {
-        return Segment.holding(index, segments).wasDeferred();
+    /**
+     * Returns the index after the segment of an entry, if the start has left that segment unread. The next start would
+     * not see damage in it either.
+     */
+    public OptionalLong afterDeferred(long index) {
+        List<Segment> all = segments;
+        Segment segment = Segment.holding(index, all);
+        return segment.wasDeferred()
+                ? OptionalLong.of(all.get(all.indexOf(segment) + 1).firstIndex())
+                : OptionalLong.empty();
     }
 
     /** Returns whether the current segment is half full and the next one is not prepared. */

@@ -48,6 +48,7 @@ public final class BufferedStore {
     private long newestBytes;
     private long handedBytes;
     private int trials;
+    private long bytesBeforeTrials;
     private boolean overflowed;
 
     private record Layer(PairTree.Frozen writes, long bytes) {}
@@ -101,7 +102,7 @@ public final class BufferedStore {
         newestBytes += bytesOf(key, stored) - bytesOf(key, before);
         if (trials == 0 && isOverLimit()) {
             makeRoom(writer.orElseThrow());
-        } else if (trials > 0 && parts.isPresent() && newestBytes > parts.get().bufferBytes() + MOST_EXCESS) {
+        } else if (trials > 0 && parts.isPresent() && newestBytes - bytesBeforeTrials > MOST_EXCESS) {
             overflowed = true;
             requireComplete();
         }
@@ -200,7 +201,7 @@ public final class BufferedStore {
         private final long bytesBefore = newestBytes;
 
         private Trial() {
-            trials++;
+            bytesBeforeTrials = trials++ == 0 ? newestBytes : bytesBeforeTrials;
         }
 
         /** Takes back all writes since the trial began. */
@@ -278,7 +279,7 @@ public final class BufferedStore {
     public void requireComplete() {
         requireSound();
         if (overflowed) {
-            throw new IllegalStateException("the command writes too much to be tried; it is applied at the next start");
+            throw new IllegalStateException("the command writes too much to be tried; restart the node to apply it");
         }
     }
 

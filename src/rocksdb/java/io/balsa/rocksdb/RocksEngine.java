@@ -120,7 +120,7 @@ final class RocksEngine implements Engine {
     }
 
     private void awaitCompaction() throws StorageFullException {
-        if (root.toFile().getUsableSpace() < options.memoryBytes()) {
+        if (root.toFile().getUsableSpace() < options.memoryBytes() / 2) {
             throw new StorageFullException("no room for a compaction");
         }
         LockSupport.parkNanos(STOPPED_PAUSE.toNanos());

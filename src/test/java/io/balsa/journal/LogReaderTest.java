@@ -1,7 +1,5 @@
 package io.balsa.journal;
 
-import java.io.IOException;
-import io.balsa.storage.SnapshotFolder;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.model.Entries;
@@ -13,9 +11,11 @@ import io.balsa.protocol.Local;
 import io.balsa.protocol.LogRead;
 import io.balsa.sim.SimDisk;
 import io.balsa.storage.SegmentedLog;
+import io.balsa.storage.SnapshotFolder;
 import io.balsa.storage.Storage;
 import io.balsa.storage.StorageFullException;
 import io.balsa.storage.StorageOptions;
+import java.io.IOException;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
@@ -100,10 +100,14 @@ final class LogReaderTest {
         covered.flip("log/" + second, 200, 1);
         TestProbe<Local.Fetched> raft = KIT.createTestProbe();
 
-        KIT.spawn(LogReader.create(Storage.open(covered, options)))
-                .tell(new LogRead.Fetch(7, FOLLOWER, first, 990, 1 << 20, raft.getRef()));
+        TestProbe<LogRead.Found> subscriber = KIT.createTestProbe();
+        ActorRef<LogRead> late = KIT.spawn(LogReader.create(Storage.open(covered, options)));
+
+        late.tell(new LogRead.Read(first, 990, 1 << 20, subscriber.getRef()));
+        late.tell(new LogRead.Fetch(7, FOLLOWER, first, 990, 1 << 20, raft.getRef()));
 
         raft.expectMessage(new Local.Fetched(7, FOLLOWER, Entries.EMPTY, true));
+        assertThat(subscriber.receiveMessage().isGone()).isTrue();
     }
 
     private static Entries entries(long from, long to) {

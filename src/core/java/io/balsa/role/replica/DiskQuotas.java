@@ -22,7 +22,7 @@ public final class DiskQuotas {
 
     /**
      * Returns the smallest limit of the members. The key-value store counts towards it from the moment at which all
-     * have it on disk, until one has it on the heap and it fits there, or all have. So a member that was started with the wrong
+     * have it on disk, until one has it on the heap and it fits there, or most have. So a member that was started with the wrong
      * setting does not make the others refuse writes.
      *
      * @param members the quotas that are known
@@ -38,7 +38,9 @@ public final class DiskQuotas {
         boolean fitsHeap =
                 usage.quotaBytes() == 0 || usage.usedBytes() + usage.onDisk().movableBytes() <= usage.quotaBytes();
         boolean allOnDisk = members.stream().allMatch(DiskQuota::keyValues);
-        boolean anyOnDisk = !allKnown || members.stream().anyMatch(DiskQuota::keyValues);
-        return new DiskQuota(smallest, now.keyValues() ? allOnDisk || (anyOnDisk && !fitsHeap) : allOnDisk && allKnown);
+        long onDisk = members.stream().filter(DiskQuota::keyValues).count();
+        boolean mostOnDisk = !allKnown || 2 * onDisk >= members.size();
+        return new DiskQuota(
+                smallest, now.keyValues() ? allOnDisk || (mostOnDisk && !fitsHeap) : allOnDisk && allKnown);
     }
 }
