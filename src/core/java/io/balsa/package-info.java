@@ -4,8 +4,8 @@
  * <p>Programs begin with {@link io.balsa.client.BalsaClient}: {@code submit}, {@code read}, {@code subscribe}, {@code
  * admin()} and {@code machine(name)}. Three classes implement it: {@link io.balsa.Raft} (a node in the program's
  * process), {@code client.Connection} (a cluster elsewhere) and {@code client.MachineClient} (one named machine). A
- * state machine extends {@code typed.TypedMachine} or implements {@code machine.StateMachine}, or extends {@code machine.DiskMachine}; locks, elections and
- * shared values are in {@code coordination.Coordination}.
+ * state machine extends {@code typed.TypedMachine} or implements {@code machine.StateMachine}, or extends {@code
+ * machine.DiskMachine}; locks, elections and shared values are in {@code coordination.Coordination}.
  *
  * <p>The sources have eight modules. Packages are below {@code io.balsa}:
  *
@@ -99,7 +99,7 @@
  *
  * State on disk; the package-info of store has the overview
  *   a write reaches the engine                  store.Space, store.BufferedStore, store.EngineWriter
- *   a snapshot gets its files                   store.Checkpoint, storage.FilePool; storage.SnapshotRetention frees them
+ *   a snapshot gets its files                   store.Checkpoint, storage.FilePool; freed by storage.SnapshotRetention
  *   a follower skips the files that it has      storage.PackedSnapshot, storage.IncomingFiles
  *   a file is damaged, or room is short         machine.StoreHost, machine.StoreFileCheck; role.Replica#onDamage
  *   a query runs on another thread              machine.BackgroundQueries

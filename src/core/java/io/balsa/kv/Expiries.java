@@ -36,8 +36,8 @@ final class Expiries {
     private final Totals totals;
 
     /**
-     * The first of those with a log time. An engine has to step over removed keys, so the schedule is searched only when
-     * these have run out, and only from where they have ended.
+     * The first of those with a log time. An engine has to step over removed keys, so the schedule is searched only
+     * when these have run out, and only from where they have ended.
      */
     private final NavigableSet<Expiry> earliest =
             new TreeSet<>(Comparator.comparingLong(Expiry::time).thenComparing(Expiry::key, Arrays::compareUnsigned));

@@ -23,7 +23,8 @@ import java.util.TreeMap;
  *
  * <ol>
  *   <li>The number of pairs, and the pairs sorted by key.
- *   <li>From {@link FormatLevel#THIRD} on: that, the index of the last change, the number of expiries, and the expiries.
+ *   <li>From {@link FormatLevel#THIRD} on: that, the index of the last change, the number of expiries, and the
+ * expiries.
  *   <li>Beside the files of a store: only the {@link Summary}.
  * </ol>
  */

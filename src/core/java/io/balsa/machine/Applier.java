@@ -2,7 +2,6 @@ package io.balsa.machine;
 
 import io.balsa.InternalApi;
 import io.balsa.config.Settings;
-import io.balsa.machine.snapshot.SnapshotWriter;
 import io.balsa.model.Entries;
 import io.balsa.model.EntryId;
 import io.balsa.model.Invariant;
@@ -15,17 +14,11 @@ import io.balsa.protocol.FrameLimit;
 import io.balsa.protocol.Local;
 import io.balsa.protocol.LogRead;
 import io.balsa.protocol.Subscription;
-import io.balsa.storage.Disk;
-import io.balsa.storage.ReplicaFiles;
-import io.balsa.storage.SnapshotStore;
-import io.balsa.store.Engine;
 import io.balsa.threads.ActorLog;
 import io.balsa.threads.SharingExecutor;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
-import java.util.Optional;
 import java.util.OptionalLong;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -63,10 +56,10 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
     private final StoreFileCheck fileCheck;
     private final ReplicatedState state;
     private final Runnable suspend;
+    private final WaitingTimer waitingTimer;
     private final Deque<Committed> backlog = new ArrayDeque<>();
     private long commitIndex;
     private long lastApplied;
-    private boolean ticksForWaiting;
 
     /** First index of the entries that are being read from disk; 0 when none are. */
     private long fetching;
@@ -197,29 +190,6 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
             DiskParts disk,
             EntryId recovered) {}
 
-    /**
-     * The dependencies of an applier for state on disk.
-     *
-     * @param heapQuota this server's {@code raft.quota}; 0 for none
-     * @param fullRetry interval between attempts on a full disk
-     */
-    public record DiskParts(
-            Disk disk, Engine.Provider engines, Settings.Store settings, long heapQuota, Duration fullRetry) {}
-
-    /**
-     * The dependencies of an applier for snapshots.
-     *
-     * @param store the snapshots on disk
-     * @param newest the snapshot whose state the machine begins with, if there is one
-     * @param writer writes the frozen state of a {@link Freezable} machine
-     */
-    public record SnapshotParts(
-            SnapshotStore store,
-            Optional<Snapshot> newest,
-            ActorRef<SnapshotWriter.Command> writer,
-            Settings.Snapshots limits,
-            ReplicaFiles replicaFiles) {}
-
     private Applier(ActorContext<Command> context, TimerScheduler<Command> timers, Parts parts) {
         super(context);
         this.parts = parts;
@@ -241,6 +211,7 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
         this.poison = new PoisonCommands(parts, sessions, versions, store, timers, log);
         this.snapshots = new MachineSnapshots(parts, sessions, poison, digester, store);
         this.state = new ReplicatedState(parts, sessions, replies, poison, versions, store);
+        this.waitingTimer = new WaitingTimer(timers);
         this.timers = timers;
     }
 
@@ -387,27 +358,14 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
 
     private Behavior<Command> onQuery(Query query) {
         queries.ask(query, lastApplied);
-        tickWhileQueriesWait();
+        waitingTimer.runWhile(queries.hasWaiting());
         return this;
     }
 
     private Behavior<Command> onWaitingTick() {
         queries.tick();
-        tickWhileQueriesWait();
+        waitingTimer.runWhile(queries.hasWaiting());
         return this;
-    }
-
-    /** The timer has a fixed rate, because a delay of each tick would add up to seconds in a long wait. */
-    private void tickWhileQueriesWait() {
-        if (queries.hasWaiting() == ticksForWaiting) {
-            return;
-        }
-        ticksForWaiting = queries.hasWaiting();
-        if (ticksForWaiting) {
-            timers.startTimerAtFixedRate(Tick.WAITING_QUERIES, QueriesAwaitingChange.TICK);
-        } else {
-            timers.cancel(Tick.WAITING_QUERIES);
-        }
     }
 
     /** Applies the backlog until it is empty, entries must be read from disk, or a command cannot be applied. */
@@ -532,7 +490,7 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
         }
         replies.send();
         queries.serve(lastApplied);
-        tickWhileQueriesWait();
+        waitingTimer.runWhile(queries.hasWaiting());
         snapshots.takeIfDue();
     }
 }

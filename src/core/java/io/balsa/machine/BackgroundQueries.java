@@ -21,8 +21,8 @@ import java.util.stream.Stream;
  * Queries that read the store, which other threads answer while commands are applied. A query gets its view only when a
  * reader is free: a later state is as good, and the queries that wait then keep no old writes in memory.
  *
- * <p>A query may wait for a reader, and then read, for a limited time each. So queries that never end cannot keep all others
- * out for ever. Time is measured in ticks.
+ * <p>A query may wait for a reader, and then read, for a limited time each. So queries that never end cannot keep all
+ * others out for ever. Time is measured in ticks.
  */
 final class BackgroundQueries {
     /** A client that still waits sends its query again, and that of one which has given up takes no reader. */
@@ -59,7 +59,7 @@ final class BackgroundQueries {
         void busy(ClientRequest.Query query);
     }
 
-    BackgroundQueries(StoreHost store, Background background, Applier.DiskParts disk, OnApplier applier) {
+    BackgroundQueries(StoreHost store, Background background, DiskParts disk, OnApplier applier) {
         this.store = store;
         this.background = background;
         this.readers = disk.settings().readers();

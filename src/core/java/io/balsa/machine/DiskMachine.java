@@ -50,8 +50,8 @@ public abstract class DiskMachine implements SessionMachine, Watchable, Versione
 
     /**
      * Answers a query from the state after one entry of the log. It runs on one of {@code raft.store.readers} threads,
-     * while commands go on. If it throws, or reads for longer than {@code raft.store.max-query-time}, only this query is
-     * refused.
+     * while commands go on. If it throws, or reads for longer than {@code raft.store.max-query-time}, only this query
+     * is refused.
      *
      * @return the answer, never null
      */
@@ -59,8 +59,8 @@ public abstract class DiskMachine implements SessionMachine, Watchable, Versione
 
     /**
      * Returns whether a query that waits for a change has its answer; see {@link Watchable}. Commands wait meanwhile,
-     * and it is called again after the state has changed, so read a key or two. They also wait while a query is answered
-     * that has had to wait. By default no query waits.
+     * and it is called again after the state has changed, so read a key or two. They also wait while a query is
+     * answered that has had to wait. By default no query waits.
      */
     protected boolean isReady(byte[] query, StoreView view) {
         return true;

@@ -10,7 +10,8 @@ import java.util.function.Consumer;
 
 /**
  * Finds out whether a command makes a {@link DiskMachine} grow, by applying it and taking its writes back. So the
- * machine needs no code for the quota. The writes stay on the heap, so a large command passes only if its first ones free something.
+ * machine needs no code for the quota. The writes stay on the heap, so a large command passes only if its first ones
+ * free something.
  */
 final class GrowthTrial implements SortedPairs.Mutable {
     /** Replicas decide by it, so it must not change. */

@@ -27,7 +27,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 final class MachineSnapshots {
     private final StateMachine machine;
     private final Sessions sessions;
-    private final Applier.SnapshotParts parts;
+    private final SnapshotParts parts;
     private final ActorRef<? super Local> raft;
     private final SnapshotPolicy policy;
     private final PoisonCommands poison;

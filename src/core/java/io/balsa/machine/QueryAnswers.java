@@ -50,16 +50,22 @@ final class QueryAnswers {
     void fill(Predicate<byte[]> wanted, UnaryOperator<byte[]> machine) {
         try {
             for (int i = 0; i < answers.length && bytes <= limit.bytes() && failure.isEmpty(); i++) {
-                if (wanted.test(query.queries()[i])) {
-                    answers[i] = machine.apply(query.queries()[i]);
-                    Invariant.check(answers[i] != null, "the state machine answered null to a query %s%s", i, "");
-                    bytes += answers[i].length;
-                }
+                fill(i, wanted, machine);
             }
         } catch (OutOfMemoryError fatal) {
             throw fatal;
         } catch (Throwable e) {
             failure = Optional.of(e);
+        }
+    }
+
+    private void fill(int position, Predicate<byte[]> wanted, UnaryOperator<byte[]> machine) {
+        if (wanted.test(query.queries()[position])) {
+            byte[] answer = machine.apply(query.queries()[position]);
+            Invariant.check(
+                    answer != null, "the state machine answered null to query %s of %s", position, answers.length);
+            answers[position] = answer;
+            bytes += answer.length;
         }
     }
 

@@ -11,8 +11,8 @@ import io.balsa.model.Payload;
  * refused, because a delete needs them too. So each of the three has a share on top of the limit, in which new ones
  * replace old ones.
  *
- * <p>The {@link Stored} machines have a limit of their own. The key-value store counts towards that one when the log says
- * so, wherever this server has it.
+ * <p>The {@link Stored} machines have a limit of their own. The key-value store counts towards that one when the log
+ * says so, wherever this server has it.
  */
 final class Quota {
     private static final int SHARES = 8;

@@ -60,7 +60,7 @@ final class StoreHost {
     private Optional<Snapshot> awaited = Optional.empty();
 
     StoreHost(Applier.Parts parts, Background background) {
-        Applier.DiskParts disk = parts.disk();
+        DiskParts disk = parts.disk();
         this.parts = parts;
         this.settings = disk.settings();
         this.snapshots = parts.snapshots().store();

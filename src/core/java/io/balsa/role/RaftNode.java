@@ -6,7 +6,9 @@ import io.balsa.journal.Journal;
 import io.balsa.journal.LogReader;
 import io.balsa.journal.SnapshotReceiver;
 import io.balsa.machine.Applier;
+import io.balsa.machine.DiskParts;
 import io.balsa.machine.PlayableVersions;
+import io.balsa.machine.SnapshotParts;
 import io.balsa.machine.UnansweredQueries;
 import io.balsa.machine.snapshot.SnapshotWriter;
 import io.balsa.measure.Stopwatch;
@@ -136,13 +138,13 @@ public final class RaftNode {
             ActorRef<Object> archive,
             UnansweredQueries queries) {
         Settings settings = environment.settings();
-        Applier.SnapshotParts snapshots = new Applier.SnapshotParts(
+        SnapshotParts snapshots = new SnapshotParts(
                 storage.snapshots(),
                 storage.snapshot().map(SnapshotFile::snapshot),
                 archive.narrow(),
                 settings.snapshots(),
                 new ReplicaFiles(environment.disk()));
-        Applier.DiskParts disk = new Applier.DiskParts(
+        DiskParts disk = new DiskParts(
                 environment.disk(),
                 environment.engines(),
                 settings.store(),

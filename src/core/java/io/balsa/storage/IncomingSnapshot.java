@@ -51,8 +51,8 @@ public final class IncomingSnapshot {
     }
 
     /**
-     * Adds what is new in a chunk that this snapshot {@link #takes}. It is durable only when the whole snapshot has been
-     * accepted.
+     * Adds what is new in a chunk that this snapshot {@link #takes}. It is durable only when the whole snapshot has
+     * been accepted.
      *
      * @throws StorageFullException when there is no room; {@link #length} says how much was added
      * @throws CorruptionException when a file has arrived damaged; {@link #length} is then its beginning

@@ -14,7 +14,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Reads and checks the log at startup, and makes it durable before the server uses it. The log of a state on disk may be as long as that state, so segments that its snapshot covers are checked only when they are read.
+ * Reads and checks the log at startup, and makes it durable before the server uses it. The log of a state on disk may
+ * be as long as that state, so segments that its snapshot covers are checked only when they are read.
  *
  * <p>The log ends at the first byte that is wrong. If the data from there on was never synced, it is a torn tail and is
  * cut off. If it was known to be synced, the log is corrupt. The highest {@link BatchHeader#syncedThrough} of all

@@ -268,9 +268,9 @@ public final class SnapshotStore {
     }
 
     /**
-     * Returns a chunk of a snapshot for a follower: of its file, or of its {@link PackedSnapshot}. It is empty after the
-     * end. The snapshot stays on disk even when newer ones exist, so that a slow follower can receive all of it. Only
-     * one thread may call this.
+     * Returns a chunk of a snapshot for a follower: of its file, or of its {@link PackedSnapshot}. It is empty after
+     * the end. The snapshot stays on disk even when newer ones exist, so that a slow follower can receive all of it.
+     * Only one thread may call this.
      *
      * @return nothing when the snapshot was deleted, or one of its files is damaged
      * @throws StorageException when the disk failed

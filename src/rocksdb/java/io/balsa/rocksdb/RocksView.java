@@ -51,21 +51,26 @@ final class RocksView implements Engine.View {
     private List<Entry> page(ReadOptions bounded, boolean descending, int maxEntries, int maxBytes)
             throws RocksDBException {
         try (RocksIterator cursor = database.newIterator(bounded)) {
-            List<Entry> page = new ArrayList<>();
-            Runnable move = descending ? cursor::seekToLast : cursor::seekToFirst;
-            for (long bytes = 0; page.size() < maxEntries && bytes < maxBytes; ) {
-                move.run();
-                if (!cursor.isValid()) {
-                    break;
-                }
-                Entry entry = new Entry(cursor.key(), cursor.value());
-                page.add(entry);
-                bytes += entry.key().length + (long) entry.value().length;
-                move = descending ? cursor::prev : cursor::next;
-            }
+            List<Entry> page = read(cursor, descending, maxEntries, maxBytes);
             cursor.status(); // an iterator that has met damage looks like one at its end
             return page;
         }
+    }
+
+    private static List<Entry> read(RocksIterator cursor, boolean descending, int maxEntries, int maxBytes) {
+        List<Entry> page = new ArrayList<>();
+        Runnable move = descending ? cursor::seekToLast : cursor::seekToFirst;
+        for (long bytes = 0; page.size() < maxEntries && bytes < maxBytes; ) {
+            move.run();
+            if (!cursor.isValid()) {
+                break;
+            }
+            Entry entry = new Entry(cursor.key(), cursor.value());
+            page.add(entry);
+            bytes += entry.key().length + (long) entry.value().length;
+            move = descending ? cursor::prev : cursor::next;
+        }
+        return page;
     }
 
     @Override

@@ -136,7 +136,7 @@ final class FilledCluster {
                 .put("note", name);
     }
 
-    /** Waits until all is applied and the nodes use little processor time, so that no compaction runs in another's turn. */
+    /** Waits until all is applied and the nodes are nearly idle, so that no compaction runs in another's turn. */
     void settle() throws LocalFailure {
         cluster.awaitApplied(cluster.submit(put(Keys.GROWING).encode()).index());
         long end = System.nanoTime() + SETTLING_LIMIT.toNanos();

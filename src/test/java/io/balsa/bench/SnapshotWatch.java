@@ -16,8 +16,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Watches data folders during a load: whether any node is writing a snapshot, and which files the snapshots of the first
- * node add. It sorts the latencies of commands by whether they have met a snapshot.
+ * Watches data folders during a load: whether any node is writing a snapshot, and which files the snapshots of the
+ * first node add. It sorts the latencies of commands by whether they have met a snapshot.
  */
 final class SnapshotWatch implements AutoCloseable {
     private final List<Path> folders;

@@ -82,11 +82,9 @@ final class ApplierHarness {
         Settings.Subscriptions limits = new Settings.Subscriptions(2, WINDOW, TIMEOUT);
         Settings.Snapshots rare =
                 new Settings.Snapshots(1000, 2, 4000, 1000, 0, 0, 2, 1000, 1, TIMEOUT, Long.MAX_VALUE);
-        Applier.SnapshotParts snapshots =
-                new Applier.SnapshotParts(store, Optional.empty(), writer.getRef(), rare, files);
+        SnapshotParts snapshots = new SnapshotParts(store, Optional.empty(), writer.getRef(), rare, files);
         Settings.Store onHeap = new Settings.Store(false, 1 << 20, 1 << 16, 0, 2, Duration.ZERO, Duration.ofMinutes(1));
-        Applier.DiskParts disk =
-                new Applier.DiskParts(new SimDisk(), Engine.Provider.onClassPath(), onHeap, 0, TIMEOUT);
+        DiskParts disk = new DiskParts(new SimDisk(), Engine.Provider.onClassPath(), onHeap, 0, TIMEOUT);
         this.applier = kit.spawn(Applier.create(new Applier.Parts(
                 hosted, reader.getRef(), raft.getRef(), applied, queries, limits, snapshots, disk, recovered)));
     }

@@ -105,8 +105,8 @@ public final class DiskApplier implements AutoCloseable {
                 applied,
                 queries,
                 new Settings.Subscriptions(1, 1000, NEVER),
-                new Applier.SnapshotParts(snapshots, newest, writer, RARE, new ReplicaFiles(disk)),
-                new Applier.DiskParts(disk, engines, store, 0, NEVER),
+                new SnapshotParts(snapshots, newest, writer, RARE, new ReplicaFiles(disk)),
+                new DiskParts(disk, engines, store, 0, NEVER),
                 EntryId.NONE)));
         inspect(() -> last);
         return this;

@@ -8,7 +8,9 @@ import io.balsa.journal.LogReader;
 import io.balsa.kv.KeyValueMachine;
 import io.balsa.machine.AppliedIndex;
 import io.balsa.machine.Applier;
+import io.balsa.machine.DiskParts;
 import io.balsa.machine.NamedMachines;
+import io.balsa.machine.SnapshotParts;
 import io.balsa.machine.UnansweredQueries;
 import io.balsa.machine.snapshot.SnapshotWriter;
 import io.balsa.model.Entries;
@@ -64,14 +66,13 @@ final class RestoredStore {
                 new AppliedIndex(),
                 new UnansweredQueries(1, 1),
                 SETTINGS.subscriptions(),
-                new Applier.SnapshotParts(
+                new SnapshotParts(
                         storage.snapshots(),
                         beginning,
                         writer.getRef(),
                         SETTINGS.snapshots(),
                         new ReplicaFiles(new SimDisk())),
-                new Applier.DiskParts(
-                        new SimDisk(), Engine.Provider.onClassPath(), SETTINGS.store(), 0, Duration.ofSeconds(1)),
+                new DiskParts(new SimDisk(), Engine.Provider.onClassPath(), SETTINGS.store(), 0, Duration.ofSeconds(1)),
                 EntryId.NONE)));
         long end = storage.log().last().index();
         last = storage.log().read(end, end, 1).entry(end);

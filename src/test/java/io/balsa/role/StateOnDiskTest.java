@@ -1,6 +1,5 @@
 package io.balsa.role;
 
-import java.util.TreeSet;
 import static io.balsa.role.ServerHarness.N2;
 import static io.balsa.role.ServerHarness.N3;
 import static io.balsa.role.ServerHarness.voiceOf;
@@ -34,6 +33,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.junit.jupiter.api.AfterEach;

@@ -115,7 +115,8 @@ public final class SnapshotWriter {
     }
 
     /**
-     * Writes a state on the calling thread, without a rate limit. Only the files of a checkpoint are left to the writer.
+     * Writes a state on the calling thread, without a rate limit. Only the files of a checkpoint are left to the
+     * writer.
      *
      * @return the answer for the raft actor; empty when the writer will give it
      */

@@ -22,8 +22,8 @@ public final class DiskQuotas {
 
     /**
      * Returns the smallest limit of the members. The key-value store counts towards it from the moment at which all
-     * have it on disk, until one has it on the heap and it fits there, or most have. So a member that was started with the wrong
-     * setting does not make the others refuse writes.
+     * have it on disk, until one has it on the heap and it fits there, or most have. So a member that was started with
+     * the wrong setting does not make the others refuse writes.
      *
      * @param members the quotas that are known
      * @param allKnown if not, the quota can only shrink
