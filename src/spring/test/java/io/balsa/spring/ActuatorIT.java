@@ -118,13 +118,14 @@ final class ActuatorIT {
     /** The names are those of a node's own server, so its dashboards and alerts work. */
     private void assertAllMetrics() throws Exception {
         List<String> names = Files.readAllLines(Path.of("src/test/api/metrics.txt")).stream()
-                .filter(line -> line.matches("raft_\\w+") && !line.matches("raft_(http|client)_.*"))
+                .filter(line -> line.matches("raft_\\w+") && !line.matches("raft_(http|client|store)_.*"))
                 .toList();
         String scraped = probe.body("prometheus");
 
         assertThat(names).hasSizeGreaterThan(40).allSatisfy(name -> assertThat(scraped)
                 .contains("\n" + name + "{"));
         assertThat(scraped)
+                .doesNotContain("raft_store_")
                 .contains("raft_members{cluster=\"test\",group=\"main\"} 2.0")
                 .containsPattern("raft_elections_total\\{[^}]*outcome=\"won\"} [1-9]");
     }
