@@ -35,7 +35,8 @@ record RunPlan(
         RunConditions runConditions = RunConditions.drawn(random, profile);
         List<PlannedFault> plannedFaults = new ArrayList<>();
         List<PlannedFault> drawn = drawFaults(random, runConditions.faults());
-        StoreConditions.of(seed, profile, reduction).ifPresent(store -> addStoreFaults(drawn, store, random));
+        storeConditions(seed, profile, reduction, runConditions)
+                .ifPresent(store -> addStoreFaults(drawn, store, random));
         for (PlannedFault plannedFault : drawn) {
             boolean happens = !reduction.without().contains(plannedFault.number())
                     && plannedFault.at().compareTo(reduction.span()) < 0;
@@ -82,7 +83,15 @@ record RunPlan(
 
     /** How the servers keep state on disk; empty when they have none. */
     Optional<StoreConditions> storeConditions() {
-        return StoreConditions.of(seed, profile, reduction);
+        return storeConditions(seed, profile, reduction, runConditions);
+    }
+
+    /** Few seeds flip bits in the log, and state on disk would displace that fault. Its own profile has both. */
+    private static Optional<StoreConditions> storeConditions(
+            long seed, FaultProfile profile, RunReduction reduction, RunConditions conditions) {
+        return StoreConditions.of(seed, profile, reduction)
+                .filter(store ->
+                        profile == FaultProfile.STORE || !conditions.faults().contains(FaultKind.BIT_FLIP));
     }
 
     /** Whether the servers have machines with names, which need format level 3. */
