@@ -74,7 +74,7 @@ final class StoreHost {
                 settings.bufferBytes(),
                 background,
                 () -> background.signal(Applier.Tick.STORE_NEWS)));
-        this.inUse = machines.all(Stored.class).stream().anyMatch(this::isOnDisk);
+        this.inUse = Stored.anyOnDisk(machines, settings);
         snapshots.pool().onDamage((file, damage) -> {
             if (!store.failIfIn(file, damage)) {
                 background.resume(() -> onSnapshotDamaged(damage));
@@ -96,9 +96,6 @@ final class StoreHost {
 
     /** Gives the machines an empty store. */
     void start() {
-        if (inUse) {
-            parts.disk().engines().prepare(parts.disk().disk());
-        }
         try {
             store.begin(List.of());
         } catch (StorageFullException e) {

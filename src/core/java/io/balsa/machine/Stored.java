@@ -1,6 +1,7 @@
 package io.balsa.machine;
 
 import io.balsa.InternalApi;
+import io.balsa.config.Settings;
 import io.balsa.protocol.reply.RefusedCommand;
 import io.balsa.storage.FolderRefusedException;
 import io.balsa.store.FrozenStore;
@@ -45,6 +46,12 @@ public interface Stored {
                 + RefusedCommand.size(bytes) + " of heap, more than this node's raft.quota of "
                 + RefusedCommand.size(quota) + ": set raft.store.key-values = disk, or give the node more heap;"
                 + " if keys were deleted since, take a snapshot on disk first; nothing is lost");
+    }
+
+    /** Returns whether a server with these settings has any of its machines on disk. */
+    static boolean anyOnDisk(StateMachine machines, Settings.Store settings) {
+        return NamedMachines.of(machines).all(Stored.class).stream()
+                .anyMatch(machine -> !machine.isMovable() || settings.keyValuesOnDisk());
     }
 
     /** Is called once, before the machine has applied anything. */

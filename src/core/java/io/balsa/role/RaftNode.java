@@ -9,6 +9,7 @@ import io.balsa.machine.Applier;
 import io.balsa.machine.DiskParts;
 import io.balsa.machine.PlayableVersions;
 import io.balsa.machine.SnapshotParts;
+import io.balsa.machine.Stored;
 import io.balsa.machine.UnansweredQueries;
 import io.balsa.machine.snapshot.SnapshotWriter;
 import io.balsa.measure.Stopwatch;
@@ -144,6 +145,9 @@ public final class RaftNode {
                 archive.narrow(),
                 settings.snapshots(),
                 new ReplicaFiles(environment.disk()));
+        if (Stored.anyOnDisk(environment.machine(), settings.store())) {
+            environment.engines().prepare(environment.disk()); // here, so that a missing engine fails the start
+        }
         DiskParts disk = new DiskParts(
                 environment.disk(),
                 environment.engines(),

@@ -1,7 +1,6 @@
 package io.balsa.role.replica;
 
 import io.balsa.config.Settings;
-import io.balsa.machine.NamedMachines;
 import io.balsa.machine.StateMachine;
 import io.balsa.machine.Stored;
 import io.balsa.machine.Usage;
@@ -15,9 +14,9 @@ public final class DiskQuotas {
 
     /** Returns what a server with these settings and machines allows. */
     public static DiskQuota of(Settings.Store settings, StateMachine machine) {
-        boolean anyOnDisk = NamedMachines.of(machine).all(Stored.class).stream()
-                .anyMatch(stored -> !stored.isMovable() || settings.keyValuesOnDisk());
-        return anyOnDisk ? new DiskQuota(settings.quotaBytes(), settings.keyValuesOnDisk()) : DiskQuota.NONE;
+        return Stored.anyOnDisk(machine, settings)
+                ? new DiskQuota(settings.quotaBytes(), settings.keyValuesOnDisk())
+                : DiskQuota.NONE;
     }
 
     /**
