@@ -87,6 +87,7 @@ final class ApplierOnDiskTest {
         IntStream.range(0, 3).forEach(tick -> server.applier.tell(Applier.Tick.STORE_ROOM));
 
         expectRejection(Reason.BUSY);
+        assertThat(server.inspect(server.queries::count)).as("after all ticks").isEqualTo(2);
         machine.proceed.release(2);
         expectRejection(Reason.REFUSED);
         expectRejection(Reason.REFUSED);

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.random.RandomGenerator;
 
 /**
@@ -49,7 +50,9 @@ public final class SimDisk implements Disk {
     /** A name that was added or removed since its folder was last synced. */
     private record NameChange(String name, Optional<SimFile> file) {}
 
-    private final Map<String, SimFile> names = new TreeMap<>();
+    /** Tests with real threads list a folder while another thread creates a file. */
+    private final Map<String, SimFile> names = new ConcurrentSkipListMap<>();
+
     private final Map<String, SimFile> syncedNames = new TreeMap<>();
     private final List<List<NameChange>> unsyncedNames = new ArrayList<>();
     private final Map<Operation, Integer> counts = new EnumMap<>(Operation.class);

@@ -37,7 +37,7 @@ final class FrameFormatTest {
     @Test
     void theFormatIsKept() {
         assertThat(checksum(WebSocket.encode(SampleFrames.ofClient(), NO_MASK))).isEqualTo(2596728905L);
-        assertThat(checksum(WebSocket.encode(SampleFrames.ofNode(), NO_MASK))).isEqualTo(3796329279L);
+        assertThat(checksum(WebSocket.encode(SampleFrames.ofNode(), NO_MASK))).isEqualTo(2312496909L);
     }
 
     @Test

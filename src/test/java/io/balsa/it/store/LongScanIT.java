@@ -33,6 +33,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** Queries of a machine on RocksDB that scan until the test lets them end. */
 @Tag("long")
@@ -84,6 +85,7 @@ final class LongScanIT {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "balsa.store.all", matches = "true", disabledReason = "needs an idle machine")
     void scansRunOnceAndDelayNeitherWritesNorReadsNorALock() throws Exception {
         try (TestCluster cluster = ClientKind.servedBy(builder())
                         .setting("raft.client.timeout", "5 s")

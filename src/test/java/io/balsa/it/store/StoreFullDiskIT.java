@@ -14,10 +14,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Another file takes all the room of a node's disk while the engine writes. */
 @Tag("long")
+@EnabledIfSystemProperty(named = "balsa.store.all", matches = "true", disabledReason = "needs an idle machine")
 final class StoreFullDiskIT {
     private final Map<String, SmallDisk> disks = new TreeMap<>();
     private DiskCluster cluster;

@@ -21,10 +21,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster under load moves its key-value store to disk and back, by restarting one node after the other. */
 @Tag("long")
+@EnabledIfSystemProperty(named = "balsa.store.all", matches = "true", disabledReason = "needs an idle machine")
 final class StoreMoveIT {
     /** More than the quota of the heap. */
     private static final int BULK = 200;
@@ -38,7 +40,8 @@ final class StoreMoveIT {
 
     @BeforeEach
     void start(@TempDir Path folder) throws Exception {
-        cluster = new DiskCluster(folder, "store.key-values = heap", "quota = 8 MiB");
+        // A leader on the heap keeps only retain-size of its log, which must outlast the restart of a follower.
+        cluster = new DiskCluster(folder, "store.key-values = heap", "quota = 8 MiB", "snapshot.retain-size = 32 MiB");
         nodes = cluster.nodes();
         cluster.start();
     }

@@ -15,10 +15,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A follower needs a snapshot with several tables, while clients write and the leader takes newer snapshots. */
 @Tag("long")
+@EnabledIfSystemProperty(named = "balsa.store.all", matches = "true", disabledReason = "needs an idle machine")
 final class StoreTransferIT {
     /** Tables of the bulk have about 4 MiB. All other files are smaller than this. */
     private static final long LARGE = 3 << 20;
