@@ -2,6 +2,7 @@ package io.balsa.storage;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Collection;
@@ -212,9 +213,11 @@ public final class FilePool {
     }
 
     /** A sector that cannot be read is damage: a restart would meet it again, and a copy from the leader mends it. */
-    private static boolean hasHash(Disk.File file, String expected) {
+    private static boolean hasHash(Disk.File file, String expected) throws ClosedChannelException {
         try {
             return hash(file).equals(expected);
+        } catch (ClosedChannelException interrupted) {
+            throw interrupted; // says nothing about the bytes
         } catch (IOException unreadable) {
             return false;
         }
