@@ -115,7 +115,9 @@ final class QueriesAwaitingApply {
             } else {
                 waitingForChange.add(query, ready);
             }
-        } catch (RuntimeException | StackOverflowError | LinkageError e) {
+        } catch (OutOfMemoryError fatal) {
+            throw fatal;
+        } catch (Throwable e) {
             if (isAnswerable(query, true)) {
                 log.warn("The state machine does not know what a query waits for, which is refused", e);
                 QueryAnswers.reject(query, Reason.REFUSED);

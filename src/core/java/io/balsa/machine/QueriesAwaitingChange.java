@@ -141,7 +141,9 @@ final class QueriesAwaitingChange {
     private static boolean isReady(Waiting one) {
         try {
             return one.ready().getAsBoolean();
-        } catch (RuntimeException | StackOverflowError | LinkageError failed) {
+        } catch (OutOfMemoryError fatal) {
+            throw fatal;
+        } catch (Throwable failed) {
             return true;
         }
     }

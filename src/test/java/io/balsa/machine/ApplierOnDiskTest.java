@@ -133,6 +133,21 @@ final class ApplierOnDiskTest {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"unwritten a", "unwritten b"})
+    void aWaitingQueryWhoseConditionThrowsAnErrorNowOrLaterIsOnlyRefused(String query) {
+        server.ask(bytes(query), Optional.of(60_000L));
+        server.send(commands("put b 7"));
+
+        List<ClientReply> replies = server.client.receiveSeveralMessages(2);
+
+        assertThat(replies)
+                .filteredOn(ClientReply.Rejected.class::isInstance)
+                .extracting(reply -> ((ClientReply.Rejected) reply).reason())
+                .containsExactly(Reason.REFUSED);
+        assertThat(query("get b")).isEqualTo("7");
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"get a", "swallow a", "put a 2", "count k"})
     void aCommandThatMeetsDamageIsNeitherAnsweredNorBlamed(String command) throws IOException {
         startWithDamagedTables();

@@ -50,6 +50,7 @@ final class ScriptedDiskMachine extends DiskMachine {
         return switch (words[0]) {
             case "count" -> bytes(Long.toString(view.withPrefix(key).count()));
             case "swallow" -> swallowing(key, view);
+            case "unwritten" -> notImplementedOnceThereIs(key, view);
             case "slow" -> slowly(key, view);
             default -> view.get(key).orElse(bytes("none"));
         };
@@ -58,6 +59,14 @@ final class ScriptedDiskMachine extends DiskMachine {
     @Override
     protected boolean isReady(byte[] query, StoreView view) {
         return !Arrays.equals(query(query, view), bytes("none"));
+    }
+
+    /** Scala's {@code ???} and its like in Kotlin throw an {@link Error}. */
+    private static byte[] notImplementedOnceThereIs(byte[] key, StoreView view) {
+        if (view.get(key).isPresent()) {
+            throw new Error("not implemented");
+        }
+        return bytes("none");
     }
 
     private static byte[] swallowing(byte[] key, StoreView view) {
