@@ -165,13 +165,21 @@ final class LeadershipTransfer {
         if (!targetAsked && !full && !blocksNewCommands() && pending.isEmpty()) {
             preferredVoter().ifPresent(this::transferTo);
         }
-        if (targetAsked || (!full && !blocksNewCommands())) {
+        if (targetAsked || (!full && !blocksNewCommands()) || mustCompleteChange()) {
             return;
         }
         Optional<NodeId> target = target();
         if (target.filter(this::holdsWholeLog).isPresent()) {
             transferTo(target.get());
         }
+    }
+
+    /**
+     * Whether this server is about to stop in the middle of a change of voters. The old voters may have no majority
+     * without it, and then no later leader could complete the change (§6).
+     */
+    private boolean mustCompleteChange() {
+        return !resignRequests.isEmpty() && node.log().configuration().isJoint() && !node.isStorageFull();
     }
 
     /** The voter that is to lead next; empty when it is silent or suspended, or its disk was set back. */

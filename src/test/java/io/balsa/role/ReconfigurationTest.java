@@ -17,6 +17,7 @@ import io.balsa.protocol.AdminRequest.Members;
 import io.balsa.protocol.AppendEntries;
 import io.balsa.protocol.Hello;
 import io.balsa.protocol.InstallSnapshot;
+import io.balsa.protocol.Local;
 import io.balsa.protocol.RaftMessage;
 import io.balsa.protocol.RequestVote;
 import io.balsa.protocol.Target;
@@ -223,6 +224,21 @@ final class ReconfigurationTest {
                 .isTrue();
         server.pass(3 * ServerHarness.LONGEST_TIMEOUT);
         assertThat(server.role()).as("it never stands again").isEqualTo(Follower.NAME);
+    }
+
+    /** A joint configuration may need the vote of the server that stops; nobody could complete it then. */
+    @Test
+    void aLeaderThatStopsCompletesAJointConfigurationBeforeItHandsOver() {
+        follow(N2, 2);
+        tell(remove(1, "n3"));
+        tell(new Local.Resign(server.kit().<Local.Resigned>createTestProbe().ref()));
+
+        follow(N2, 3);
+        assertThat(server.received(N2)).noneMatch(TimeoutNow.class::isInstance);
+        assertThat(server.status().last().index()).isEqualTo(4);
+
+        follow(N2, 4);
+        server.expect(N2, TimeoutNow.class);
     }
 
     @Test

@@ -48,6 +48,8 @@ final class EmbeddedDiscoveryIT {
         Waiting.await("a leader", () -> nodes.stream().anyMatch(Raft::isLeader));
 
         Waiting.await("three voters", () -> voters() == 3);
+        // The status may show a joint configuration, which needs both founders. It commits before this command does.
+        Waiting.join(nodes.get(2).submit(new byte[] {0}));
         nodes.get(0).close();
         assertThat(Waiting.join(nodes.get(2).submit(new byte[] {1})).index()).isPositive();
     }
