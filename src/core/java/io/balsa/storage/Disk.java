@@ -49,6 +49,16 @@ public interface Disk {
                 read = read(target, at);
             }
         }
+
+        /** Writes the same bytes again, so that the next sync writes them to disk even if an earlier one has failed. */
+        default void rewrite(long from, long to) throws IOException {
+            ByteBuffer bytes = ByteBuffer.allocate((int) Math.min(to - from, 1 << 20));
+            for (long at = from; at < to; at += bytes.limit()) {
+                bytes.clear().limit((int) Math.min(bytes.capacity(), to - at));
+                readFully(bytes, at);
+                write(bytes.flip(), at);
+            }
+        }
     }
 
     /** The lock on the data folder. No other process can use the folder until it is closed. */

@@ -113,7 +113,7 @@ final class IncomingFiles {
         }
         Disk.File opened = disk.open(FilePool.nameOf(file) + FilePool.PART);
         opened.truncate(Math.min(opened.size(), file.size()));
-        part = Optional.of(new PeriodicSyncFile(opened, opened.size()));
+        part = Optional.of(PeriodicSyncFile.resuming(opened, opened.size()));
     }
 
     private void addToFile(StoreFile file, ByteBuffer bytes) throws IOException {

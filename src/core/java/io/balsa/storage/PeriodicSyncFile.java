@@ -15,6 +15,9 @@ final class PeriodicSyncFile implements Closeable {
     private long position;
     private long synced;
 
+    /** Whether a sync of the bytes from {@link #synced} on may have failed, so that no later one would write them. */
+    private boolean doubtful;
+
     PeriodicSyncFile(Disk.File file) {
         this(file, 0);
     }
@@ -24,6 +27,14 @@ final class PeriodicSyncFile implements Closeable {
         this.file = file;
         this.position = position;
         this.synced = position;
+    }
+
+    /** Continues a file of which an earlier attempt has left so many bytes, whatever has ended that attempt. */
+    static PeriodicSyncFile resuming(Disk.File file, long position) {
+        PeriodicSyncFile resumed = new PeriodicSyncFile(file);
+        resumed.position = position;
+        resumed.doubtful = position > 0;
+        return resumed;
     }
 
     /** Returns how many bytes were written. */
@@ -42,7 +53,12 @@ final class PeriodicSyncFile implements Closeable {
 
     /** Makes all written bytes durable. */
     void force() throws IOException {
+        if (doubtful) {
+            file.rewrite(synced, position);
+        }
+        doubtful = true;
         file.force();
+        doubtful = false;
         synced = position;
     }
 

@@ -257,14 +257,8 @@ final class Segment implements Closeable {
         file.force();
     }
 
-    /** Writes the same bytes again, so that the next sync writes them to disk. */
     void rewrite(int from, int to) throws IOException {
-        ByteBuffer bytes = ByteBuffer.allocate(Math.min(to - from, 1 << 20));
-        for (int at = from; at < to; at += bytes.limit()) {
-            bytes.clear().limit(Math.min(bytes.capacity(), to - at));
-            file.readFully(bytes, at);
-            file.write(bytes.flip(), at);
-        }
+        file.rewrite(from, to);
     }
 
     /** Leaves a segment that no longer changes unread, until one of its entries is needed. */

@@ -146,6 +146,33 @@ final class SnapshotFilesTest {
         follower.checkOnly(20, 2, 3, 4);
     }
 
+    /** What a failed sync was to write can still be read, and no later sync writes it. */
+    @Test
+    void aPartWhoseSyncHasFailedIsWrittenAgainAfterTheRestart() throws IOException {
+        IncomingSnapshot incoming = follower.store.receive(id(20));
+        leader.send(incoming, 50, startOf(files) + 150);
+        follower.disk.failNext(SimDisk.Operation.FORCE);
+        assertThatThrownBy(() -> leader.send(incoming, 50, whole)).isInstanceOf(StorageException.class);
+        follower.restart();
+
+        follower.receive(leader, 20, 50);
+
+        assertThat(follower.disk.synced(FilePool.nameOf(files.get(0)))).contains(SnapshotFolder.content(2));
+    }
+
+    @Test
+    void aPartWhoseSyncHasFoundNoRoomIsWrittenAgain() throws IOException {
+        IncomingSnapshot incoming = follower.store.receive(id(20));
+        leader.send(incoming, 50, startOf(files) + FILE_BYTES - 50);
+        follower.disk.failAt(follower.disk.operations() + 1, new StorageFullException("No space left on device"));
+        assertThatThrownBy(() -> leader.send(incoming, 50, whole)).isInstanceOf(StorageFullException.class);
+
+        leader.send(incoming, 50, whole);
+        follower.store.accept(incoming, 1);
+
+        assertThat(follower.disk.synced(FilePool.nameOf(files.get(0)))).contains(SnapshotFolder.content(2));
+    }
+
     @Test
     void aNewerSnapshotKeepsWhatHasArrivedOfItsFiles() throws IOException {
         IncomingSnapshot first = follower.store.receive(id(20));
