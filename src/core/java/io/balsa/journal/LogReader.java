@@ -10,12 +10,14 @@ import io.balsa.storage.SegmentedLog;
 import io.balsa.storage.SnapshotFile;
 import io.balsa.storage.SnapshotStore;
 import io.balsa.storage.Storage;
+import io.balsa.threads.ActorLog;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.slf4j.Logger;
 
 /**
  * The actor that reads entries, snapshot chunks and backups from disk, one request after the other.
@@ -39,14 +41,16 @@ public final class LogReader {
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> reading(
                 storage.log(),
                 storage.snapshots(),
-                new BackupSender(storage, timers, FrameLimit.of(context.getSystem())))));
+                new BackupSender(storage, timers, FrameLimit.of(context.getSystem())),
+                ActorLog.unlessOff(context.getLog(), context))));
     }
 
-    private static Behavior<LogRead> reading(SegmentedLog log, SnapshotStore snapshots, BackupSender backups) {
+    private static Behavior<LogRead> reading(
+            SegmentedLog log, SnapshotStore snapshots, BackupSender backups, Logger logger) {
         return Behaviors.receive(LogRead.class)
                 .onMessage(LogRead.Fetch.class, fetch -> onFetch(log, fetch))
                 .onMessage(LogRead.Read.class, read -> onRead(log, read))
-                .onMessage(LogRead.Page.class, page -> onPage(log, page))
+                .onMessage(LogRead.Page.class, page -> onPage(log, page, log.firstIndex(), logger))
                 .onMessage(LogRead.Chunk.class, chunk -> onChunk(snapshots, chunk))
                 .onMessage(LogRead.Snapshots.class, list -> onSnapshots(log, snapshots, list))
                 .onMessage(LogRead.BeginBackup.class, begin -> after(() -> backups.begin(begin)))
@@ -85,11 +89,22 @@ public final class LogReader {
         return Behaviors.same();
     }
 
-    private static Behavior<LogRead> onPage(SegmentedLog log, LogRead.Page page) {
-        long first = log.firstIndex();
+    /** @param first where the log begins for this answer; damage that the start has left unread moves it */
+    private static Behavior<LogRead> onPage(SegmentedLog log, LogRead.Page page, long first, Logger logger) {
         long from = Math.max(page.request().from(), first);
         long to = Math.min(page.request().to(), page.lastIndex());
-        byte[] block = log.read(from, to, PAGE_BYTES).toByteArray();
+        byte[] block;
+        try {
+            block = log.read(from, to, PAGE_BYTES).toByteArray();
+        } catch (CorruptionException damage) {
+            long next = log.afterDeferred(from).orElseThrow(() -> damage);
+            logger.warn(
+                    "Entries {} to {}, which a snapshot covers, are not shown; check this disk: {}",
+                    from,
+                    next - 1,
+                    damage.getMessage());
+            return onPage(log, page, next, logger);
+        }
         page.request()
                 .replyTo()
                 .tell(new AdminReply.LogPage(

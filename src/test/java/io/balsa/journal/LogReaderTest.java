@@ -7,8 +7,11 @@ import io.balsa.model.EntryId;
 import io.balsa.model.LogEntry;
 import io.balsa.model.NodeId;
 import io.balsa.model.Payload;
+import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.Local;
 import io.balsa.protocol.LogRead;
+import io.balsa.protocol.Target;
+import io.balsa.protocol.reply.AdminReply;
 import io.balsa.sim.SimDisk;
 import io.balsa.storage.SegmentedLog;
 import io.balsa.storage.SnapshotFolder;
@@ -87,6 +90,34 @@ final class LogReaderTest {
     @Test
     void damageThatTheStartHasLeftUnreadIsReportedInsteadOfEntries() throws IOException {
         SimDisk covered = new SimDisk();
+        ActorRef<LogRead> late = KIT.spawn(LogReader.create(withUnreadDamage(covered)));
+        TestProbe<Local.Fetched> raft = KIT.createTestProbe();
+        TestProbe<LogRead.Found> subscriber = KIT.createTestProbe();
+
+        late.tell(new LogRead.Read(firstOfSegment(covered, 1), 990, 1 << 20, subscriber.getRef()));
+        late.tell(new LogRead.Fetch(7, FOLLOWER, firstOfSegment(covered, 1), 990, 1 << 20, raft.getRef()));
+
+        raft.expectMessage(new Local.Fetched(7, FOLLOWER, Entries.EMPTY, true));
+        assertThat(subscriber.receiveMessage().isGone()).isTrue();
+    }
+
+    @Test
+    void anOperatorsPageBeginsAfterDamageThatTheStartHasLeftUnread() throws IOException {
+        SimDisk covered = new SimDisk();
+        ActorRef<LogRead> late = KIT.spawn(LogReader.create(withUnreadDamage(covered)));
+        TestProbe<AdminReply> operator = KIT.createTestProbe();
+        AdminRequest.GetLog request = new AdminRequest.GetLog(
+                new Target("demo", "main"), 1, operator.getRef(), firstOfSegment(covered, 1), 990);
+
+        late.tell(new LogRead.Page(request, 1000, 1000));
+
+        AdminReply.LogPage page = operator.expectMessageClass(AdminReply.LogPage.class);
+        assertThat(page.firstIndex()).isEqualTo(firstOfSegment(covered, 3));
+        assertThat(page.entries().first().index()).isEqualTo(page.firstIndex());
+    }
+
+    /** Opens a log whose second and third segment are damaged, and covered by a snapshot with files. */
+    private static Storage withUnreadDamage(SimDisk covered) throws IOException {
         StorageOptions options = new StorageOptions("demo", "main", NodeId.of("node-1"), true, 4096, 0, () -> 1);
         try (Storage storage = Storage.open(covered, options)) {
             for (long from = 1; from < 1000; from += 20) {
@@ -95,19 +126,13 @@ final class LogReaderTest {
             }
         }
         new SnapshotFolder(covered).publish(990, 1);
-        String second = covered.list("log").get(1);
-        long first = Long.parseLong(second.substring(0, second.indexOf('.')));
-        covered.flip("log/" + second, 200, 1);
-        TestProbe<Local.Fetched> raft = KIT.createTestProbe();
+        covered.list("log").subList(1, 3).forEach(name -> covered.flip("log/" + name, 200, 1));
+        return Storage.open(covered, options);
+    }
 
-        TestProbe<LogRead.Found> subscriber = KIT.createTestProbe();
-        ActorRef<LogRead> late = KIT.spawn(LogReader.create(Storage.open(covered, options)));
-
-        late.tell(new LogRead.Read(first, 990, 1 << 20, subscriber.getRef()));
-        late.tell(new LogRead.Fetch(7, FOLLOWER, first, 990, 1 << 20, raft.getRef()));
-
-        raft.expectMessage(new Local.Fetched(7, FOLLOWER, Entries.EMPTY, true));
-        assertThat(subscriber.receiveMessage().isGone()).isTrue();
+    private static long firstOfSegment(SimDisk of, int position) {
+        String name = of.list("log").get(position);
+        return Long.parseLong(name.substring(0, name.indexOf('.')));
     }
 
     private static Entries entries(long from, long to) {
