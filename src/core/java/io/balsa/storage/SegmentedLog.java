@@ -267,11 +267,14 @@ public final class SegmentedLog {
 
     /**
      * Returns the index after the segment of an entry, if the start has left that segment unread. The next start would
-     * not see damage in it either.
+     * not see damage in it either. Returns the first index of the log if the segment has been dropped meanwhile.
      */
     public OptionalLong afterDeferred(long index) {
         List<Segment> all = segments;
         Segment segment = Segment.holding(index, all);
+        if (index < segment.firstIndex()) {
+            return OptionalLong.of(segment.firstIndex());
+        }
         return segment.wasDeferred()
                 ? OptionalLong.of(all.get(all.indexOf(segment) + 1).firstIndex())
                 : OptionalLong.empty();

@@ -104,6 +104,24 @@ final class DeferredSegmentsTest {
         checkFoundLater();
     }
 
+    /** The first reader that meets the damage has the segment dropped, while a second one may be reading it. */
+    @Test
+    void aReaderGetsPastDamageThatWasDroppedAfterItsRead() throws IOException {
+        append(600, 1);
+        new SnapshotFolder(disk).publish(590, 1);
+        disk.flip(segments().get(1), 200, 1);
+        try (Storage storage = TestFolder.open(disk)) {
+            SegmentedLog log = storage.log();
+            long second = log.read(1, 590, 1 << 20).last().index() + 1;
+            assertThatThrownBy(() -> log.read(second, 590, 1 << 20)).isInstanceOf(CorruptionException.class);
+
+            log.compact(590, 0);
+
+            assertThat(log.afterDeferred(second)).hasValue(log.firstIndex());
+            assertThat(log.afterDeferred(log.firstIndex())).isEmpty();
+        }
+    }
+
     @Test
     void damageAfterTheSnapshotIsFoundAtTheStart() throws IOException {
         append(900, 1);
