@@ -182,6 +182,9 @@ final class EngineWriter {
             full = false;
         } catch (StorageFullException noRoom) {
             full = true;
+        } catch (Error fatal) {
+            failure.record(new IllegalStateException("the engine has failed", fatal)); // the task may be half done
+            throw fatal;
         }
         return !full;
     }
