@@ -108,13 +108,22 @@ final class PoisonCommands {
             sessions.skipCurrent();
         }
         try {
-            return sessions.apply(command);
+            return applyAndClearInterrupt(command);
         } catch (OutOfMemoryError notOfTheCommand) {
             throw notOfTheCommand;
         } catch (Throwable failure) {
             store.requireSound();
             files.savePoisonIndex(index);
             throw new PoisonCommandException(index, machineOf(command.command()), failure);
+        }
+    }
+
+    /** An interrupt that a command leaves would close the next file that this thread uses, such as a snapshot. */
+    private CommandResult applyAndClearInterrupt(Payload.Command command) {
+        try {
+            return sessions.apply(command);
+        } finally {
+            Thread.interrupted();
         }
     }
 

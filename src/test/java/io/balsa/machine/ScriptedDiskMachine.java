@@ -36,6 +36,12 @@ final class ScriptedDiskMachine extends DiskMachine {
                 store.delete(bytes("a"));
                 throw new IllegalStateException("a bug of the machine");
             }
+            case "interrupt" -> interrupt(words[1].equals("fail"));
+            case "flood" -> flood(words[1], store);
+            case "churn" -> {
+                IntStream.range(0, 50).forEach(i -> store.put(key, new byte[100_000]));
+                store.put(bytes(words[2]), new byte[1]);
+            }
             default -> {
                 return query(command, store);
             }
@@ -51,6 +57,7 @@ final class ScriptedDiskMachine extends DiskMachine {
             case "count" -> bytes(Long.toString(view.withPrefix(key).count()));
             case "swallow" -> swallowing(key, view);
             case "unwritten" -> notImplementedOnceThereIs(key, view);
+            case "interrupted" -> bytes(Boolean.toString(Thread.currentThread().isInterrupted()));
             case "slow" -> slowly(key, view);
             default -> view.get(key).orElse(bytes("none"));
         };
@@ -67,6 +74,22 @@ final class ScriptedDiskMachine extends DiskMachine {
             throw new Error("not implemented");
         }
         return bytes("none");
+    }
+
+    private static void interrupt(boolean thenFail) {
+        Thread.currentThread().interrupt();
+        if (thenFail) {
+            throw new IllegalStateException(new InterruptedException());
+        }
+    }
+
+    /** Writes 40 MiB, and replies as if it had when the store refuses them. */
+    private static void flood(String prefix, Store store) {
+        try {
+            IntStream.range(0, 40).forEach(i -> store.put(bytes(prefix + i), new byte[1 << 20]));
+        } catch (IllegalStateException swallowed) {
+            return;
+        }
     }
 
     private static byte[] swallowing(byte[] key, StoreView view) {
