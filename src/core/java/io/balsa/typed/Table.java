@@ -11,6 +11,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -33,6 +34,7 @@ import java.util.stream.Stream;
 @LowLevel
 public final class Table<K, V> {
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1,63}");
+    private static final int LONGEST_SHOWN_KEY = 200;
 
     private final String name;
     private final byte[] prefix;
@@ -57,7 +59,8 @@ public final class Table<K, V> {
 
     /** Returns the value of a key. */
     public Optional<V> get(StoreView view, K key) {
-        return view.get(bytesOf(key)).map(this::value);
+        byte[] stored = bytesOf(key);
+        return view.get(stored).map(value -> value(stored, value));
     }
 
     /** Stores a value, and replaces an existing one. */
@@ -141,7 +144,7 @@ public final class Table<K, V> {
 
         /** Returns the keys with their values. */
         public Stream<Row<K, V>> rows() {
-            return entries().map(entry -> new Row<>(table.key(entry.key()), table.value(entry.value())));
+            return entries().map(entry -> new Row<>(table.key(entry.key()), table.value(entry.key(), entry.value())));
         }
 
         /** Returns the keys, and decodes no value. */
@@ -151,7 +154,7 @@ public final class Table<K, V> {
 
         /** Returns the values, in the order of their keys. */
         public Stream<V> values() {
-            return entries().map(entry -> table.value(entry.value()));
+            return entries().map(entry -> table.value(entry.key(), entry.value()));
         }
 
         private Scan<K, V> within(byte[] from, byte[] to) {
@@ -181,22 +184,29 @@ public final class Table<K, V> {
         try {
             return keys.decode(ByteBuffer.wrap(stored, prefix.length, stored.length - prefix.length));
         } catch (IOException e) {
-            throw unreadable("key", e);
+            throw unreadable("key", hex(stored, prefix.length), e);
         }
     }
 
-    private V value(byte[] stored) {
+    private V value(byte[] storedKey, byte[] stored) {
         try {
             return values.read(new ByteArrayInputStream(stored));
         } catch (IOException e) {
-            throw unreadable("value", e);
+            K key = key(storedKey);
+            throw unreadable("value", key instanceof byte[] bytes ? hex(bytes, 0) : key.toString(), e);
         }
     }
 
-    private IllegalStateException unreadable(String part, IOException cause) {
+    private static String hex(byte[] bytes, int from) {
+        return "0x" + HexFormat.of().formatHex(bytes, from, bytes.length);
+    }
+
+    private IllegalStateException unreadable(String part, String key, IOException cause) {
+        String shown = key.length() > LONGEST_SHOWN_KEY ? key.substring(0, LONGEST_SHOWN_KEY) + "..." : key;
         return new IllegalStateException(
-                "the table " + name + " has a " + part + " of another type than this version declares: let the"
-                        + " migration rewrite its rows, or give the table of this version another name",
+                "the table " + name + " has a " + part + " of another type than this version declares, in the row "
+                        + shown
+                        + ": let the migration rewrite its rows, or give the table of this version another name",
                 cause);
     }
 

@@ -2,6 +2,7 @@ package io.balsa.typed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatNullPointerException;
 
 import io.balsa.store.BufferedStore;
@@ -104,6 +105,24 @@ final class TableTest {
             });
 
             assertThat(table.scan(store).values()).containsExactly(11L, 21L);
+        });
+    }
+
+    @Test
+    void aRowOfAnotherTypeIsNamedByItsKey() {
+        withStore(store -> {
+            new Table<>("t", Key.class, Value.class, Codecs.jackson()).put(store, new Key("ann", 7), new Text("b"));
+            new Table<>("t", String.class, Long.class, Codecs.jackson()).put(store, "z", 1L);
+
+            assertThatIllegalStateException()
+                    .isThrownBy(() -> table.get(store, new Key("ann", 7)))
+                    .withMessageContainingAll("has a value", "Key[owner=ann, number=7]");
+            assertThatIllegalStateException()
+                    .isThrownBy(() -> table.scan(store).values().toList())
+                    .withMessageContainingAll("has a value", "Key[owner=ann, number=7]");
+            assertThatIllegalStateException()
+                    .isThrownBy(() -> table.scan(store).keys().toList())
+                    .withMessageContainingAll("has a key", "0x7a00");
         });
     }
 
