@@ -111,6 +111,19 @@ final class ApplierOnDiskTest {
     }
 
     @Test
+    void aDamagedSnapshotIsReplacedAfterTheNextEntryWithoutARequest() throws IOException {
+        List<StoreFile> files = server.snapshot().files();
+        server.disk.delete(FilePool.nameOf(files.get(0)));
+        assertThatThrownBy(() -> server.snapshots.pool().check(files.get(0))).isInstanceOf(CorruptionException.class);
+        server.await(Local.SnapshotDamaged.class);
+
+        server.submit(commands("get a"));
+
+        assertThat(server.await(Local.SnapshotWritten.class).snapshot().last().index())
+                .isEqualTo(4);
+    }
+
+    @Test
     void aQueryWhoseStateIsReplacedMeanwhileIsNotAnswered() throws Exception {
         server.snapshot();
         askSlowly(1);
@@ -235,6 +248,18 @@ final class ApplierOnDiskTest {
         server.applier.tell(new Applier.Skip(List.of(4L)));
         server.awaitApplied();
         assertThat(server.usage()).isEqualTo(before);
+    }
+
+    @Test
+    void aCommandThatWritesTooMuchToBeTriedIsHeldAndLosesItsMark() {
+        server.snapshot();
+        new ReplicaFiles(server.disk).savePoisonIndex(4);
+
+        server.start(new ScriptedDiskMachine(), false).send(commands("flood p"));
+
+        assertThat(server.await(Local.Held.class).index()).isEqualTo(4);
+        assertThat(query("count p")).isEqualTo("0");
+        assertThat(new ReplicaFiles(server.disk).poisonIndex()).isZero();
     }
 
     @Test

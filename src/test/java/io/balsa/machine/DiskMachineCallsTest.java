@@ -77,6 +77,14 @@ final class DiskMachineCallsTest {
     }
 
     @Test
+    void aCommandThatGrowsOnlyAfterItsTrialHasEndedDoesNotPassTheQuota() {
+        machine.apply(1, bytes("churn a b"));
+
+        assertThat(machine.mayGrow(new SessionMachine.Origin(2, 0, 0), bytes("churn a c")))
+                .isTrue();
+    }
+
+    @Test
     void theHashAndTheSizeOfAPairAreFixed() {
         assertThat(Space.bytesOf(3, new byte[5])).isEqualTo(40);
         assertThat(Space.hashOf(bytes("a"), bytes("1"))).isEqualTo(0x8C8A873184A79BFBL);

@@ -144,6 +144,18 @@ final class StateOnDiskTest {
         server.expectEnd();
     }
 
+    @Test
+    void aDamagedServerRefusesASnapshotAlthoughItHasAnOlderOne() {
+        takeSnapshot(server);
+        server.tell(damage());
+        TestProbe<AdminReply> operator = server.kit().createTestProbe();
+
+        server.tell(new AdminRequest.TriggerSnapshot(TARGET, 2, operator.ref()));
+
+        assertThat(operator.expectMessageClass(AdminReply.SnapshotTaken.class).refusal())
+                .isPresent();
+    }
+
     private Local damage() {
         return new Local.StoreDamaged(server.status().applied(), new CorruptionException("table", 0, "bad"));
     }

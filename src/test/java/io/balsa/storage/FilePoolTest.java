@@ -13,9 +13,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The check of a file on a real disk, where an interrupt closes the file that is being read. */
+/** The check of a file whose read fails. On a real disk, an interrupt closes the file that is being read. */
 final class FilePoolTest {
     @TempDir
     private Path folder;
@@ -26,7 +27,8 @@ final class FilePoolTest {
         FilePool sound = new FilePool(new FileDisk(folder));
         StoreFile file = sound.describe("engine", "table");
         sound.add("engine", file, true);
-        FilePool interrupted = new FilePool(interruptingReads(Disk.class, new FileDisk(folder)));
+        FilePool interrupted =
+                new FilePool(beforeReads(Disk.class, new FileDisk(folder), Thread.currentThread()::interrupt));
         List<StoreFile> damaged = new ArrayList<>();
         interrupted.onDamage((one, how) -> damaged.add(one));
 
@@ -40,18 +42,36 @@ final class FilePoolTest {
         assertThat(sound.isIntact(file)).isTrue();
     }
 
-    private static <T> T interruptingReads(Class<T> type, T real) {
-        return type.cast(Proxy.newProxyInstance(
-                type.getClassLoader(), new Class<?>[] {type}, (proxy, method, args) -> call(real, method, args)));
+    @Test
+    void eachFileThatCannotBeReadIsReportedOnce() throws IOException {
+        SnapshotFolder snapshots = new SnapshotFolder();
+        List<StoreFile> files = snapshots.publish(10, 1, 2);
+        FilePool pool = new FilePool(beforeReads(Disk.class, snapshots.disk, () -> {
+            throw new IOException("Input/output error");
+        }));
+        List<StoreFile> damaged = new ArrayList<>();
+        pool.onDamage((one, how) -> damaged.add(one));
+
+        files.forEach(file -> assertThatThrownBy(() -> pool.checkOneOf(files)).isInstanceOf(CorruptionException.class));
+
+        assertThat(damaged).isEqualTo(files);
+        assertThat(pool.checkOneOf(files)).isEmpty();
     }
 
-    private static Object call(Object real, Method method, Object[] args) throws Throwable {
+    private static <T> T beforeReads(Class<T> type, T real, Executable fault) {
+        return type.cast(Proxy.newProxyInstance(
+                type.getClassLoader(),
+                new Class<?>[] {type},
+                (proxy, method, args) -> call(real, method, args, fault)));
+    }
+
+    private static Object call(Object real, Method method, Object[] args, Executable fault) throws Throwable {
         if (method.getName().startsWith("read")) {
-            Thread.currentThread().interrupt();
+            fault.execute();
         }
         try {
             Object result = method.invoke(real, args);
-            return result instanceof Disk.File file ? interruptingReads(Disk.File.class, file) : result;
+            return result instanceof Disk.File file ? beforeReads(Disk.File.class, file, fault) : result;
         } catch (InvocationTargetException e) {
             throw e.getCause();
         }

@@ -2,6 +2,7 @@ package io.balsa.storage;
 
 import static io.balsa.storage.SnapshotFolder.id;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import org.junit.jupiter.api.BeforeEach;
@@ -89,6 +90,16 @@ final class SnapshotRetentionTest {
         follower.publish(11, 7);
 
         follower.checkOnly(11, 7);
+    }
+
+    @Test
+    void aSnapshotIsRefusedIfAFileIsGoneThatHadArrived() throws IOException {
+        IncomingSnapshot incoming = follower.store.receive(id(10));
+        leader.send(incoming, 100, Long.MAX_VALUE);
+        follower.disk.remove(FilePool.nameOf(incoming.files().get(1)));
+
+        assertThatThrownBy(() -> follower.store.accept(incoming, 1)).hasMessageContaining("is gone");
+        assertThat(follower.store.ids()).isEmpty();
     }
 
     @Test

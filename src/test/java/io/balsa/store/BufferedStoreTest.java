@@ -237,6 +237,33 @@ final class BufferedStoreTest {
     }
 
     @Test
+    void aLargeCommandGoesOnWhenTheDiskHasRoomAgain() {
+        rig.disk.full(true);
+        write(300);
+        rig.disk.full(false);
+
+        space.exchange(new byte[9], new byte[32 << 20]);
+
+        assertThat(rig.store.isSound()).isTrue();
+        assertThat(rig.store.bufferedBytes()).isLessThanOrEqualTo(StoreRig.BUFFER);
+    }
+
+    /** Replicas decide by trials, and their buffers differ. */
+    @Test
+    void whatWaitsInTheBufferDoesNotCountTowardsATrial() {
+        rig.disk.full(true);
+        byte[] value = new byte[1 << 20];
+        IntStream.range(0, 20).forEach(i -> space.exchange(new byte[] {0, (byte) i}, value));
+
+        try (BufferedStore.Trial trial = rig.store.trial()) {
+            IntStream.range(0, 31).forEach(i -> space.exchange(new byte[] {1, (byte) i}, value));
+
+            assertThatThrownBy(() -> space.exchange(new byte[] {2}, value)).hasMessageContaining("too much");
+            assertThat(trial.hasOverflowed()).isTrue();
+        }
+    }
+
+    @Test
     void aViewAndACheckpointOfAReplacedContentFail() throws IOException {
         write(100);
         rig.flush();

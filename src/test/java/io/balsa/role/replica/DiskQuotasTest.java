@@ -56,6 +56,12 @@ final class DiskQuotasTest {
     }
 
     @Test
+    void keysCountOnTheHeapWhenMostMembersHaveThemThere() {
+        assertThat(keyValues(List.of(disk(9), DiskQuota.NONE, DiskQuota.NONE), true, disk(9), TOO_LARGE))
+                .isFalse();
+    }
+
+    @Test
     void theLogKeepsTheQuotaBesideAllOtherDecisions() {
         Configuration members = Configuration.of(Map.of(NodeId.of("n"), "a")).atFormatLevel(FormatLevel.FOURTH);
         for (Decisions others :
