@@ -9,6 +9,7 @@ import io.balsa.store.StoreView.Entry;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -159,9 +160,19 @@ final class RocksEngine implements Engine {
             Files.deleteIfExists(root.resolve(target)); // RocksDB wants to create it
             try (Checkpoint checkpoint = Checkpoint.create(database)) {
                 checkpoint.createCheckpoint(root.resolve(target).toString());
-                return target;
             }
+            deleteOptions(root.resolve(target));
+            return target;
         });
+    }
+
+    /** RocksDB links the file of its options into each checkpoint. Nothing reads it, and it has no checksum. */
+    private static void deleteOptions(Path checkpoint) throws IOException {
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(checkpoint, "OPTIONS-*")) {
+            for (Path file : files) {
+                Files.delete(file);
+            }
+        }
     }
 
     /**

@@ -71,6 +71,20 @@ final class RocksEngineTest extends EngineContract {
         }
     }
 
+    /** Damage to any other file would get a hash of its own in the next snapshot, and so pass for intact. */
+    @Test
+    void aCheckpointHasOnlyFilesThatAreVerifiedOrEmpty() throws IOException {
+        writeSome();
+        String checkpoint = checkpoint();
+
+        for (String name : disk().list(checkpoint)) {
+            if (disk().content(checkpoint + "/" + name).hasRemaining()) {
+                assertThat(name).matches("CURRENT|MANIFEST-\\d+|\\d+\\.sst");
+            }
+        }
+        assertThat(isRefusedOrRight(engine, checkpoint, "none")).isFalse();
+    }
+
     /** Long keys make records that span blocks. */
     @Test
     void aManifestOfSeveralBlocksIsIntact() throws IOException {
