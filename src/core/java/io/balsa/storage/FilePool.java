@@ -188,10 +188,15 @@ public final class FilePool {
         return disk.list(FOLDER).isEmpty();
     }
 
-    /** Deletes all files except these, their received parts, and those of the snapshot that is being written. */
-    synchronized void retain(Collection<StoreFile> wanted) throws IOException {
+    /**
+     * Deletes all files except these, and those of the snapshot that is being written.
+     *
+     * @param arriving their received parts stay too
+     */
+    synchronized void retain(Collection<StoreFile> wanted, Collection<StoreFile> arriving) throws IOException {
         Set<String> kept = new HashSet<>(drafted);
-        wanted.forEach(file -> kept.addAll(List.of(file.hash(), file.hash() + PART)));
+        wanted.forEach(file -> kept.add(file.hash()));
+        arriving.forEach(file -> kept.addAll(List.of(file.hash(), file.hash() + PART)));
         for (String plain : disk.list(FOLDER)) {
             if (!kept.contains(plain)) {
                 checked.remove(plain);

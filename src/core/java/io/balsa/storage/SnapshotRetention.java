@@ -126,9 +126,9 @@ final class SnapshotRetention {
 
     /** Deletes the files that belong to none of these snapshots, and are neither read nor expected. */
     void sweep(List<SnapshotFile> valid) throws IOException {
-        List<StoreFile> wanted = new ArrayList<>(expected());
+        List<StoreFile> wanted = new ArrayList<>();
         Stream.concat(valid.stream(), open.stream()).forEach(snapshot -> wanted.addAll(snapshot.files()));
-        pool.retain(wanted);
+        pool.retain(wanted, expected());
     }
 
     /** Returns the files of a snapshot that has begun to arrive, unless this server has got past it. */

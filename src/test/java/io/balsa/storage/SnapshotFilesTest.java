@@ -174,6 +174,16 @@ final class SnapshotFilesTest {
     }
 
     @Test
+    void aPartGoesWhenItsTransferIsOverAlsoIfASnapshotHasTheWholeFile() throws IOException {
+        leader.send(follower.store.receive(id(20)), 50, startOf(files) + 150);
+        follower.restart();
+
+        follower.publish(30, 2);
+
+        follower.checkOnly(30, 2);
+    }
+
+    @Test
     void aNewerSnapshotKeepsWhatHasArrivedOfItsFiles() throws IOException {
         IncomingSnapshot first = follower.store.receive(id(20));
         leader.send(first, 50, startOf(files) + FILE_BYTES + 150);
