@@ -118,12 +118,12 @@ final class PoisonCommands {
         }
     }
 
-    /** An interrupt that a command leaves would close the next file that this thread uses, such as a snapshot. */
+    /** Without a lambda, which each command would have to allocate. */
     private CommandResult applyAndClearInterrupt(Payload.Command command) {
         try {
             return sessions.apply(command);
         } finally {
-            Thread.interrupted();
+            Interrupts.clear();
         }
     }
 

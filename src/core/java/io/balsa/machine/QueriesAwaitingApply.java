@@ -108,7 +108,8 @@ final class QueriesAwaitingApply {
     private void serveWhenReady(ClientRequest.Query query, Watchable watchable) {
         try {
             tellNewestIndex(query);
-            BooleanSupplier ready = watchable.readyFor(query.queries()[0]);
+            BooleanSupplier condition = Interrupts.clearedAfter(() -> watchable.readyFor(query.queries()[0]));
+            BooleanSupplier ready = () -> Interrupts.clearedAfter(condition::getAsBoolean);
             if (inBackground.isNeededFor(query) && ready.getAsBoolean()) {
                 open.take(query);
                 inBackground.add(query);

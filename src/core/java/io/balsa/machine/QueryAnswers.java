@@ -61,7 +61,7 @@ final class QueryAnswers {
 
     private void fill(int position, Predicate<byte[]> wanted, UnaryOperator<byte[]> machine) {
         if (wanted.test(query.queries()[position])) {
-            byte[] answer = machine.apply(query.queries()[position]);
+            byte[] answer = Interrupts.clearedAfter(() -> machine.apply(query.queries()[position]));
             Invariant.check(
                     answer != null, "the state machine answered null to query %s of %s", position, answers.length);
             answers[position] = answer;

@@ -10,7 +10,7 @@ import java.io.OutputStream;
  *
  * <p>It must be deterministic: it must not use a clock, random numbers, files, or the order of a hash table, which may
  * differ between processes. All methods run on one thread. They may keep the arrays they receive and return arrays they
- * keep, as long as those are never changed.
+ * keep, as long as those are never changed. No command sees an interrupt that an earlier call has left on the thread.
  *
  * <p>An answer to a client in another process must fit into one message: {@code maximum-large-frame-size} of Artery, 4
  * MiB by default, less 16 KiB. A query with a larger answer is refused. A command cannot be refused for that reason,

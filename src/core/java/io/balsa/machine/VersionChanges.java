@@ -42,6 +42,8 @@ final class VersionChanges {
                     "the state machine " + name + " has failed to upgrade to version " + version + " at index " + index
                             + ": mend its migration, and start the node again; nothing is lost",
                     failure);
+        } finally {
+            Interrupts.clear();
         }
         log.info("The state machine {} plays version {} from index {} on", name, version, index);
     }

@@ -3,18 +3,32 @@ package io.balsa.machine;
 import static io.balsa.machine.ApplierHarness.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.model.Configuration;
+import io.balsa.model.Decisions;
+import io.balsa.model.FormatLevel;
+import io.balsa.model.NodeId;
+import io.balsa.model.Payload;
+import io.balsa.protocol.reply.Digests;
 import io.balsa.sim.SimEngine;
 import io.balsa.storage.FileDisk;
 import io.balsa.storage.ReplicaFiles;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A command that leaves its thread interrupted. On a real disk, that closes the next file that the thread uses. */
+/** A machine that leaves its thread interrupted. On a real disk, that closes the next file that the thread uses. */
 final class ApplierInterruptTest {
+    private final Interrupting interrupting = new Interrupting();
     private DiskApplier server;
 
     @BeforeEach
@@ -43,5 +57,96 @@ final class ApplierInterruptTest {
     void theNextCommandOfTheBatchIsNotInterrupted() {
         assertThat(server.submit(List.of(command("interrupt only"), command("interrupted now"))))
                 .containsExactly("DONE ok", "DONE false");
+    }
+
+    @Test
+    void aMigrationLeavesNoInterrupt() {
+        server.start(interrupting, false);
+        server.ask(new byte[1], Optional.of(60_000L));
+        Configuration upgraded = Configuration.of(Map.of(NodeId.of("n"), "a"))
+                .atFormatLevel(FormatLevel.FOURTH)
+                .with(Decisions.NONE.playing(Digests.MAIN, 2));
+
+        server.apply(new Payload.Reconfigure(upgraded));
+
+        assertThat(interrupting.calls).endsWith("migration false", "condition false");
+    }
+
+    /** Only the replica that was asked would be interrupted in its next command. */
+    @Test
+    void aQueryAndItsConditionLeaveNoInterrupt() {
+        server.start(interrupting, false);
+        server.ask(new byte[1], Optional.of(60_000L));
+        server.ask(new byte[2], Optional.of(60_000L));
+
+        server.send(List.of(command("any")));
+
+        server.client.receiveSeveralMessages(3);
+        assertThat(Set.copyOf(interrupting.calls))
+                .containsExactlyInAnyOrder("condition false", "command false", "query false");
+    }
+
+    @Test
+    void theCommandAfterADigestIsNotInterrupted() {
+        server.start(interrupting, false);
+
+        server.apply(new Payload.Verify(), command("any"));
+
+        assertThat(interrupting.calls).containsExactly("snapshot false", "command false");
+    }
+
+    /** Notes for each call whether its thread was interrupted, and leaves it so. */
+    private static final class Interrupting implements Versioned, Watchable {
+        final List<String> calls = new CopyOnWriteArrayList<>();
+        private boolean changed;
+
+        private byte[] note(String call) {
+            calls.add(call + " " + Thread.currentThread().isInterrupted());
+            Thread.currentThread().interrupt();
+            return new byte[0];
+        }
+
+        @Override
+        public byte[] apply(long index, byte[] command) {
+            changed = true;
+            return note("command");
+        }
+
+        @Override
+        public byte[] query(byte[] query) {
+            return note("query");
+        }
+
+        @Override
+        public BooleanSupplier readyFor(byte[] query) {
+            note("condition");
+            return () -> {
+                note("condition");
+                return changed;
+            };
+        }
+
+        @Override
+        public int oldestVersion() {
+            return 1;
+        }
+
+        @Override
+        public int newestVersion() {
+            return 2;
+        }
+
+        @Override
+        public void upgrade(int version) {
+            note("migration");
+        }
+
+        @Override
+        public void snapshot(OutputStream out) {
+            note("snapshot");
+        }
+
+        @Override
+        public void restore(int version, InputStream in) {}
     }
 }

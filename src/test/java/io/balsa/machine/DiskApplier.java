@@ -127,8 +127,8 @@ public final class DiskApplier implements AutoCloseable {
                 .with(Decisions.NONE.withDiskQuota(quota))));
     }
 
-    public void apply(Payload payload) {
-        apply(next(List.of(payload)));
+    public void apply(Payload... payloads) {
+        apply(next(List.of(payloads)));
     }
 
     public void apply(Entries entries) {
