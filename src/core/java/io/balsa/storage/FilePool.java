@@ -191,7 +191,7 @@ public final class FilePool {
     /**
      * Deletes all files except these, and those of the snapshot that is being written.
      *
-     * @param arriving their received parts stay too
+     * @param arriving the files of a snapshot that is being received; they stay too, whole or in part
      */
     synchronized void retain(Collection<StoreFile> wanted, Collection<StoreFile> arriving) throws IOException {
         Set<String> kept = new HashSet<>(drafted);
