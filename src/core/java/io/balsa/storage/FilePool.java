@@ -9,6 +9,7 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -213,18 +214,18 @@ public final class FilePool {
 
     private boolean matches(String name, StoreFile expected) throws IOException {
         try (Disk.File file = disk.open(name)) {
-            return file.size() == expected.size() && hasHash(file, expected.hash());
+            return file.size() == expected.size() && readableHash(file).equals(Optional.of(expected.hash()));
         }
     }
 
     /** A sector that cannot be read is damage: a restart would meet it again, and a copy from the leader mends it. */
-    private static boolean hasHash(Disk.File file, String expected) throws ClosedChannelException {
+    static Optional<String> readableHash(Disk.File file) throws ClosedChannelException {
         try {
-            return hash(file).equals(expected);
+            return Optional.of(hash(file));
         } catch (ClosedChannelException interrupted) {
             throw interrupted; // says nothing about the bytes
         } catch (IOException unreadable) {
-            return false;
+            return Optional.empty();
         }
     }
 

@@ -112,7 +112,7 @@ final class IncomingFiles {
             return;
         }
         Disk.File opened = disk.open(FilePool.nameOf(file) + FilePool.PART);
-        opened.truncate(Math.min(opened.size(), file.size()));
+        opened.truncate(FilePool.readableHash(opened).isPresent() ? Math.min(opened.size(), file.size()) : 0);
         part = Optional.of(PeriodicSyncFile.resuming(opened, opened.size()));
     }
 

@@ -7,11 +7,13 @@ import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
+import java.nio.ByteBuffer;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
@@ -58,6 +60,29 @@ final class FilePoolTest {
         assertThat(pool.checkOneOf(files)).isEmpty();
     }
 
+    /** It would stay over each restart, and end the node at each attempt to go on with it. */
+    @Test
+    void aReceivedPartThatCannotBeReadIsSentAgain() throws IOException {
+        SnapshotFolder leader = new SnapshotFolder();
+        SnapshotFolder follower = new SnapshotFolder();
+        StoreFile file = leader.publish(10, 1).get(0);
+        try (Disk.File part = follower.disk.open(FilePool.nameOf(file) + FilePool.PART)) {
+            part.write(ByteBuffer.wrap(SnapshotFolder.content(1), 0, 150), 0);
+        }
+        AtomicBoolean badSector = new AtomicBoolean(true);
+        Executable fault = () -> {
+            if (badSector.getAndSet(false)) {
+                throw new IOException("Input/output error");
+            }
+        };
+        follower.store = new SnapshotStore(beforeReads(Disk.class, follower.disk, fault), "demo", "main");
+
+        follower.receive(leader, 10, 50);
+
+        assertThat(badSector).isFalse();
+        follower.checkNewest(10, 1);
+    }
+
     private static <T> T beforeReads(Class<T> type, T real, Executable fault) {
         return type.cast(Proxy.newProxyInstance(
                 type.getClassLoader(),
@@ -66,7 +91,7 @@ final class FilePoolTest {
     }
 
     private static Object call(Object real, Method method, Object[] args, Executable fault) throws Throwable {
-        if (method.getName().startsWith("read")) {
+        if (method.getName().matches("read.*|rewrite")) {
             fault.execute();
         }
         try {
