@@ -13,6 +13,17 @@ final class Interrupts {
         Thread.interrupted();
     }
 
+    /** Returns content that leaves the thread fit to write the rest of the file. */
+    static SectionFile.Content clearing(SectionFile.Content content) {
+        return out -> {
+            try {
+                content.write(out);
+            } finally {
+                clear();
+            }
+        };
+    }
+
     static <T> T clearedAfter(Supplier<T> call) {
         try {
             return call.get();

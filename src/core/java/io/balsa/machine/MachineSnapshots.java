@@ -11,10 +11,8 @@ import io.balsa.storage.SnapshotPart;
 import io.balsa.store.Checkpoint;
 import java.io.DataInputStream;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
@@ -99,11 +97,11 @@ final class MachineSnapshots {
         SnapshotPart frozenSessions = sessions.freeze();
         Optional<Checkpoint> checkpoint = store.checkpoint();
         if (machine instanceof Freezable freezable) {
-            Consumer<OutputStream> frozen = freezable.freeze();
-            parts.writer().tell(new SnapshotWriter.Write(snapshot, frozenSessions, frozen::accept, checkpoint));
+            SectionFile.Content frozen = Interrupts.clearing(Interrupts.clearedAfter(freezable::freeze)::accept);
+            parts.writer().tell(new SnapshotWriter.Write(snapshot, frozenSessions, frozen::write, checkpoint));
         } else {
-            SnapshotWriter.Write write =
-                    new SnapshotWriter.Write(snapshot, frozenSessions, machine::snapshot, checkpoint);
+            SectionFile.Content now = Interrupts.clearing(machine::snapshot);
+            SnapshotWriter.Write write = new SnapshotWriter.Write(snapshot, frozenSessions, now::write, checkpoint);
             SnapshotWriter.writeHere(parts.store(), write, parts.writer()).ifPresent(raft::tell);
         }
     }

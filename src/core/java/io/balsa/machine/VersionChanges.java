@@ -64,8 +64,15 @@ final class VersionChanges {
     }
 
     private SectionFile.Reader readerOf(StateMachine machine) {
-        return machine instanceof Versioned versioned
+        SectionFile.Reader reader = machine instanceof Versioned versioned
                 ? in -> versioned.restore(played.get(machine), in)
                 : machine::restore;
+        return in -> {
+            try {
+                reader.read(in);
+            } finally {
+                Interrupts.clear();
+            }
+        };
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.model.Configuration;
 import io.balsa.model.Decisions;
+import io.balsa.model.DiskQuota;
 import io.balsa.model.FormatLevel;
 import io.balsa.model.NodeId;
 import io.balsa.model.Payload;
@@ -12,6 +13,7 @@ import io.balsa.protocol.reply.Digests;
 import io.balsa.sim.SimEngine;
 import io.balsa.storage.FileDisk;
 import io.balsa.storage.ReplicaFiles;
+import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Path;
@@ -25,6 +27,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A machine that leaves its thread interrupted. On a real disk, that closes the next file that the thread uses. */
 final class ApplierInterruptTest {
@@ -95,8 +99,23 @@ final class ApplierInterruptTest {
         assertThat(interrupting.calls).containsExactly("snapshot false", "command false");
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {FormatLevel.SECOND, FormatLevel.FOURTH})
+    void aSnapshotIsWrittenAndRestoredDespiteInterrupts(int level) {
+        server.start(interrupting, false);
+        server.configure(level, DiskQuota.NONE);
+
+        server.snapshot();
+        server.start(interrupting, false);
+
+        assertThat(server.submit(List.of(command("any")))).containsExactly("DONE ");
+        assertThat(interrupting.calls).containsExactly("snapshot false", "restore false", "command false");
+    }
+
     /** Notes for each call whether its thread was interrupted, and leaves it so. */
     private static final class Interrupting implements Versioned, Watchable {
+        private static final int STATE_BYTES = 1 << 20;
+
         final List<String> calls = new CopyOnWriteArrayList<>();
         private boolean changed;
 
@@ -142,11 +161,15 @@ final class ApplierInterruptTest {
         }
 
         @Override
-        public void snapshot(OutputStream out) {
+        public void snapshot(OutputStream out) throws IOException {
+            out.write(new byte[STATE_BYTES]);
             note("snapshot");
         }
 
         @Override
-        public void restore(int version, InputStream in) {}
+        public void restore(int version, InputStream in) throws IOException {
+            in.skipNBytes(STATE_BYTES);
+            note("restore");
+        }
     }
 }
