@@ -60,7 +60,7 @@ final class AliasVerbs {
             long first = Math.max(extent.firstIndex(), extent.lastIndex() - count + 1);
             for (long end = extent.lastIndex(); end >= first; end -= WINDOW) {
                 List<EntryLine> window = new ArrayList<>();
-                LogVerbs.read(client.cluster(), source, Math.max(first, end - WINDOW + 1), end, window::addAll);
+                LogVerbs.read(client, source, Math.max(first, end - WINDOW + 1), end, window::addAll);
                 Collections.reverse(window);
                 client.output().print(listing.part(window));
             }

@@ -354,17 +354,23 @@ final class LogVerbs {
         Range range = wanted.within(extent.firstIndex(), extent.lastIndex());
         LogListing listing = new LogListing(client.format());
         client.output().print(listing.begin(new LogListing.Extent(source.id(), extent)));
-        read(cluster, source, range.from(), range.to(), lines -> client.output().print(listing.part(lines)));
+        read(client, source, range.from(), range.to(), lines -> client.output().print(listing.part(lines)));
         client.output().print(listing.end());
     }
 
     /** Passes the entries of a range to the reader, page by page. */
-    static void read(Cluster cluster, ClusterView.Node source, long from, long to, Consumer<List<EntryLine>> reader) {
+    static void read(ClientMain client, ClusterView.Node source, long from, long to, Consumer<List<EntryLine>> reader) {
         long next = from;
         while (next <= to) {
-            LogPage page = Verb.await(cluster.nodes().log(source.address(), next, to));
+            LogPage page = Verb.await(client.cluster().nodes().log(source.address(), next, to));
             if (page.entries().isEmpty()) {
                 break;
+            }
+            long first = page.entries().first().index();
+            if (first > next) {
+                client.output()
+                        .remark("note: entries " + next + " to " + (first - 1) + " are missing: " + source.id()
+                                + " has just deleted them, or cannot read them. Another --node may have them");
             }
             reader.accept(EntryLine.of(page.entries(), page.commitIndex()));
             next = page.entries().last().index() + 1;

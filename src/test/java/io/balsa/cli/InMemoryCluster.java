@@ -54,6 +54,10 @@ final class InMemoryCluster implements Cluster, NodeAdmin {
 
     private final NamedMachines machine = CoordinationMachines.beside(new KeyValueMachine());
     private final List<LogEntry> log = new ArrayList<>();
+
+    /** Later pages of the log begin here at the earliest, as they do after a damaged or deleted segment. */
+    long readableFrom = 1;
+
     private final Map<String, Applied> answered = new HashMap<>();
     private final Queue<Runnable> events = new ArrayDeque<>();
     private final ScriptedMembers scripted = new ScriptedMembers();
@@ -293,7 +297,8 @@ final class InMemoryCluster implements Cluster, NodeAdmin {
 
     @Override
     public CompletionStage<LogPage> log(String address, long from, long to) {
-        List<LogEntry> page = log.subList((int) from - 1, (int) Math.min(Math.min(to, from + PAGE - 1), log.size()));
+        long first = from > 1 ? Math.max(from, readableFrom) : from;
+        List<LogEntry> page = log.subList((int) first - 1, (int) Math.min(Math.min(to, first + PAGE - 1), log.size()));
         return answer(new LogPage(1, 1, log.size(), log.size(), Entries.of(page).toByteArray()));
     }
 

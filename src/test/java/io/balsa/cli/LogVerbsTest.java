@@ -46,6 +46,17 @@ final class LogVerbsTest {
         assertThat(clientProcess.run("logs", "0").text()).isEqualTo(expected);
     }
 
+    @Test
+    void saysWhichEntriesTheNodeHasLeftOut() {
+        assertThat(clientProcess.run("log", "show").err()).isEmpty();
+        cluster.readableFrom = 4;
+
+        Result result = clientProcess.run("log", "show", "--from", "2");
+
+        assertThat(result.text()).contains("cas k v w").doesNotContain("put k v");
+        assertThat(result.err()).contains("entries 2 to 3 are missing", "--node");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"table", "text", "json"})
     @Timeout(60)
