@@ -307,8 +307,9 @@
         </property>
       </activation>
       <modules>
+        <module>src/build</module>
         <module>src/spring/test</module>
-        <!-- The last one: .ci/run and bin/tests.sh keep the class path of the module that is built last. -->
+        <!-- The last one: .ci/run keeps the class path of the module that is built last. -->
         <module>src/test</module>
       </modules>
       <properties>
@@ -344,7 +345,7 @@
               </execution>
             </executions>
           </plugin>
-          <!-- Format and limits come first, for all modules at once. -->
+          <!-- The format comes first, for all modules at once. The limits are in src/build/pom.xml. -->
           <plugin>
             <groupId>com.diffplug.spotless</groupId>
             <artifactId>spotless-maven-plugin</artifactId>
@@ -365,37 +366,6 @@
             <executions>
               <execution>
                 <id>format</id>
-                <phase>validate</phase>
-                <goals>
-                  <goal>check</goal>
-                </goals>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-checkstyle-plugin</artifactId>
-            <version>3.6.0</version>
-            <inherited>false</inherited>
-            <dependencies>
-              <dependency>
-                <groupId>com.puppycrawl.tools</groupId>
-                <artifactId>checkstyle</artifactId>
-                <version>${checkstyle.version}</version>
-              </dependency>
-            </dependencies>
-            <configuration>
-              <configLocation>${project.basedir}/src/build/checkstyle.xml</configLocation>
-              <sourceDirectories>
-                <sourceDirectory>${project.basedir}/src</sourceDirectory>
-              </sourceDirectories>
-              <includeResources>false</includeResources>
-              <includeTestResources>false</includeTestResources>
-              <consoleOutput>true</consoleOutput>
-            </configuration>
-            <executions>
-              <execution>
-                <id>limits</id>
                 <phase>validate</phase>
                 <goals>
                   <goal>check</goal>

@@ -71,13 +71,13 @@ steps() {
     return 1
 }
 
-# maven WORD...: runs Maven on this tree, without its linters.
+# maven WORD...: runs Maven on this tree, without its linters, and one module at a time for the sake of its progress.
 maven() {
     {
         # This loop ends by itself when the reader of the pipe is gone.
         while sleep 10 >/dev/null && echo still; do :; done 2>/dev/null &
         code=0
-        mvn -B -f "$home/pom.xml" -Dspotless.check.skip -Dcheckstyle.skip "$@" 2>&1 || code=$?
+        mvn -B -b singlethreaded -f "$home/pom.xml" -Dspotless.check.skip -Dcheckstyle.skip "$@" 2>&1 || code=$?
         printf '\nexit %s\n' "$code" # Maven may end without a line feed
     } | steps
 }

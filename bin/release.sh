@@ -46,6 +46,6 @@ git -C "$home" grep -lF -e "$snapshot" -- '*pom.xml' '*.md' conf | while IFS= re
 done
 
 # Nothing is uploaded until everything is built and signed.
-(cd "$copy" && mvn -ntp -Prelease,distribution -Dmaven.test.skip -Dmaven.install.skip -DdeployAtEnd \
+(cd "$copy" && mvn -ntp -b singlethreaded -Prelease,distribution -Dmaven.test.skip -Dmaven.install.skip -DdeployAtEnd \
     -DaltDeploymentRepository="$repository" "$@" deploy)
 echo "published commit $(git -C "$home" rev-parse --short HEAD) as $version in ${repository#*::}"

@@ -14,7 +14,8 @@ lib=none
 paths=$home/target/test.classpath
 if [ ! -f "$paths" ] || [ -n "$(find "$home/pom.xml" "$home/src" -type f -newer "$paths" | head -n 1)" ]; then
     echo "compiling $home" >&2
-    maven test-compile dependency:build-classpath -Dmdep.outputFile="$paths.tmp" -Dmdep.includeScope=test ||
+    maven -pl src/test -am test-compile dependency:build-classpath -Dmdep.outputFile="$paths.tmp" \
+        -Dmdep.includeScope=test ||
         fail "the build has failed" "run it by itself: mvn test-compile"
     mv "$paths.tmp" "$paths"
 fi
