@@ -47,17 +47,20 @@ final class SyncOrderIT {
                 nodes.trace(id, SyncOrder.OPTIONS, trace(id));
             }
             nodes.startAll();
-            String leader = nodes.awaitLeader();
-            write(nodes);
-            String follower = nodes.others(leader).stream()
-                    .filter(id -> !id.equals(UNSYNCED))
-                    .findFirst()
-                    .orElseThrow();
-
-            SyncOrder order = end(nodes, follower);
-            assertThat(order.violations()).isEmpty();
-            assertThat(order.acknowledgements()).isGreaterThanOrEqualTo(WRITES);
+            nodes.awaitLeader();
+            write(nodes, 1);
+            nodes.awaitEqualLogs();
             assertThat(end(nodes, UNSYNCED).violations()).isNotEmpty();
+
+            // Of two nodes, each write needs the one that follows, also when the leader changes.
+            write(nodes, WRITES);
+            int acknowledgements = 0;
+            for (String id : nodes.others(UNSYNCED)) {
+                SyncOrder order = end(nodes, id);
+                assertThat(order.violations()).as(id).isEmpty();
+                acknowledgements += order.acknowledgements();
+            }
+            assertThat(acknowledgements).isGreaterThanOrEqualTo(WRITES);
         }
     }
 
@@ -102,14 +105,13 @@ final class SyncOrderIT {
                 .count();
     }
 
-    private static void write(NodeProcesses nodes) throws Exception {
+    private static void write(NodeProcesses nodes, int count) throws Exception {
         try (Connection connection = nodes.connect(NodeProcesses.PATIENT)) {
             KeyValueClient client = new KeyValueClient(connection);
-            for (int i = 0; i < WRITES; i++) {
+            for (int i = 0; i < count; i++) {
                 client.put("k" + i, "v");
             }
         }
-        nodes.awaitEqualLogs();
     }
 
     private SyncOrder end(NodeProcesses nodes, String id) throws Exception {
