@@ -29,6 +29,7 @@ final class AlertsTest {
     }
 
     @Test
+    @Tag("long")
     void alertsFireOnlyWhenTheyShould() throws Exception {
         promtool("test", "rules", "src/test/promtool/alerts.yml");
     }

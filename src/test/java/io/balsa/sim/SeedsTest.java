@@ -18,6 +18,7 @@ final class SeedsTest {
     }
 
     @Test
+    @Tag("long")
     void theSameSeedGivesTheSameRun() {
         Result once = run(7);
         Result again = run(7);

@@ -34,6 +34,7 @@ import org.apache.pekko.remote.AddressUidExtension;
 import org.apache.pekko.testkit.javadsl.TestKit;
 import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
@@ -80,6 +81,7 @@ final class PeerPortTest {
      * its streams, and now and then quarantine a peer that it knew before. So each round has a new peer.
      */
     @Test
+    @Tag("long")
     void messagesThatPekkoCannotDeliverDoNotEndTheActorSystem() throws IOException {
         ActorSystem system = start("pekko.remote.artery.untrusted-mode = off");
         TestKit probe = new TestKit(system);

@@ -27,6 +27,7 @@ import java.util.Base64;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Typed machines, their clients and their versions on a real node. */
@@ -93,6 +94,7 @@ final class TypedClusterTest {
     }
 
     @Test
+    @Tag("long")
     void aNodeStartsOnlyWithCodeThatPlaysAllVersionsOfItsLog() {
         try (TestCluster cluster = TestCluster.of(() -> Adder.upTo(1)).nodes(1).start()) {
             TestNode node = cluster.leader();

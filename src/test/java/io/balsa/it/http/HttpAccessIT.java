@@ -31,6 +31,7 @@ import javax.net.ssl.SSLContext;
 import org.apache.pekko.actor.testkit.typed.javadsl.LoggingTestKit;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -184,6 +185,7 @@ final class HttpAccessIT {
     }
 
     @Test
+    @Tag("long")
     void aConnectionWithoutAFinishedHandshakeIsClosed() throws Exception {
         settings.put("raft.http.idle-timeout", "1 s");
         startWithTls();
@@ -196,6 +198,7 @@ final class HttpAccessIT {
     }
 
     @Test
+    @Tag("long")
     void aClientWithTlsThatGoesAwayDoesNotWaitAnyLonger() throws Exception {
         startWithTls();
         HttpClient reader = client("urn:balsa:read:eve");

@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Two nodes that spell each other's hosts differently from how each spells its own. Pekko drops messages whose address
  * does not match letter by letter.
  */
+@Tag("long")
 final class HostSpellingIT {
     private static final int LIMIT = 60;
     private static final Config PATIENT =
