@@ -358,19 +358,20 @@ final class LogVerbs {
         client.output().print(listing.end());
     }
 
-    /** Passes the entries of a range to the reader, page by page. */
+    /** Passes the entries of a range to the reader, page by page. Names missing entries on standard error. */
     static void read(ClientMain client, ClusterView.Node source, long from, long to, Consumer<List<EntryLine>> reader) {
         long next = from;
         while (next <= to) {
             LogPage page = Verb.await(client.cluster().nodes().log(source.address(), next, to));
-            if (page.entries().isEmpty()) {
-                break;
-            }
-            long first = page.entries().first().index();
+            long first =
+                    page.entries().isEmpty() ? to + 1 : page.entries().first().index();
             if (first > next) {
                 client.output()
                         .remark("note: entries " + next + " to " + (first - 1) + " are missing: " + source.id()
                                 + " has just deleted them, or cannot read them. Another --node may have them");
+            }
+            if (page.entries().isEmpty()) {
+                break;
             }
             reader.accept(EntryLine.of(page.entries(), page.commitIndex()));
             next = page.entries().last().index() + 1;

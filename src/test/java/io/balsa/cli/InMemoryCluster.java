@@ -55,7 +55,7 @@ final class InMemoryCluster implements Cluster, NodeAdmin {
     private final NamedMachines machine = CoordinationMachines.beside(new KeyValueMachine());
     private final List<LogEntry> log = new ArrayList<>();
 
-    /** Later pages of the log begin here at the earliest, as they do after a damaged or deleted segment. */
+    /** The entries from index 2 up to the one before this are left out, as those of a damaged segment are. */
     long readableFrom = 1;
 
     private final Map<String, Applied> answered = new HashMap<>();
@@ -298,7 +298,8 @@ final class InMemoryCluster implements Cluster, NodeAdmin {
     @Override
     public CompletionStage<LogPage> log(String address, long from, long to) {
         long first = from > 1 ? Math.max(from, readableFrom) : from;
-        List<LogEntry> page = log.subList((int) first - 1, (int) Math.min(Math.min(to, first + PAGE - 1), log.size()));
+        long last = Math.min(Math.min(to, first + PAGE - 1), log.size());
+        List<LogEntry> page = first > last ? List.of() : log.subList((int) first - 1, (int) last);
         return answer(new LogPage(1, 1, log.size(), log.size(), Entries.of(page).toByteArray()));
     }
 

@@ -55,6 +55,8 @@ final class LogVerbsTest {
 
         assertThat(result.text()).contains("cas k v w").doesNotContain("put k v");
         assertThat(result.err()).contains("entries 2 to 3 are missing", "--node");
+        assertThat(clientProcess.run("log", "show", "--from", "2", "--to", "3").err())
+                .contains("entries 2 to 3 are missing");
     }
 
     @ParameterizedTest
