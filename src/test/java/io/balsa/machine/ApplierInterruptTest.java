@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -101,6 +102,18 @@ final class ApplierInterruptTest {
 
     @ParameterizedTest
     @ValueSource(ints = {FormatLevel.SECOND, FormatLevel.FOURTH})
+    void aFrozenStateIsWrittenDespiteInterrupts(int level) {
+        Interrupting freezing = new Freezing();
+        server.start(freezing, false);
+        server.configure(level, DiskQuota.NONE);
+
+        assertThat(server.snapshot().bytes()).isPositive();
+
+        assertThat(freezing.calls).containsExactly("freeze false", "frozen false");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {FormatLevel.SECOND, FormatLevel.FOURTH})
     void aSnapshotIsWrittenAndRestoredDespiteInterrupts(int level) {
         server.start(interrupting, false);
         server.configure(level, DiskQuota.NONE);
@@ -112,14 +125,34 @@ final class ApplierInterruptTest {
         assertThat(interrupting.calls).containsExactly("snapshot false", "restore false", "command false");
     }
 
+    @Test
+    void aMachineIsNotInterruptedByTheOneThatWasRestoredBeforeIt() {
+        StateMachine both = NamedMachines.of(new Interrupting()).with("second", interrupting);
+        server.start(both, false);
+        server.configure(FormatLevel.FOURTH, DiskQuota.NONE);
+        server.snapshot();
+
+        server.start(both, false);
+
+        assertThat(interrupting.calls).containsExactly("snapshot false", "restore false");
+    }
+
+    private static final class Freezing extends Interrupting implements Freezable {
+        @Override
+        public Consumer<OutputStream> freeze() {
+            note("freeze");
+            return out -> note("frozen");
+        }
+    }
+
     /** Notes for each call whether its thread was interrupted, and leaves it so. */
-    private static final class Interrupting implements Versioned, Watchable {
+    private static class Interrupting implements Versioned, Watchable {
         private static final int STATE_BYTES = 1 << 20;
 
         final List<String> calls = new CopyOnWriteArrayList<>();
         private boolean changed;
 
-        private byte[] note(String call) {
+        final byte[] note(String call) {
             calls.add(call + " " + Thread.currentThread().isInterrupted());
             Thread.currentThread().interrupt();
             return new byte[0];
