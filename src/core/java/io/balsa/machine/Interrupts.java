@@ -1,9 +1,10 @@
 package io.balsa.machine;
 
+import io.balsa.storage.SnapshotPart;
 import java.util.function.Supplier;
 
 /**
- * Takes back an interrupt that a state machine leaves on its thread. It would close the next file that the thread
+ * Clears an interrupt that a state machine leaves on its thread. It would close the next file that the thread
  * uses, and could make the next command fail on this replica alone.
  */
 final class Interrupts {
@@ -13,11 +14,11 @@ final class Interrupts {
         Thread.interrupted();
     }
 
-    /** Returns content that leaves the thread fit to write the rest of the file. */
-    static SectionFile.Content clearing(SectionFile.Content content) {
+    /** Returns a part that clears the interrupt when it is written, so that the rest of the file can follow. */
+    static SnapshotPart clearing(SnapshotPart part) {
         return out -> {
             try {
-                content.write(out);
+                part.write(out);
             } finally {
                 clear();
             }

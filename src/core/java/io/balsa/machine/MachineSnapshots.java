@@ -11,8 +11,10 @@ import io.balsa.storage.SnapshotPart;
 import io.balsa.store.Checkpoint;
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
@@ -97,11 +99,12 @@ final class MachineSnapshots {
         SnapshotPart frozenSessions = sessions.freeze();
         Optional<Checkpoint> checkpoint = store.checkpoint();
         if (machine instanceof Freezable freezable) {
-            SectionFile.Content frozen = Interrupts.clearing(Interrupts.clearedAfter(freezable::freeze)::accept);
-            parts.writer().tell(new SnapshotWriter.Write(snapshot, frozenSessions, frozen::write, checkpoint));
+            Consumer<OutputStream> frozen = Interrupts.clearedAfter(freezable::freeze);
+            SnapshotPart later = Interrupts.clearing(frozen::accept);
+            parts.writer().tell(new SnapshotWriter.Write(snapshot, frozenSessions, later, checkpoint));
         } else {
-            SectionFile.Content now = Interrupts.clearing(machine::snapshot);
-            SnapshotWriter.Write write = new SnapshotWriter.Write(snapshot, frozenSessions, now::write, checkpoint);
+            SnapshotPart now = Interrupts.clearing(machine::snapshot);
+            SnapshotWriter.Write write = new SnapshotWriter.Write(snapshot, frozenSessions, now, checkpoint);
             SnapshotWriter.writeHere(parts.store(), write, parts.writer()).ifPresent(raft::tell);
         }
     }

@@ -118,7 +118,7 @@ final class PoisonCommands {
         }
     }
 
-    /** Without a lambda, which each command would have to allocate. */
+    /** Does what {@link Interrupts#clearedAfter} does, but allocates no lambda for each command. */
     private CommandResult applyAndClearInterrupt(Payload.Command command) {
         try {
             return sessions.apply(command);

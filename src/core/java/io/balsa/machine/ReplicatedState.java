@@ -46,7 +46,7 @@ final class ReplicatedState {
 
     /** @param suspend is run when the entry shows that this state is wrong */
     void apply(LogEntry entry, Runnable suspend) {
-        Interrupts.clear(); // of any other call of the machine, such as one for a snapshot
+        Interrupts.clear(); // the machine may have left one when it was asked for its digest or size
         sessions.begin(entry.index(), entry.time());
         Payload payload = entry.payload();
         if (payload instanceof Payload.Command command) {

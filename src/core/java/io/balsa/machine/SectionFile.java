@@ -45,7 +45,7 @@ final class SectionFile {
         for (Map.Entry<String, Content> section : sections.entrySet()) {
             out.writeUTF(section.getKey());
             Pieces pieces = new Pieces(out);
-            Interrupts.clearing(section.getValue()).write(pieces);
+            Interrupts.clearing(section.getValue()::write).write(pieces);
             pieces.end();
         }
         out.flush();

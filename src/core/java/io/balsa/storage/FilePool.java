@@ -218,7 +218,10 @@ public final class FilePool {
         }
     }
 
-    /** A sector that cannot be read is damage: a restart would meet it again, and a copy from the leader mends it. */
+    /**
+     * Returns the hash of the file; empty when a sector cannot be read. That is damage: a restart would meet it again,
+     * and a copy from the leader mends it.
+     */
     static Optional<String> readableHash(Disk.File file) throws ClosedChannelException {
         try {
             return Optional.of(hash(file));

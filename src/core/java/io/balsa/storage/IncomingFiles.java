@@ -112,7 +112,8 @@ final class IncomingFiles {
             return;
         }
         Disk.File opened = disk.open(FilePool.nameOf(file) + FilePool.PART);
-        opened.truncate(FilePool.readableHash(opened).isPresent() ? Math.min(opened.size(), file.size()) : 0);
+        boolean readable = FilePool.readableHash(opened).isPresent();
+        opened.truncate(readable ? Math.min(opened.size(), file.size()) : 0);
         part = Optional.of(PeriodicSyncFile.resuming(opened, opened.size()));
     }
 
