@@ -1,6 +1,7 @@
 package io.balsa.cli.local;
 
 import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigUtil;
 import io.balsa.Applied;
 import io.balsa.client.Connection;
 import io.balsa.client.Survey;
@@ -159,7 +160,11 @@ public final class LocalCluster implements AutoCloseable {
             throws IOException {
         StringBuilder shared = new StringBuilder("raft {\n  cluster-id = \"" + TARGET.cluster() + "\"\n  peers {\n");
         nodes.forEach(node -> shared.append("    " + node.id() + " = \"" + node.address() + "\"\n"));
-        shared.append("  }\n  http.enabled = off\n}\n").append(String.join("\n", settings));
+        // A node refuses a relative path when a cluster of the same name has its data near the installation.
+        String data =
+                ConfigUtil.quoteString(folder.toAbsolutePath().resolve("data").toString());
+        shared.append("  }\n  data-dir = " + data + "\n  http.enabled = off\n}\n")
+                .append(String.join("\n", settings));
         Files.writeString(folder.resolve("cluster.conf"), shared + "\n");
         for (NodeProcess node : nodes) {
             Files.writeString(

@@ -5,6 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.it.fixture.NodeProcesses;
 import io.balsa.it.fixture.Shell;
 import io.balsa.it.fixture.Shell.Result;
+import io.balsa.model.NodeId;
+import io.balsa.storage.FileDisk;
+import io.balsa.storage.Storage;
+import io.balsa.storage.StorageOptions;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +33,10 @@ final class DemoIT {
     }
 
     @Test
-    void keepLeavesAClusterToTalkTo() throws Exception {
+    void keepLeavesAClusterToTalkToAlsoBesideTheDataOfAnother() throws Exception {
+        StorageOptions other = new StorageOptions("demo", "main", NodeId.of("node-1"), true, 1 << 16, 0, () -> 1);
+        Storage.open(new FileDisk(temporary.resolve("data/node-1/main")), other).close();
+
         Result demo = demo("--keep");
         try {
             assertThat(demo.code()).as(demo.text() + demo.err()).isZero();
