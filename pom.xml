@@ -349,7 +349,6 @@
           <plugin>
             <groupId>com.diffplug.spotless</groupId>
             <artifactId>spotless-maven-plugin</artifactId>
-            <version>2.46.1</version>
             <inherited>false</inherited>
             <configuration>
               <java>

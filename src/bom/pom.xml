@@ -81,6 +81,12 @@
     <directory>${maven.multiModuleProjectDirectory}/target/bom</directory>
     <pluginManagement>
       <plugins>
+        <!-- Here, because Maven looks up the prefix in "mvn spotless:apply" in the first module that it builds. -->
+        <plugin>
+          <groupId>com.diffplug.spotless</groupId>
+          <artifactId>spotless-maven-plugin</artifactId>
+          <version>2.46.1</version>
+        </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-clean-plugin</artifactId>
