@@ -42,14 +42,13 @@ import org.junit.jupiter.api.Test;
 /** Three servers in one JVM over loopback, each embedded through the plain-Java entry point. */
 @Tag("long")
 final class EmbeddedClusterIT {
+    private final TestCluster.Builder three =
+            TestCluster.of(CountingMachine::new).setting("raft.verify.interval", 0);
     private TestCluster cluster;
 
     @BeforeEach
     void start() {
-        cluster = TestCluster.of(CountingMachine::new)
-                .setting("raft.verify.interval", 0)
-                .setting("raft.client.timeout", "5 s")
-                .start();
+        cluster = three.start();
     }
 
     @AfterEach
@@ -209,6 +208,8 @@ final class EmbeddedClusterIT {
 
     @Test
     void withoutAMajorityCommandsFailWithTheRightOutcome() {
+        cluster.close();
+        cluster = three.setting("raft.client.timeout", "5 s").start();
         join(servers().get(0).submit(new byte[] {1}));
         Raft last = servers().get(0);
         servers().stream().filter(raft -> raft != last).forEach(Raft::close);

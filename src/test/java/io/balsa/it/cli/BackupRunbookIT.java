@@ -11,9 +11,11 @@ import io.balsa.client.RefusedException;
 import io.balsa.coordination.Coordination;
 import io.balsa.it.fixture.HttpNodes;
 import io.balsa.it.fixture.HttpNodes.Answer;
+import io.balsa.it.fixture.NodeProcesses;
 import io.balsa.it.fixture.Shell;
 import io.balsa.it.fixture.Waiting;
 import io.balsa.model.PeerAddress;
+import io.balsa.protocol.Target;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,6 +30,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -49,7 +52,7 @@ final class BackupRunbookIT {
 
     @BeforeEach
     void start() throws Exception {
-        nodes = new HttpNodes(folder.resolve("old"), 3, Map.of("raft.client.timeout", "1 m"));
+        nodes = new HttpNodes(folder.resolve("old"), 3, Map.of());
         startAll();
         nodes.awaitNewestFormats();
     }
@@ -68,12 +71,18 @@ final class BackupRunbookIT {
         long fence = holdLock();
         Answer position = nodes.get(1, KEYS + "/count");
 
-        try (Connection running = Connection.open(nodes.address(1))) {
+        try (Connection running = connect(1)) {
             LogSubscription log = running.subscribe(1);
             Waiting.join(log.next(LIMIT));
             restoreEach(saved, fence, position);
             assertFails(log, RefusedException.class);
         }
+    }
+
+    /** Opens a client that learns the name of the cluster from these nodes. */
+    private Connection connect(int... numbers) {
+        List<String> known = IntStream.of(numbers).mapToObj(nodes::address).toList();
+        return Connection.open(known, new Target("", ""), NodeProcesses.PATIENT);
     }
 
     private static void assertFails(LogSubscription log, Class<? extends Exception> failure) {
@@ -98,7 +107,7 @@ final class BackupRunbookIT {
 
     @Test
     void recoverBeginsAGenerationForClientsThatKeepRunning() throws Exception {
-        try (Connection client = Connection.open(nodes.address(1), nodes.address(2), nodes.address(3));
+        try (Connection client = connect(1, 2, 3);
                 Coordination coordination = Coordination.of(client, Duration.ofMinutes(5))) {
             Map<String, Optional<String>> seen = new ConcurrentHashMap<>();
             coordination.map("m").watchAll(change -> seen.put(change.key(), change.value()));
@@ -194,7 +203,7 @@ final class BackupRunbookIT {
         assertThat(nodes.get(1, KEYS + "?after=" + index + "&generation=" + present)
                         .status())
                 .isEqualTo(200);
-        try (Connection client = Connection.open(nodes.address(1))) {
+        try (Connection client = connect(1)) {
             assertThat(client.subscribe(index + 1).inGeneration(generation).next(LIMIT))
                     .failsWithin(LIMIT)
                     .withThrowableThat()

@@ -2,6 +2,8 @@ package io.balsa.it.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import io.balsa.Applied;
 import io.balsa.client.Connection;
 import io.balsa.it.fixture.NodeLog;
@@ -44,6 +46,9 @@ final class CrashIT {
 
     /** Long enough to fill the window of a follower: commands after that never leave the leader. */
     private static final int ALONE_MILLIS = 500;
+
+    /** The writers must give up while all nodes are down. */
+    private static final Config IMPATIENT = ConfigFactory.parseString("raft.client.timeout = 5 s");
 
     private NodeProcesses nodes;
     private String leader;
@@ -127,7 +132,7 @@ final class CrashIT {
     private void write(Fault fault) throws Exception {
         AtomicBoolean over = new AtomicBoolean();
         ExecutorService pool = Executors.newFixedThreadPool(CLIENTS);
-        try (Connection connection = nodes.connect()) {
+        try (Connection connection = nodes.connect(IMPATIENT)) {
             List<Future<List<Acknowledgement>>> writers = new ArrayList<>();
             for (int client = 0; client < CLIENTS; client++) {
                 String prefix = "v-" + (acknowledged.size() + client) + "-";

@@ -45,9 +45,6 @@ final class FaultsIT {
     private static final Config IMPATIENT =
             ConfigFactory.parseString("raft.client.timeout = 2 s").withFallback(ConfigFactory.load());
 
-    private static final Config PATIENT =
-            ConfigFactory.parseString("raft.client.timeout = 30 s").withFallback(ConfigFactory.load());
-
     private static final int READS = 200;
     private static final int ON_THE_WAY_MILLIS = 200;
 
@@ -114,8 +111,8 @@ final class FaultsIT {
     /** When the old leader wakes up, the reads are waiting in its socket, and so are the messages of the new leader. */
     @Test
     void aLeaderThatStoodStillAnswersNothingOld() throws Exception {
-        try (Connection faithful = nodes.connect(PATIENT, leader);
-                Connection others = nodes.connect(PATIENT, nodes.others(leader).toArray(String[]::new))) {
+        try (Connection faithful = nodes.connect(leader);
+                Connection others = nodes.connect(nodes.others(leader).toArray(String[]::new))) {
             KeyValueClient reader = new KeyValueClient(faithful);
             reader.put("stood still", "before");
             nodes.freeze(leader);
@@ -206,7 +203,7 @@ final class FaultsIT {
     @Test
     void aPairSentFiftyTimesIsAppliedOnceAndAnsweredTheSame() throws Exception {
         List<String> answers = new ArrayList<>();
-        try (Connection client = nodes.connect(PATIENT)) {
+        try (Connection client = nodes.connect()) {
             long session = join(client.openSession());
             sendToEach(session, 6, answers);
             nodes.kill(leader);
@@ -227,7 +224,7 @@ final class FaultsIT {
     }
 
     private void putAndGet(String key, String value) throws Exception {
-        try (Connection connection = nodes.connect(PATIENT)) {
+        try (Connection connection = nodes.connect()) {
             KeyValueClient client = new KeyValueClient(connection);
             client.put(key, value);
             assertThat(client.get(key)).contains(value);
@@ -238,7 +235,7 @@ final class FaultsIT {
         for (String id : nodes.ids()) {
             List<String> first = new ArrayList<>(List.of(id));
             first.addAll(nodes.others(id));
-            try (Connection client = nodes.connect(PATIENT, first.toArray(String[]::new))) {
+            try (Connection client = nodes.connect(first.toArray(String[]::new))) {
                 send(client, session, times, answers);
             }
         }

@@ -2,8 +2,6 @@ package io.balsa.it.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
 import io.balsa.it.fixture.ContendingClient;
 import io.balsa.it.fixture.ContendingClients;
 import io.balsa.it.fixture.CounterClient;
@@ -39,12 +37,6 @@ final class VersionsIT {
     private static final Duration PULSE = Duration.ofMillis(50);
 
     private static final int BEATS = 8;
-
-    /**
-     * A long timeout, because a transfer of leadership takes a while on a busy machine, and the test allows no command
-     * to fail.
-     */
-    private static final Config PATIENT = ConfigFactory.parseString("raft.client.timeout = 1 m");
 
     private static final String VERBS = """
             put greeting hello
@@ -89,7 +81,6 @@ final class VersionsIT {
         String verbs = release.formatLevel() < FormatLevel.THIRD ? VERBS : COORDINATION + VERBS;
         List<ContendingClient.Note> notes;
         try (NodeProcesses nodes = new NodeProcesses(folder)) {
-            nodes.clients(PATIENT);
             (hasOlderFormats(release) ? released : Version.TODAY).start(nodes, nodes.ids());
             nodes.awaitLeader();
             check(Version.TODAY.ask(nodes, verbs));

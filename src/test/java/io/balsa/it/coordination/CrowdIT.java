@@ -47,10 +47,10 @@ final class CrowdIT {
             nodes.startAll();
             String leader = nodes.awaitLeader();
             List<KeptSession> sessions = openSessions(nodes.connect());
-            long index = nodes.status(leader).orElseThrow().last().index();
+            long index = nodes.awaitStatus(leader).last().index();
             Duration cpu = nodes.cpu(leader);
             TimeUnit.SECONDS.sleep(SECONDS);
-            double entries = nodes.status(leader).orElseThrow().last().index() - index;
+            double entries = nodes.awaitStatus(leader).last().index() - index;
             double used = nodes.cpu(leader).minus(cpu).toMillis() / 10.0 / SECONDS;
 
             assertThat(sessions).allMatch(KeptSession::isAlive);

@@ -31,7 +31,7 @@ final class HttpChangesIT {
 
     @BeforeAll
     static void start() throws Exception {
-        nodes = new HttpNodes(folder, 3, Map.of("raft.client.timeout", "1 m"));
+        nodes = new HttpNodes(folder, 3, Map.of());
         nodes.start(1, 2, 3);
         nodes.awaitReady(1, 2, 3);
         nodes.awaitNewestFormats();

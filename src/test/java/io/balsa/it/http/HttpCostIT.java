@@ -35,7 +35,7 @@ final class HttpCostIT {
     @Test
     void aWriteNeedsNoNewThreadAndAllocatesNoMoreThanItDid(@TempDir Path folder) throws Exception {
         Set<Thread> others = Thread.getAllStackTraces().keySet();
-        try (HttpNodes nodes = new HttpNodes(folder, 1, Map.of("raft.client.timeout", "1 m"))) {
+        try (HttpNodes nodes = new HttpNodes(folder, 1, Map.of())) {
             nodes.start(1);
             nodes.awaitReady(1);
             try (Socket socket = RawHttp.send(nodes.port(1))) {

@@ -42,9 +42,7 @@ final class HttpIT {
                         "raft.verify.interval",
                         0,
                         "raft.priority",
-                        1,
-                        "raft.client.timeout",
-                        "1 m"));
+                        1));
         nodes.start(1, 2, 3);
         nodes.awaitReady(1, 2, 3);
         nodes.awaitNewestFormats();

@@ -52,7 +52,7 @@ final class HttpLimitsIT {
 
     @Test
     void manyClientsMayFetchALargeValueAtOnce() throws Exception {
-        try (HttpNodes nodes = new HttpNodes(folder, 1, Map.of("raft.client.timeout", "1 m"))) {
+        try (HttpNodes nodes = new HttpNodes(folder, 1, Map.of())) {
             nodes.start(1);
             nodes.awaitReady(1);
             assertThat(nodes.put(1, "/api/v1/kv/k", "v".repeat(1_000_000)).status())

@@ -34,7 +34,7 @@ final class HttpLocksIT {
 
     @BeforeAll
     static void start() throws Exception {
-        nodes = new HttpNodes(folder, 3, Map.of("raft.client.timeout", "1 m"));
+        nodes = new HttpNodes(folder, 3, Map.of());
         nodes.start(1, 2, 3);
         nodes.awaitReady(1, 2, 3);
         nodes.awaitNewestFormats();

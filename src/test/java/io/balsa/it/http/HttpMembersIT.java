@@ -37,7 +37,7 @@ final class HttpMembersIT {
 
     @Test
     void aServerComesInIsGivenAVoteAndLosesItAgain() throws Exception {
-        start(Map.of("raft.client.timeout", "30 s"));
+        start(Map.of());
         assertProblem(nodes.post(1, MEMBERS, "{\"promote\":[\"node-4\"]}"), 404, "no-such-member");
         nodes.join();
 
@@ -55,7 +55,7 @@ final class HttpMembersIT {
     @Test
     @Tag("long")
     void aSilentMemberIsNotPromoted() throws Exception {
-        start(Map.of("raft.membership.catch-up-timeout", "1 s"));
+        start(Map.of("raft.membership.catch-up-timeout", "1 s", "raft.client.timeout", "5 s"));
         Answer added = nodes.post(1, MEMBERS, add(4, ",\"promote\":[\"node-4\"]"));
 
         assertProblem(added, 504, "outcome-unknown");
@@ -70,7 +70,7 @@ final class HttpMembersIT {
     @Test
     @Tag("long")
     void withoutQuorumIsNeededToRiskTheMajority() throws Exception {
-        start(Map.of());
+        start(Map.of("raft.client.timeout", "5 s"));
         String leader = nodes.leader();
         List<Integer> followers = List.of(1, 2, 3).stream()
                 .filter(number -> !leader.equals("node-" + number))

@@ -144,7 +144,7 @@ final class SecurityIT {
         List<String> others = nodes.others(leader);
         String victim = others.get(0);
         nodes.await("it is up too", () -> nodes.status(victim).isPresent());
-        long term = nodes.status(victim).orElseThrow().term();
+        long term = nodes.awaitStatus(victim).term();
 
         try (Impostor impostor = new Impostor(keys(file(others.get(1))))) {
             nodes.await("it is told of", () -> {
@@ -152,7 +152,7 @@ final class SecurityIT {
                 return String.join("\n", nodes.said(victim)).contains("messages in the name of " + leader);
             });
         }
-        assertThat(nodes.status(victim).orElseThrow().term()).isLessThan(term + 1000);
+        assertThat(nodes.awaitStatus(victim).term()).isLessThan(term + 1000);
     }
 
     @Test

@@ -38,7 +38,7 @@ final class DamageIT {
         nodes = new NodeProcesses(folder, 1);
         nodes.startAll();
         nodes.awaitLeader();
-        try (Connection connection = nodes.connect(NodeProcesses.PATIENT)) {
+        try (Connection connection = nodes.connect()) {
             KeyValueClient client = new KeyValueClient(connection);
             for (int i = 0; i < WRITES; i++) {
                 client.put("k" + i, "v");

@@ -59,7 +59,7 @@ final class FullDiskIT {
 
     @Test
     void aLeaderWithAFullDiskHandsOverAndComesBackWhenThereIsRoom() throws Exception {
-        try (Connection connection = nodes.connect(NodeProcesses.PATIENT)) {
+        try (Connection connection = nodes.connect()) {
             KeyValueClient client = new KeyValueClient(connection);
             write(client, 10);
             disks.get(leader).fillUpTo(SEGMENT / 2);
@@ -84,7 +84,7 @@ final class FullDiskIT {
     @Test
     void aNodeThatCannotSaveItsVoteEndsAndComesBackWhenThereIsRoom() throws Exception {
         String full = nodes.others(leader).get(0);
-        try (Connection connection = nodes.connect(NodeProcesses.PATIENT)) {
+        try (Connection connection = nodes.connect()) {
             write(new KeyValueClient(connection), 5);
         }
         disks.get(full).fillUpTo(0);

@@ -85,7 +85,7 @@ final class LargeSnapshotIT {
     }
 
     private void goOn(String leader, String late) throws Exception {
-        long term = status(leader).term();
+        long term = nodes.awaitStatus(leader).term();
         long calm = System.nanoTime();
         TimeUnit.SECONDS.sleep(CALM_SECONDS);
         long begin = System.nanoTime();
@@ -99,8 +99,8 @@ final class LargeSnapshotIT {
         report("calm", calm, begin);
         report("while it is written", begin, taken);
         report("while it is installed", taken, installed);
-        assertThat(status(leader).term()).as("no election").isEqualTo(term);
-        assertThat(status(late).snapshotIndex()).isPositive();
+        assertThat(nodes.awaitStatus(leader).term()).as("no election").isEqualTo(term);
+        assertThat(nodes.awaitStatus(late).snapshotIndex()).isPositive();
         long before = CounterClient.percentile(counterClient.micros(calm, begin), 99);
         assertThat(CounterClient.percentile(counterClient.micros(begin, taken), 99))
                 .as("p99, µs")
@@ -145,7 +145,7 @@ final class LargeSnapshotIT {
 
     /** Waits until the logs of the others begin after the end of this node's log. */
     private void leaveBehind(String late) throws Exception {
-        long end = status(nodes.awaitLeader()).commitIndex();
+        long end = nodes.awaitStatus(nodes.awaitLeader()).commitIndex();
         try (Connection connection = nodes.connect()) {
             write(new KeyValueClient(connection), 0, 2 * (16 << 20) / VALUE);
         }
@@ -153,7 +153,7 @@ final class LargeSnapshotIT {
             nodes.await(id + " compacts", () -> {
                 counterClient.awaitMore(1);
                 KeyValueClient.join(snapshot(id));
-                return status(id).firstIndex() > end + 1;
+                return nodes.awaitStatus(id).firstIndex() > end + 1;
             });
         }
     }
@@ -185,7 +185,7 @@ final class LargeSnapshotIT {
     }
 
     private void awaitCaughtUp(String id) throws Exception {
-        long end = status(nodes.awaitLeader()).commitIndex();
+        long end = nodes.awaitStatus(nodes.awaitLeader()).commitIndex();
         nodes.await(
                 id + " holds what there was",
                 () -> nodes.status(id).map(Status::applied).orElse(-1L) >= end);
@@ -224,9 +224,5 @@ final class LargeSnapshotIT {
 
     private CompletionStage<SnapshotTaken> snapshot(String id) {
         return operator.admin().nodes().snapshot(nodes.address(id));
-    }
-
-    private Status status(String id) {
-        return nodes.status(id).orElseThrow(() -> new AssertionError(id + " does not answer"));
     }
 }

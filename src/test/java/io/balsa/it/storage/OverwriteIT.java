@@ -87,8 +87,10 @@ final class OverwriteIT {
         nodes.start(down);
         awaitApplied(down);
         System.out.printf(Locale.ROOT, "the follower is back in %d ms%n", millisSince(begin));
-        assertThat(status(down).snapshotIndex()).isPositive();
-        assertThat(status(down).firstIndex()).as("it came by a snapshot").isGreaterThan(1);
+        assertThat(nodes.awaitStatus(down).snapshotIndex()).isPositive();
+        assertThat(nodes.awaitStatus(down).firstIndex())
+                .as("it came by a snapshot")
+                .isGreaterThan(1);
     }
 
     private void restart(String id) throws Exception {
@@ -156,10 +158,6 @@ final class OverwriteIT {
                 assertThat(client.get("key-" + i % KEYS)).contains(i + VALUE);
             }
         }
-    }
-
-    private Status status(String id) {
-        return nodes.status(id).orElseThrow(() -> new AssertionError(id + " does not answer"));
     }
 
     private static String jcmd() {

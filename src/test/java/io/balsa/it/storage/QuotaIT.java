@@ -81,7 +81,6 @@ final class QuotaIT {
             nodes.start(nodes.ids().get(i));
         }
         awaitAll("a quota is set", replica -> replica.quotaBytes() > 0);
-        nodes.clients(NodeProcesses.PATIENT);
         client = nodes.connect();
     }
 

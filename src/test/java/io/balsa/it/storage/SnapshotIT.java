@@ -51,16 +51,16 @@ final class SnapshotIT {
             String down = nodes.others(leader).get(0);
             nodes.kill(down);
             overwrite(nodes);
-            nodes.await("a snapshot is taken", () -> status(nodes, leader).snapshotIndex() > WRITES / 2);
+            nodes.await("a snapshot is taken", () -> nodes.awaitStatus(leader).snapshotIndex() > WRITES / 2);
             assertThat(logBytes(nodes.data(leader))).isLessThan(MOST_LOG_BYTES);
-            long first = status(nodes, leader).firstIndex();
+            long first = nodes.awaitStatus(leader).firstIndex();
 
             nodes.start(down);
 
             nodes.await(
                     "it has caught up",
                     () -> nodes.status(down).map(Status::applied).orElse(0L) > WRITES);
-            assertThat(status(nodes, down).snapshotIndex()).isGreaterThanOrEqualTo(first - 1);
+            assertThat(nodes.awaitStatus(down).snapshotIndex()).isGreaterThanOrEqualTo(first - 1);
             assertThat(nodes.leads(leader))
                     .as("no server stood for election meanwhile")
                     .isTrue();
@@ -77,7 +77,7 @@ final class SnapshotIT {
     }
 
     private static void overwrite(NodeProcesses nodes) {
-        try (Connection connection = nodes.connect(NodeProcesses.PATIENT)) {
+        try (Connection connection = nodes.connect()) {
             KeyValueClient client = new KeyValueClient(connection);
             for (int i = 0; i < WRITES; i += AT_A_TIME) {
                 List<CompletableFuture<Applied>> open = new ArrayList<>();
@@ -104,16 +104,12 @@ final class SnapshotIT {
     }
 
     private static void verify(NodeProcesses nodes) throws Exception {
-        try (Connection connection = nodes.connect(NodeProcesses.PATIENT)) {
+        try (Connection connection = nodes.connect()) {
             KeyValueClient client = new KeyValueClient(connection);
             for (int key = 0; key < KEYS; key++) {
                 assertThat(client.get("key-" + key)).contains(value(WRITES - KEYS + key));
             }
         }
-    }
-
-    private static Status status(NodeProcesses nodes, String id) {
-        return nodes.status(id).orElseThrow(() -> new AssertionError(id + " does not answer"));
     }
 
     private static long logBytes(Path data) throws Exception {

@@ -106,7 +106,7 @@ final class SyncOrderIT {
     }
 
     private static void write(NodeProcesses nodes, int count) throws Exception {
-        try (Connection connection = nodes.connect(NodeProcesses.PATIENT)) {
+        try (Connection connection = nodes.connect()) {
             KeyValueClient client = new KeyValueClient(connection);
             for (int i = 0; i < count; i++) {
                 client.put("k" + i, "v");

@@ -4,7 +4,6 @@ import static io.balsa.it.fixture.KeyValueClient.bytes;
 import static io.balsa.it.fixture.Waiting.join;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.typesafe.config.ConfigFactory;
 import io.balsa.Consistency;
 import io.balsa.client.Connection;
 import io.balsa.client.Verification;
@@ -178,7 +177,7 @@ final class DiskCluster implements AutoCloseable {
         for (String other : others) {
             nodes.freeze(other);
         }
-        try (Connection replica = nodes.connect(NodeProcesses.PATIENT.withFallback(ConfigFactory.load()), id)) {
+        try (Connection replica = nodes.connect(id)) {
             load.requireAllIn(replica);
         }
         for (String other : others) {

@@ -141,7 +141,7 @@ final class LongScanIT {
         return Connection.open(
                 cluster.nodes().stream().map(kind::endpoint).toList(),
                 new Target("", ""),
-                NodeProcesses.PATIENT.withFallback(cluster.config()));
+                NodeProcesses.PATIENT.withOnlyPath("raft.client.timeout").withFallback(cluster.config()));
     }
 
     /** A snapshot moves the keys from the heap into the engine. */

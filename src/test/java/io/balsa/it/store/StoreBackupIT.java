@@ -48,7 +48,7 @@ final class StoreBackupIT {
                     Connection client = Connection.open(
                             nodes.ids().stream().map(nodes::address).toList(),
                             new Target("second", "main"),
-                            NodeProcesses.PATIENT.withFallback(ConfigFactory.load()))) {
+                            NodeProcesses.PATIENT)) {
                 old.load().requireStateAt(last, client);
                 requireWorking(client, nodes.ids());
             }
