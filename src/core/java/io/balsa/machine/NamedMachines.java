@@ -4,6 +4,7 @@ import io.balsa.InternalApi;
 import io.balsa.model.FormatLevel;
 import io.balsa.model.MachineAddress;
 import io.balsa.protocol.reply.Digests;
+import io.balsa.storage.SnapshotPart;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -65,7 +66,7 @@ public class NamedMachines implements SessionMachine, Watchable, FormatLevelAwar
 
         @Override
         public Consumer<OutputStream> freeze() {
-            Map<String, SectionFile.Content> frozen = new TreeMap<>();
+            Map<String, SnapshotPart> frozen = new TreeMap<>();
             sections().forEach((name, machine) -> frozen.put(name, ((Freezable) machine).freeze()::accept));
             boolean named = isNamed();
             return out -> {
@@ -227,7 +228,7 @@ public class NamedMachines implements SessionMachine, Watchable, FormatLevelAwar
      */
     @Override
     public void snapshot(OutputStream out) throws IOException {
-        Map<String, SectionFile.Content> contents = new TreeMap<>();
+        Map<String, SnapshotPart> contents = new TreeMap<>();
         sections().forEach((name, machine) -> contents.put(name, machine::snapshot));
         write(isNamed(), contents, out);
     }
@@ -238,7 +239,7 @@ public class NamedMachines implements SessionMachine, Watchable, FormatLevelAwar
     }
 
     /** @param readers says how a machine reads its state */
-    final void restore(InputStream in, Function<StateMachine, SectionFile.Reader> readers) throws IOException {
+    final void restore(InputStream in, Function<StateMachine, SnapshotPart.Reader> readers) throws IOException {
         if (isNamed()) {
             Map<String, StateMachine> sections = sections();
             SectionFile.read(in, name -> {
@@ -285,7 +286,7 @@ public class NamedMachines implements SessionMachine, Watchable, FormatLevelAwar
         return versioned;
     }
 
-    static void write(boolean named, Map<String, SectionFile.Content> contents, OutputStream out) throws IOException {
+    static void write(boolean named, Map<String, SnapshotPart> contents, OutputStream out) throws IOException {
         if (named) {
             SectionFile.write(contents, out);
         } else {

@@ -1,5 +1,6 @@
 package io.balsa.machine;
 
+import io.balsa.storage.SnapshotPart;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -18,34 +19,22 @@ final class SectionFile {
 
     private static final int PIECE = 64 * 1024;
 
-    /** Writes the state of a machine, and does not close the stream. */
-    @FunctionalInterface
-    interface Content {
-        void write(OutputStream out) throws IOException;
-    }
-
-    /** Reads the state of a machine up to its last byte. */
-    @FunctionalInterface
-    interface Reader {
-        void read(InputStream in) throws IOException;
-    }
-
     /** Finds the reader for a section. */
     @FunctionalInterface
     interface Readers {
-        Reader of(String name) throws IOException;
+        SnapshotPart.Reader of(String name) throws IOException;
     }
 
     private SectionFile() {}
 
-    static void write(Map<String, Content> sections, OutputStream to) throws IOException {
+    static void write(Map<String, SnapshotPart> sections, OutputStream to) throws IOException {
         DataOutputStream out = new DataOutputStream(to);
         out.writeInt(MAGIC);
         out.writeInt(sections.size());
-        for (Map.Entry<String, Content> section : sections.entrySet()) {
+        for (Map.Entry<String, SnapshotPart> section : sections.entrySet()) {
             out.writeUTF(section.getKey());
             Pieces pieces = new Pieces(out);
-            Interrupts.clearing(section.getValue()::write).write(pieces);
+            Interrupts.clearing(section.getValue()).write(pieces);
             pieces.end();
         }
         out.flush();

@@ -1,6 +1,7 @@
 package io.balsa.machine;
 
 import io.balsa.model.Decisions;
+import io.balsa.storage.SnapshotPart;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.IdentityHashMap;
@@ -63,8 +64,8 @@ final class VersionChanges {
         }
     }
 
-    private SectionFile.Reader readerOf(StateMachine machine) {
-        SectionFile.Reader reader = machine instanceof Versioned versioned
+    private SnapshotPart.Reader readerOf(StateMachine machine) {
+        SnapshotPart.Reader reader = machine instanceof Versioned versioned
                 ? in -> versioned.restore(played.get(machine), in)
                 : machine::restore;
         return in -> {
