@@ -8,6 +8,7 @@ import io.balsa.client.Survey;
 import io.balsa.model.Entries;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.AdminReply.LogPage;
+import io.balsa.protocol.reply.AdminReply.Status;
 import io.balsa.show.ClusterView;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -19,11 +20,14 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 
@@ -34,6 +38,9 @@ public final class LocalCluster implements AutoCloseable {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Duration PAUSE = Duration.ofMillis(50);
+
+    /** Shorter than the client's timeout, so that a wait notices nodes that have ended before they answered. */
+    private static final Duration SURVEY_TIMEOUT = Duration.ofSeconds(5);
 
     private final SortedMap<String, NodeProcess> nodes;
     private final Connection connection;
@@ -76,12 +83,15 @@ public final class LocalCluster implements AutoCloseable {
 
     /** Waits for a leader that hears a majority, in a newer term than this one. */
     public ClusterView awaitLeader(long term) throws LocalFailure {
-        return await("no leader", view -> view.leading().isPresent() && view.quorum() && view.term() > term);
+        return await(
+                "no leader",
+                nodes.size() / 2 + 1,
+                view -> view.leading().isPresent() && view.quorum() && view.term() > term);
     }
 
     /** Waits until every node has applied everything up to {@code index}. */
     public ClusterView awaitApplied(long index) throws LocalFailure {
-        return await("not every node has applied index " + index, view -> view.nodes().values().stream()
+        return await("not every node has applied index " + index, nodes.size(), view -> view.nodes().values().stream()
                 .allMatch(node ->
                         node.status().map(status -> status.applied() >= index).orElse(false)));
     }
@@ -116,9 +126,14 @@ public final class LocalCluster implements AutoCloseable {
         connection.close();
     }
 
-    private ClusterView await(String otherwise, Predicate<ClusterView> condition) throws LocalFailure {
+    /** Waits for a condition that cannot come true unless at least {@code needed} nodes run. */
+    private ClusterView await(String otherwise, int needed, Predicate<ClusterView> condition) throws LocalFailure {
         long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (System.nanoTime() < deadline) {
+            long running = nodes().stream().filter(NodeProcess::isAlive).count();
+            if (running < needed) {
+                throw new LocalFailure(otherwise + ": only " + running + " of " + nodes.size() + " nodes run");
+            }
             Optional<ClusterView> view = view().filter(condition);
             if (view.isPresent()) {
                 return view.get();
@@ -129,13 +144,14 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     private Optional<ClusterView> view() {
+        CompletableFuture<Map<String, Status>> answers = Survey.take(
+                        connection.admin().nodes()::status,
+                        addresses().values(),
+                        new Survey.Timeouts(PAUSE, Duration.ZERO))
+                .toCompletableFuture()
+                .orTimeout(SURVEY_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         try {
-            return Optional.of(ClusterView.of(
-                    addresses(),
-                    join(Survey.take(
-                            connection.admin().nodes()::status,
-                            addresses().values(),
-                            new Survey.Timeouts(PAUSE, Duration.ZERO)))));
+            return Optional.of(ClusterView.of(addresses(), join(answers)));
         } catch (LocalFailure noAnswer) {
             return Optional.empty();
         }

@@ -61,11 +61,25 @@ final class DemoIT {
         assertThat(temporary).isEmptyDirectory();
     }
 
+    @Test
+    void nodesThatCannotStartAreReportedWithoutWaitingForALeader() throws Exception {
+        Result demo = demoWith(" -Draft.heartbeat-interval=soon");
+
+        assertThat(demo.code()).isEqualTo(1);
+        assertThat(demo.text()).containsPattern("FAIL: no leader: only [01] of 3 nodes run");
+        assertThat(demo.err()).contains(" has ended; its last lines:", "raft.heartbeat-interval");
+        assertThat(temporary).isEmptyDirectory();
+    }
+
     private Result demo(String... arguments) throws Exception {
+        return demoWith("", arguments);
+    }
+
+    private Result demoWith(String options, String... arguments) throws Exception {
         String[] line = Stream.concat(
                         Stream.of(Shell.HOME.resolve("bin/demo.sh").toString()), Stream.of(arguments))
                 .toArray(String[]::new);
-        return Shell.run(Map.of("TMPDIR", temporary.toString(), "JAVA_OPTS", NodeProcesses.JAVA_OPTS), line);
+        return Shell.run(Map.of("TMPDIR", temporary.toString(), "JAVA_OPTS", NodeProcesses.JAVA_OPTS + options), line);
     }
 
     /** The nodes' configuration is in the folder that this test passed. */
