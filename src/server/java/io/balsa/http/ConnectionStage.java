@@ -108,7 +108,9 @@ final class ConnectionStage extends GraphStage<FlowShape<HttpRequest, HttpRespon
         /** The readers of requests without an answer, and of answers that are still being streamed. */
         private final Set<Reader> underWay = new HashSet<>();
 
-        private boolean closing;
+        /** Set by the thread that closes, because an answer that is ready at once overtakes that thread's message. */
+        private volatile boolean closing;
+
         private boolean unanswered;
 
         /** Whether the newest request is done only once, however often it is sent. */
@@ -138,7 +140,10 @@ final class ConnectionStage extends GraphStage<FlowShape<HttpRequest, HttpRespon
 
         @Override
         public void preStart() {
-            connection.onClose(() -> close.invoke(Done.getInstance()));
+            connection.onClose(() -> {
+                closing = true;
+                close.invoke(Done.getInstance());
+            });
             connection.onGiveUp(() -> giveUp.invoke(Done.getInstance()));
             scheduleOnce(IDLE, idleTimeout);
         }
@@ -256,7 +261,6 @@ final class ConnectionStage extends GraphStage<FlowShape<HttpRequest, HttpRespon
          * closed.
          */
         private void closeWhenIdle() {
-            closing = true;
             if (underWay.isEmpty()) {
                 complete(responses);
             }

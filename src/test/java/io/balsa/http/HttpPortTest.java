@@ -32,6 +32,7 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.settings.ServerSettings;
 import org.apache.pekko.io.Tcp;
 import org.apache.pekko.io.TcpMessage;
+import org.apache.pekko.japi.function.Function;
 import org.apache.pekko.stream.Attributes;
 import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.stream.javadsl.Sink;
@@ -84,12 +85,14 @@ final class HttpPortTest {
 
     @Test
     void theLastAnswerOfAClosingConnectionSaysSo() throws Exception {
-        listen("1 h");
-        Socket read = send(request("GET", ""));
-        Asked underWay = next();
+        listen("1 h", request -> {
+            // From another thread, whose message reaches the stage later than an answer that is ready at once.
+            CompletableFuture.runAsync(() -> table.forEach(ConnectionTable.Connection::close))
+                    .get(LIMIT.toSeconds(), TimeUnit.SECONDS);
+            return CompletableFuture.completedFuture(Responses.octets(new byte[1]));
+        });
 
-        table.forEach(ConnectionTable.Connection::close);
-        underWay.answerWith(1);
+        Socket read = send(request("GET", ""));
 
         assertThat(read.getInputStream())
                 .asString(UTF_8)
@@ -217,13 +220,18 @@ final class HttpPortTest {
     }
 
     private void listen(String idleTimeout) throws Exception {
-        ServerSettings settings = ServerSettings.create(ConfigFactory.parseString(SMALL_BUFFER)
-                .withFallback(kit.system().settings().config()));
-        ConnectionStage stage = new ConnectionStage(Duration.ofHours(1), request -> {
+        listen(idleTimeout, request -> {
             Asked one = new Asked(request, new CompletableFuture<>());
             asked.add(one);
             return one.answer();
         });
+    }
+
+    private void listen(String idleTimeout, Function<HttpRequest, CompletionStage<HttpResponse>> handler)
+            throws Exception {
+        ServerSettings settings = ServerSettings.create(ConfigFactory.parseString(SMALL_BUFFER)
+                .withFallback(kit.system().settings().config()));
+        ConnectionStage stage = new ConnectionStage(Duration.ofHours(1), handler);
         address = new HttpPort(kit.system(), config(idleTimeout).http(), table)
                 .listen(settings, stage)
                 .toCompletableFuture()
