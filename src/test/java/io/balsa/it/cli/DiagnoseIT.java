@@ -24,10 +24,11 @@ final class DiagnoseIT {
 
     @Test
     void findsAFrozenAndAKilledNodeAndTheLostQuorum() throws Exception {
-        try (NodeProcesses nodes = new NodeProcesses(folder)) {
+        try (NodeProcesses nodes = new NodeProcesses(folder, NodeProcesses.STEADY_LEADER)) {
             nodes.startAll();
-            String leader = nodes.awaitLeader();
+            nodes.awaitLeader();
             nodes.await("nothing to be found", () -> nodes.verb(DIAGNOSE).code() == 0);
+            String leader = nodes.awaitLeader();
             String frozen = nodes.others(leader).get(0);
 
             nodes.freeze(frozen);

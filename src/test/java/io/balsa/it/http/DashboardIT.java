@@ -66,6 +66,7 @@ final class DashboardIT {
             settings.add("http.peers.node-" + number + " = \"127.0.0.1:" + HTTP.get(number - 1) + "\"");
         }
         settings.add("quota = 128 KiB");
+        settings.add(NodeProcesses.STEADY_LEADER);
         nodes = new NodeProcesses(folder, settings.toArray(String[]::new));
         nodes.serveHttp();
         for (int number = 1; number <= 3; number++) {

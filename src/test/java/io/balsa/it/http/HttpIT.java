@@ -43,6 +43,7 @@ final class HttpIT {
                         0,
                         "raft.priority",
                         1));
+        nodes.keepLeaderSteady();
         nodes.start(1, 2, 3);
         nodes.awaitReady(1, 2, 3);
         nodes.awaitNewestFormats();

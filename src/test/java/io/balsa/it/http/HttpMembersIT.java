@@ -27,6 +27,7 @@ final class HttpMembersIT {
 
     private void start(Map<String, Object> settings) throws Exception {
         nodes = new HttpNodes(folder, 3, settings);
+        nodes.keepLeaderSteady();
         nodes.start(1, 2, 3);
         nodes.awaitReady(1, 2, 3);
         nodes.awaitNewestFormats();
@@ -78,7 +79,7 @@ final class HttpMembersIT {
         int silent = followers.get(0);
         int leaving = followers.get(1);
         nodes.stop(silent);
-        Waiting.await("the leader misses node-" + silent, () -> silence(leaving, silent) > 2000);
+        Waiting.await("the leader misses node-" + silent, () -> silence(leaving, silent) > 4000);
 
         Answer refused = nodes.delete(leaving, MEMBERS + "/node-" + leaving);
         assertProblem(refused, 409, "conflict");

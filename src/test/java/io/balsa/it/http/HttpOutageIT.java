@@ -7,7 +7,10 @@ import io.balsa.it.fixture.HttpNodes.Answer;
 import io.balsa.it.fixture.SmallDisk;
 import io.balsa.it.fixture.Waiting;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -130,11 +133,9 @@ final class HttpOutageIT {
         int leader = leader();
         int second = leader % 3 + 1;
         int third = second % 3 + 1;
-        Answer session = nodes.post(leader, "/api/v1/sessions", "");
+        Answer session = confirmed(() -> nodes.post(leader, "/api/v1/sessions", ""));
         String once = session.json().get("session").asText() + ":1";
-        assertThat(nodes.put(leader, "/api/v1/kv/k", "u").status())
-                .as("the node has a session for those who bring none")
-                .isEqualTo(201);
+        confirmed(() -> nodes.put(leader, "/api/v1/kv/k", "u")); // opens the session for those who bring none
         nodes.stop(second);
         nodes.stop(third);
 
@@ -148,9 +149,19 @@ final class HttpOutageIT {
 
         nodes.start(second, third);
         nodes.awaitReady(1, 2, 3);
-        // A client repeats a request with an unknown outcome. One second may be too short right after a start.
-        Waiting.await("it is confirmed", () -> increment(third, once).status() == 200);
-        assertThat(nodes.get(second, "/api/v1/kv/n").text()).isEqualTo("1");
+        confirmed(() -> increment(third, once));
+        assertThat(confirmed(() -> nodes.get(second, "/api/v1/kv/n")).text()).isEqualTo("1");
+    }
+
+    /** Repeats a request while it times out, as a client does: one second may be too short right after a start. */
+    private static Answer confirmed(Callable<Answer> request) throws Exception {
+        AtomicReference<Answer> answer = new AtomicReference<>();
+        Waiting.await("an answer in time", () -> {
+            answer.set(request.call());
+            return !List.of(503, 504).contains(answer.get().status());
+        });
+        assertThat(answer.get().status()).as(answer.get().text()).isIn(200, 201);
+        return answer.get();
     }
 
     private Answer increment(int node, String once) throws Exception {

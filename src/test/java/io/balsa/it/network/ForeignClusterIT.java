@@ -2,7 +2,6 @@ package io.balsa.it.network;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.typesafe.config.ConfigFactory;
 import io.balsa.client.Connection;
 import io.balsa.it.fixture.KeyValueClient;
 import io.balsa.it.fixture.NodeProcesses;
@@ -100,7 +99,7 @@ final class ForeignClusterIT {
     private static Status statusOfStranger(NodeProcesses nodes) {
         String address = nodes.address(STRANGER);
         try (Connection connection =
-                Connection.open(List.of(address), new Target("another", "main"), ConfigFactory.load())) {
+                Connection.open(List.of(address), new Target("another", "main"), NodeProcesses.PATIENT)) {
             return connection
                     .admin()
                     .nodes()

@@ -34,7 +34,8 @@ final class FullDiskIT {
 
     @BeforeAll
     void start(@TempDir Path folder) throws Exception {
-        nodes = new NodeProcesses(folder, "storage { segment-size = 64 KiB, full-retry-interval = 200 ms }");
+        nodes = new NodeProcesses(
+                folder, NodeProcesses.STEADY_LEADER, "storage { segment-size = 64 KiB, full-retry-interval = 200 ms }");
         for (String id : nodes.ids()) {
             SmallDisk disk = SmallDisk.mount(folder.resolve(id), "4m");
             disks.put(id, disk);

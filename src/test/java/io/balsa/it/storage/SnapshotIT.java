@@ -41,6 +41,7 @@ final class SnapshotIT {
     void aFollowerComesBackByASnapshotAndAllComeBackFromTheirs() throws Exception {
         try (NodeProcesses nodes = new NodeProcesses(
                 folder,
+                NodeProcesses.STEADY_LEADER,
                 "snapshot.max-log-size = 1 MiB",
                 "snapshot.retain-size = 256 KiB",
                 "snapshot.chunk-size = 8 KiB",
@@ -53,17 +54,17 @@ final class SnapshotIT {
             overwrite(nodes);
             nodes.await("a snapshot is taken", () -> nodes.awaitStatus(leader).snapshotIndex() > WRITES / 2);
             assertThat(logBytes(nodes.data(leader))).isLessThan(MOST_LOG_BYTES);
-            long first = nodes.awaitStatus(leader).firstIndex();
+            Status before = nodes.awaitStatus(leader);
 
             nodes.start(down);
 
             nodes.await(
                     "it has caught up",
                     () -> nodes.status(down).map(Status::applied).orElse(0L) > WRITES);
-            assertThat(nodes.awaitStatus(down).snapshotIndex()).isGreaterThanOrEqualTo(first - 1);
-            assertThat(nodes.leads(leader))
+            assertThat(nodes.awaitStatus(down).snapshotIndex()).isGreaterThanOrEqualTo(before.firstIndex() - 1);
+            assertThat(nodes.awaitStatus(leader).term())
                     .as("no server stood for election meanwhile")
-                    .isTrue();
+                    .isEqualTo(before.term());
             triggerAndInspect(nodes);
             restartAll(nodes);
         }

@@ -67,7 +67,8 @@ final class SyncOrderIT {
     @Test
     void manyClientsShareASyncAndAnIdleNodeSyncsNothing() throws Exception {
         assumeTrue(Shell.run("sh", "-c", "command -v strace").code() == 0, "skipped, there is no strace here");
-        try (NodeProcesses nodes = new NodeProcesses(folder, NodeProcesses.NO_VERIFICATION)) {
+        try (NodeProcesses nodes =
+                new NodeProcesses(folder, NodeProcesses.NO_VERIFICATION, NodeProcesses.STEADY_LEADER)) {
             nodes.ids().forEach(id -> nodes.trace(id, SYNCS, trace(id)));
             nodes.startAll();
             String leader = nodes.awaitLeader();
