@@ -297,9 +297,10 @@
       <properties>
         <excludedGroups>jazzer</excludedGroups>
         <sim.seconds>60</sim.seconds>
-        <!-- Hundreds of seeds need the better compiler. It takes what has run ten times as often as by default. -->
+        <!-- So many seeds need the better compiler. It takes what has run ten times as often, and inlines less. -->
         <surefire.compiler>-XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000
-          -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000</surefire.compiler>
+          -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000
+          -XX:MaxInlineLevel=4 -XX:FreqInlineSize=60 -XX:InlineSmallCode=500</surefire.compiler>
       </properties>
       <build>
         <plugins>

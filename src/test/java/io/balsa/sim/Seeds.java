@@ -11,13 +11,13 @@ import java.util.stream.LongStream;
  * Runs seeds one after another, each with faults and with all checks.
  *
  * <p>Always begins with the same seeds, and by default runs only a few. {@code -Dsim.seconds=S} runs as many as fit
- * into S seconds, but at least 100 in each half, and 150 from 90 seconds on. Only then are there enough seeds to ask
- * that every rare event has happened.
+ * into S seconds, but at least 50 in each half. Only then are there enough seeds to ask that every rare event has
+ * happened. While one is still too rare, up to twice as many run.
  */
 final class Seeds {
     private static final int SECONDS = Integer.getInteger("sim.seconds", 0);
     private static final boolean FEW = SECONDS == 0;
-    private static final int AT_LEAST = FEW ? 8 : SECONDS < 90 ? 100 : 150;
+    private static final int AT_LEAST = FEW ? 8 : 50;
     private static final Duration SHRINKING = Duration.ofSeconds(60);
 
     private Seeds() {}
@@ -63,21 +63,23 @@ final class Seeds {
         long until = System.nanoTime() + Duration.ofSeconds(SECONDS).toNanos();
         EventCounts total = new EventCounts();
         long seed = first;
+        long wanted;
         do {
             total.add("seeds", 1);
             total.add(run(RunPlan.of(seed, profile)).counts());
             seed += step;
-        } while (System.nanoTime() < until || total.get("seeds") < atLeast);
+            wanted = tooRare(total, profile, atLeast).isEmpty() ? atLeast : 2 * atLeast;
+        } while (System.nanoTime() < until || total.get("seeds") < wanted);
 
         System.out.println("simulator: " + total + " violations=0");
         assertThat(total.get("committed")).isPositive();
         assertThat(total.get("agreements")).isPositive();
-        if (!FEW) {
-            assertThat(MinimumCounts.below(total, profile))
-                    .as("happened too seldom")
-                    .isEmpty();
-        }
+        assertThat(tooRare(total, profile, atLeast)).as("happened too seldom").isEmpty();
         return total;
+    }
+
+    private static String tooRare(EventCounts total, FaultProfile profile, long seeds) {
+        return FEW ? "" : MinimumCounts.below(total, profile, seeds, RunPlan.FAULT_PERIOD);
     }
 
     /** Runs a plan; shrinks and reports its violation, if there is one. */

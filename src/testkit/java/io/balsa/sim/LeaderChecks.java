@@ -61,8 +61,9 @@ final class LeaderChecks {
         int open = leader.configurationsAfter(committed);
         require(open <= 1, "One change at a time", now, open + " configurations are not committed");
         boolean decided = leader.configurationsAfter(now.commitIndex()) == 0;
-        boolean votes = leader.configuration().isVoter(now.id());
-        require(votes || !decided, "A leader has a vote", now, "of " + leader.configuration() + " it is no voter");
+        if (decided && !leader.configuration().isVoter(now.id())) {
+            throw violation("A leader has a vote", now, "of " + leader.configuration() + " it is no voter");
+        }
         if (leader.configuration().equals(leader.previousConfiguration())) {
             return;
         }
@@ -134,7 +135,11 @@ final class LeaderChecks {
 
     private static void require(boolean holds, String rule, Inspection now, String seen) {
         if (!holds) {
-            throw new Violation(rule, now.id() + " in term " + now.currentTerm() + ": " + seen);
+            throw violation(rule, now, seen);
         }
+    }
+
+    private static Violation violation(String rule, Inspection now, String seen) {
+        return new Violation(rule, now.id() + " in term " + now.currentTerm() + ": " + seen);
     }
 }

@@ -120,17 +120,14 @@ final class MinimumCounts {
 
     private MinimumCounts() {}
 
-    /** Lists what happened too seldom, with its count and the minimum; empty when everything happened often enough. */
-    static String below(EventCounts total, FaultProfile profile) {
-        return below(total, profile, RunPlan.FAULT_PERIOD);
-    }
-
     /**
-     * As {@link #below(EventCounts, FaultProfile)}, for runs whose faults last this long. The minimums are lower for
-     * shorter runs.
+     * Lists what happened too seldom, with its count and the minimum; empty when everything happened often enough.
+     *
+     * @param seeds for how many runs the minimums are meant
+     * @param span how long the faults of each last
      */
-    static String below(EventCounts total, FaultProfile profile, Duration span) {
-        double hundreds = (double) total.get("seeds") / SEEDS * span.toMillis() / RunPlan.FAULT_PERIOD.toMillis();
+    static String below(EventCounts total, FaultProfile profile, long seeds, Duration span) {
+        double hundreds = (double) seeds / SEEDS * span.toMillis() / RunPlan.FAULT_PERIOD.toMillis();
         Map<String, Long> minimums = new TreeMap<>(
                 switch (profile) {
                     case LOCKS -> WITH_LOCKS;

@@ -104,7 +104,8 @@ final class Simulate implements Callable<Integer> {
             return FAILED;
         }
         String missing = expectsAllFaults()
-                ? MinimumCounts.below(total, profile, reduction().span())
+                ? MinimumCounts.below(
+                        total, profile, total.get("seeds"), reduction().span())
                 : "";
         System.out.println(missing.isEmpty() ? "PASS" : "VACUOUS: happened too seldom: " + missing);
         return missing.isEmpty() ? CommandLine.ExitCode.OK : VACUOUS;
