@@ -45,6 +45,9 @@ final class HttpPort {
     /** How long requests under way may take when the node stops. */
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
 
+    /** How long the answers to unfinished requests may take after that. A busy node needs some tenths of a second. */
+    private static final Duration LAST_ANSWER_TIMEOUT = Duration.ofSeconds(2);
+
     private static final Duration CLOSE_POLL = Duration.ofMillis(10);
 
     /** Room for a TLS handshake with the certificate of a client. */
@@ -125,7 +128,7 @@ final class HttpPort {
             table.forEach(ConnectionTable.Connection::close);
             return untilEmpty(CLOSE_TIMEOUT).thenCompose(late -> {
                 table.forEach(ConnectionTable.Connection::giveUp);
-                return untilEmpty(CLOSE_TIMEOUT.dividedBy(4));
+                return untilEmpty(LAST_ANSWER_TIMEOUT);
             });
         });
     }
