@@ -1,13 +1,20 @@
 package io.balsa.sim;
 
+import io.balsa.sim.RunReduction.Disturbance;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Set;
 
 /** Records traces of the simulator for tests of programs that read traces. */
 public final class SampleTrace {
     private static final int MAX_SEEDS = 30;
+
+    /** A whole run takes a minute to record and to show on a busy machine. */
+    private static final RunReduction SHORT =
+            new RunReduction(Set.of(), Set.of(Disturbance.STATE_ON_DISK), Duration.ofSeconds(3));
 
     private SampleTrace() {}
 
@@ -19,7 +26,7 @@ public final class SampleTrace {
      */
     public static long seedWith(String event, long from, Path file) {
         for (long seed = from; seed < from + MAX_SEEDS; seed++) {
-            if (RunRecorder.of(RunPlan.of(seed, FaultProfile.ALL), file).isEmpty()
+            if (RunRecorder.of(RunPlan.of(seed, FaultProfile.ALL, SHORT), file).isEmpty()
                     && contains(file, "\"event\":\"" + event + "\"")) {
                 return seed;
             }
@@ -29,7 +36,7 @@ public final class SampleTrace {
 
     /** Records a seed and adds the violation of a rule at its end, as a failed seed would have it. */
     public static void failed(long seed, String rule, Path file) {
-        RunPlan plan = RunPlan.of(seed, FaultProfile.ALL);
+        RunPlan plan = RunPlan.of(seed, FaultProfile.ALL, SHORT);
         try (RunRecorder runRecorder = new RunRecorder(plan, file)) {
             runRecorder.run(() -> {
                 FaultRun.run(plan, runRecorder::listenTo);

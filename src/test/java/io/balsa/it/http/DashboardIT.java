@@ -48,7 +48,7 @@ final class DashboardIT {
      * The first seed whose trace is short and has a truncation. If it no longer has one, the test tries the following
      * seeds.
      */
-    private static final long SHORT_SEED = 27;
+    private static final long SHORT_SEED = 3;
 
     private static final List<Integer> HTTP = Ports.free(3);
 

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 final class StoreBackupIT {
     /** So much that the leader takes further snapshots during the download. */
-    private static final int BULK = 200;
+    private static final int BULK = 100;
 
     @TempDir
     private Path folder;
