@@ -19,9 +19,9 @@
     <!-- Shared by Surefire and Failsafe; argLine is the JaCoCo agent, which -Pall adds. -->
     <argLine/>
     <linter.of.tests>${linter} -XepExcludedPaths:.*/generated-test-sources/.*</linter.of.tests>
-    <!-- Seconds for each JVM of tests, in which it runs a third of them: then one that hangs is killed. -->
+    <!-- Seconds for each JVM of tests: then one that hangs is killed. A slow machine needs 50 minutes for Failsafe's. -->
     <surefire.timeout>2700</surefire.timeout>
-    <failsafe.timeout>2700</failsafe.timeout>
+    <failsafe.timeout>4200</failsafe.timeout>
     <!-- Of single tests; the limits stand in junit-platform.properties. -->
     <test.timeouts>disabled_on_debug</test.timeouts>
     <!--
