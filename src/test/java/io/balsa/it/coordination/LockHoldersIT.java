@@ -5,10 +5,13 @@ import io.balsa.it.fixture.JavaPrograms;
 import io.balsa.it.fixture.LockingProgram;
 import io.balsa.it.fixture.NamedNodes;
 import io.balsa.it.fixture.NamespaceHosts;
+import io.balsa.it.fixture.NodeProcesses;
 import io.balsa.it.fixture.Shell;
 import io.balsa.it.fixture.Waiting;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,14 +59,8 @@ final class LockHoldersIT {
         try (NamespaceHosts machines = NamespaceHosts.start("db1", "db2", "db3", "h1", "h2", "h3", "h4", "h5", "h6");
                 NamedNodes nodes = new NamedNodes(folder, new TreeMap<>(NODES), "");
                 JavaPrograms programs = new JavaPrograms(folder)) {
-            for (String node : NODES.keySet()) {
-                nodes.start(node, machines.on(node));
-            }
-            nodes.awaitAllUp();
-            for (String holder : HOLDERS) {
-                start(holder, machines, programs);
-            }
-            playAll(machines, programs);
+            startNodes(nodes, machines);
+            playAll(machines, programs, nodes);
         }
         long[] sorted = waits.stream().mapToLong(wait -> wait).sorted().toArray();
         System.out.println(
@@ -73,20 +70,41 @@ final class LockHoldersIT {
         new FencedStore(folder).assertOneWriterAtATime(ROUNDS + 1, pauses);
     }
 
-    private void playAll(NamespaceHosts machines, JavaPrograms programs) throws Exception {
+    /** The nodes elect a leader and keep it, although the programs leave them little of a busy machine. */
+    private void startNodes(NamedNodes nodes, NamespaceHosts machines) throws Exception {
+        Files.writeString(
+                folder.resolve("cluster.conf"), "raft." + NodeProcesses.STEADY_LEADER, StandardOpenOption.APPEND);
+        for (String node : NODES.keySet()) {
+            nodes.start(node, machines.on(node));
+        }
+        Waiting.await("a leader", () -> nodes.said().contains(" follows "));
+    }
+
+    private void playAll(NamespaceHosts machines, JavaPrograms programs, NamedNodes nodes) throws Exception {
         try {
+            startOneByOne(machines, programs);
             for (int round = 0; round < ROUNDS; round++) {
                 play(Trouble.values()[round % Trouble.values().length], machines, programs);
             }
         } catch (AssertionError failed) {
+            System.out.println(nodes.said());
             programs.printAll();
             throw failed;
         }
     }
 
+    private void startOneByOne(NamespaceHosts machines, JavaPrograms programs) throws Exception {
+        start(HOLDERS.get(0), machines, programs);
+        new FencedStore(folder).awaitWrite();
+        for (int count = 1; count < HOLDERS.size(); count++) {
+            start(HOLDERS.get(count), machines, programs);
+            awaitWaiting(count, machines);
+        }
+    }
+
     private void play(Trouble trouble, NamespaceHosts machines, JavaPrograms programs) throws Exception {
         FencedStore store = new FencedStore(folder);
-        Waiting.await("five programs wait", () -> allOthersWait(machines));
+        awaitWaiting(HOLDERS.size() - 1, machines);
         FencedStore.Attempt last = store.awaitWrite();
         String holder = last.writer();
         long since = System.nanoTime();
@@ -106,9 +124,11 @@ final class LockHoldersIT {
         }
     }
 
-    private static boolean allOthersWait(NamespaceHosts machines) throws IOException, InterruptedException {
+    private static void awaitWaiting(int count, NamespaceHosts machines) throws Exception {
         List<String> ask = machines.on("db1", "curl", "-s", "--noproxy", "*", "127.0.0.1:8051/api/v1/locks/store");
-        return Shell.run(ask.toArray(String[]::new)).text().contains("\"waitingCount\":" + (HOLDERS.size() - 1));
+        Waiting.await(
+                count + " programs wait",
+                () -> Shell.run(ask.toArray(String[]::new)).text().contains("\"waitingCount\":" + count));
     }
 
     private void start(String holder, NamespaceHosts machines, JavaPrograms programs) throws IOException {

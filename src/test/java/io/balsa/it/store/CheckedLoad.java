@@ -47,7 +47,6 @@ final class CheckedLoad implements AutoCloseable {
     private static final int SLOTS = 600;
     private static final int SLOTS_AT_ONCE = 12;
     private static final long PAUSE_MILLIS = 50;
-    private static final Config PATIENT = ConfigFactory.parseString("raft.client.timeout = 110 s");
     private static final Config READER = ConfigFactory.parseString("raft.client { timeout = 1 s, read-from = any }");
 
     private final List<Slot> slots =
@@ -67,7 +66,7 @@ final class CheckedLoad implements AutoCloseable {
     }
 
     CheckedLoad(NodeProcesses nodes) {
-        writer = nodes.connect(PATIENT.withFallback(ConfigFactory.load()));
+        writer = nodes.connect();
         connections.add(writer);
         repeat(this::write);
         for (String id : nodes.ids()) {
