@@ -10,6 +10,7 @@ import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.AdminReply.LogPage;
 import io.balsa.protocol.reply.AdminReply.Status;
 import io.balsa.show.ClusterView;
+import io.balsa.threads.Waits;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -24,10 +25,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 
@@ -144,12 +143,11 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     private Optional<ClusterView> view() {
-        CompletableFuture<Map<String, Status>> answers = Survey.take(
-                        connection.admin().nodes()::status,
-                        addresses().values(),
-                        new Survey.Timeouts(PAUSE, Duration.ZERO))
-                .toCompletableFuture()
-                .orTimeout(SURVEY_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        CompletionStage<Map<String, Status>> answers = Survey.take(
+                connection.admin().nodes()::status, addresses().values(), new Survey.Timeouts(PAUSE, Duration.ZERO));
+        if (!Waits.uninterruptibly(answers, SURVEY_TIMEOUT)) {
+            return Optional.empty();
+        }
         try {
             return Optional.of(ClusterView.of(addresses(), join(answers)));
         } catch (LocalFailure noAnswer) {
