@@ -19,7 +19,7 @@
     <!-- Shared by Surefire and Failsafe; argLine is the JaCoCo agent, which -Pall adds. -->
     <argLine/>
     <linter.of.tests>${linter} -XepExcludedPaths:.*/generated-test-sources/.*</linter.of.tests>
-    <!-- Seconds for each JVM of tests: then one that hangs is killed. A slow machine needs 50 minutes for Failsafe's. -->
+    <!-- Seconds for each JVM of tests: then one that hangs is killed. Process tests can take over 40 minutes. -->
     <surefire.timeout>2700</surefire.timeout>
     <failsafe.timeout>4200</failsafe.timeout>
     <!-- Of single tests; the limits stand in junit-platform.properties. -->
