@@ -13,6 +13,9 @@ import org.apache.pekko.actor.typed.ActorRef;
  * The requests of clients to a server. Every request carries a number that its answer repeats.
  *
  * <p>A server that cannot serve a request answers with {@link ClientReply.Rejected}; it never drops a request silently.
+ *
+ * <p>The {@code timeoutMillis} of a request say how long its sender still waits for the answer, from the moment of
+ * sending. They are empty when the sender does not say, as clients of earlier releases do.
  */
 @LowLevel
 public sealed interface ClientRequest extends RaftMessage {
@@ -43,8 +46,20 @@ public sealed interface ClientRequest extends RaftMessage {
             long session,
             long firstSequence,
             long firstUnacknowledged,
-            byte[][] commands)
+            byte[][] commands,
+            Optional<Long> timeoutMillis)
             implements ClientRequest {
+        public Submit(
+                Target target,
+                long request,
+                Client client,
+                long session,
+                long firstSequence,
+                long firstUnacknowledged,
+                byte[][] commands) {
+            this(target, request, client, session, firstSequence, firstUnacknowledged, commands, Optional.empty());
+        }
+
         public Submit {
             requireNoNulls(commands);
         }
@@ -80,8 +95,13 @@ public sealed interface ClientRequest extends RaftMessage {
      * @param expireAfterMillis how long the session lives without a command, at most {@code raft.session.expire-after};
      *     empty for that time. Servers that do not know this field take the longest time
      */
-    record OpenSession(Target target, long request, Client client, Optional<Long> expireAfterMillis)
+    record OpenSession(
+            Target target, long request, Client client, Optional<Long> expireAfterMillis, Optional<Long> timeoutMillis)
             implements ClientRequest {
+        public OpenSession(Target target, long request, Client client, Optional<Long> expireAfterMillis) {
+            this(target, request, client, expireAfterMillis, Optional.empty());
+        }
+
         public OpenSession(Target target, long request, Client client) {
             this(target, request, client, Optional.empty());
         }
@@ -107,7 +127,8 @@ public sealed interface ClientRequest extends RaftMessage {
             Consistency consistency,
             long maxAgeMillis,
             byte[][] queries,
-            Optional<Long> waitMillis)
+            Optional<Long> waitMillis,
+            Optional<Long> timeoutMillis)
             implements ClientRequest {
         /** No limit on the age. */
         public static final long ANY_AGE = Request.Query.ANY_AGE;
@@ -123,6 +144,17 @@ public sealed interface ClientRequest extends RaftMessage {
                 long maxAgeMillis,
                 byte[][] queries) {
             this(target, request, client, consistency, maxAgeMillis, queries, Optional.empty());
+        }
+
+        public Query(
+                Target target,
+                long request,
+                Client client,
+                Consistency consistency,
+                long maxAgeMillis,
+                byte[][] queries,
+                Optional<Long> waitMillis) {
+            this(target, request, client, consistency, maxAgeMillis, queries, waitMillis, Optional.empty());
         }
 
         public Query {

@@ -53,7 +53,7 @@ final class TunnelRequests {
         long deadline =
                 System.nanoTime() + limited(frame.timeoutMillis(), timeout).toNanos();
         if (!(frame.request() instanceof Request.Query query)) {
-            pass(id, frame.request(), bytes, deadline, isOpen, answer);
+            pass(id, frame.request(), bytes, deadline, deadline, answer);
         } else if (query.maxAgeMillis() < 0 || (query.waitMillis().isPresent() && query.queries().length != 1)) {
             String reason = "the age of a query cannot be negative, and only a single one may wait";
             answer.accept(new Frame.Failed(id, false, Optional.of(Outcome.Refusal.UNSUPPORTED), reason));
@@ -65,25 +65,19 @@ final class TunnelRequests {
                     answer);
         } else {
             Request atOnce = query.waitMillis().isPresent() ? Request.Query.waiting(0, query.queries()) : query;
-            BooleanSupplier wanted = whileClientWaits(frame);
+            // A query that a server is at work on outlasts this node's timeout, but ends with its client.
+            long end = System.nanoTime()
+                    + limited(frame.timeoutMillis(), Duration.ofDays(1)).toNanos();
             reads.run(() -> {
                 CompletableFuture<Frame> answered = new CompletableFuture<>();
-                pass(id, atOnce, bytes, deadline, wanted, answered::complete);
+                pass(id, atOnce, bytes, deadline, end, answered::complete);
                 return answered.thenAccept(answer);
             });
         }
     }
 
-    /** A query that a server is at work on outlasts this node's timeout, but must give up its turn with its client. */
-    private BooleanSupplier whileClientWaits(Frame.Relay frame) {
-        long end = System.nanoTime()
-                + limited(frame.timeoutMillis(), Duration.ofDays(1)).toNanos();
-        return () -> isOpen.getAsBoolean() && System.nanoTime() - end < 0;
-    }
-
-    private void pass(
-            long id, Request request, int bytes, long deadline, BooleanSupplier wanted, Consumer<Frame> answer) {
-        gateway.transport().relay(new RelayedRequest(request, bytes, deadline, wanted, new RelayedRequest.Answer() {
+    private void pass(long id, Request request, int bytes, long deadline, long end, Consumer<Frame> answer) {
+        gateway.transport().relay(new RelayedRequest(request, bytes, deadline, end, isOpen, new RelayedRequest.Answer() {
             @Override
             public void accept(Outcome<ClientReply> outcome, boolean doubt) {
                 answer.accept(

@@ -39,7 +39,10 @@ final class GrowingMessagesTest {
             "AdminReply$Snapshots.snapshots.0.files",
             "AdminReply$Transferred.reason",
             "ClientRequest$OpenSession.expireAfterMillis",
+            "ClientRequest$OpenSession.timeoutMillis",
             "ClientRequest$Query.waitMillis",
+            "ClientRequest$Query.timeoutMillis",
+            "ClientRequest$Submit.timeoutMillis",
             "Subscription$Deliver.generation",
             "ClientReply$SessionOpened.expireAfterMillis");
 

@@ -135,12 +135,17 @@ final class SimDialer implements Dialer {
                     submit.session(),
                     submit.firstSequence(),
                     submit.firstUnacknowledged(),
-                    submit.commands());
+                    submit.commands(),
+                    submit.timeoutMillis());
         } else if (message instanceof ClientRequest.Query query) {
             return withClient(query, to.replace(query.client()));
         } else if (message instanceof ClientRequest.OpenSession open) {
             return new ClientRequest.OpenSession(
-                    open.target(), open.request(), to.replace(open.client()), open.expireAfterMillis());
+                    open.target(),
+                    open.request(),
+                    to.replace(open.client()),
+                    open.expireAfterMillis(),
+                    open.timeoutMillis());
         } else if (message instanceof ClientRequest.CloseSession close) {
             Client client = to.replace(close.client());
             return new ClientRequest.CloseSession(close.target(), close.request(), client, close.session());
@@ -158,6 +163,7 @@ final class SimDialer implements Dialer {
                 query.consistency(),
                 query.maxAgeMillis(),
                 query.queries(),
-                query.waitMillis());
+                query.waitMillis(),
+                query.timeoutMillis());
     }
 }

@@ -60,12 +60,12 @@ public final class InFlightRequests {
         pending.sent(request, endpoint, now);
         used.add(endpoint);
         attempts.put(request, new Attempt(pending, endpoint, pending.attempts(), now));
-        endpoint.send(target, request, pending.message(), pending.bytes(), pending.deadline());
+        endpoint.send(target, request, pending.message(), pending.bytes(), pending.awaitedUntil() - now);
     }
 
     /** Asks a server which queries of this client wait there. Returns the request number. */
     long askForWaitingList(Endpoint endpoint, Target target) {
-        endpoint.send(target, ++requests, Request.Query.waiting(0), 0, Long.MAX_VALUE);
+        endpoint.send(target, ++requests, Request.Query.waiting(0), 0, Endpoint.NO_TIMEOUT);
         return requests;
     }
 
@@ -73,7 +73,7 @@ public final class InFlightRequests {
     long askForQueriesAtWork(Endpoint endpoint, Target target) {
         Request question =
                 new Request.Query(Consistency.STALE, Request.Query.ANY_AGE, true, new byte[0][], Optional.of(0L));
-        endpoint.send(target, ++requests, question, 0, Long.MAX_VALUE);
+        endpoint.send(target, ++requests, question, 0, Endpoint.NO_TIMEOUT);
         return requests;
     }
 

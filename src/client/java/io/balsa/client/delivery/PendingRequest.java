@@ -88,6 +88,11 @@ public abstract class PendingRequest {
         return deadline;
     }
 
+    /** Returns until when the caller waits for the answer. */
+    long awaitedUntil() {
+        return deadline;
+    }
+
     /** Returns whether the client gives the request up. */
     boolean isOver(long now) {
         return deadline <= now;

@@ -13,6 +13,7 @@ public final class RelayedRequest extends PendingRequest {
 
     private final Request request;
     private final long bytes;
+    private final long awaitedUntil;
     private final BooleanSupplier wanted;
     private final Answer answer;
     private boolean needsLeader;
@@ -27,12 +28,16 @@ public final class RelayedRequest extends PendingRequest {
     }
 
     /**
+     * @param deadline when this node gives the request up, unless a server is at work on it
+     * @param awaitedUntil when the client gives it up
      * @param wanted returns false when the client has gone, and repeats the request elsewhere
      */
-    public RelayedRequest(Request request, long bytes, long deadline, BooleanSupplier wanted, Answer answer) {
+    public RelayedRequest(
+            Request request, long bytes, long deadline, long awaitedUntil, BooleanSupplier wanted, Answer answer) {
         super(deadline);
         this.request = request;
         this.bytes = bytes;
+        this.awaitedUntil = awaitedUntil;
         this.wanted = wanted;
         this.answer = answer;
     }
@@ -56,7 +61,12 @@ public final class RelayedRequest extends PendingRequest {
     /** A long query outlasts this node's timeout. Its client would send it again, and it would never be answered. */
     @Override
     boolean isOver(long now) {
-        return (super.isOver(now) && !isAtWork(now)) || !wanted.getAsBoolean();
+        return (super.isOver(now) && !isAtWork(now)) || awaitedUntil <= now || !wanted.getAsBoolean();
+    }
+
+    @Override
+    long awaitedUntil() {
+        return awaitedUntil;
     }
 
     @Override

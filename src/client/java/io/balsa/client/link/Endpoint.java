@@ -9,6 +9,9 @@ import java.time.Duration;
  * client only probes it at a low rate, because Artery closes and reopens a connection only when it is idle.
  */
 public abstract class Endpoint {
+    /** The timeout of a request that the client never gives up. */
+    public static final long NO_TIMEOUT = Long.MAX_VALUE;
+
     /** A server that has not answered a request for this long counts as silent. */
     public static final long SILENCE = Duration.ofMillis(500).toNanos();
 
@@ -138,9 +141,9 @@ public abstract class Endpoint {
      * Sends a request of about {@code bytes} bytes. Call it only for a server that answers.
      *
      * @param number what the answer repeats
-     * @param deadline when the client gives the request up, in nanoseconds of its clock
+     * @param timeout for how many more nanoseconds the caller waits for the answer, or {@link #NO_TIMEOUT}
      */
-    public abstract void send(Target target, long number, Request request, long bytes, long deadline);
+    public abstract void send(Target target, long number, Request request, long bytes, long timeout);
 
     /** Returns whether it is time for another probe. */
     public boolean mayBeProbed(long now) {

@@ -121,12 +121,12 @@ public final class Failover extends Endpoint {
     }
 
     @Override
-    public void send(Target cluster, long number, Request request, long bytes, long deadline) {
+    public void send(Target cluster, long number, Request request, long bytes, long timeout) {
         long now = System.nanoTime();
         if (!request.mayWait()) {
             due.put(number, now);
         }
-        send(new Frame.Relay(number, timeoutMillis(deadline, now), request));
+        send(new Frame.Relay(number, timeoutMillis(now + timeout, now), request));
     }
 
     /** Queues a frame for the next {@link #flush}. Pings the node at once, unless it has just been heard. */

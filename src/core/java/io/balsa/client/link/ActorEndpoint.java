@@ -6,6 +6,7 @@ import io.balsa.protocol.RaftMessage;
 import io.balsa.protocol.Request;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.link.Link;
+import java.util.Optional;
 
 /** A server that a client actor sends messages to. */
 public final class ActorEndpoint extends Endpoint {
@@ -27,8 +28,10 @@ public final class ActorEndpoint extends Endpoint {
     }
 
     @Override
-    public void send(Target target, long number, Request request, long bytes, long deadline) {
-        send(message(target, number, request), bytes);
+    public void send(Target target, long number, Request request, long bytes, long timeout) {
+        Optional<Long> millis =
+                timeout == NO_TIMEOUT ? Optional.empty() : Optional.of(Math.max(0, timeout + 999_999) / 1_000_000);
+        send(message(target, number, request, millis), bytes);
     }
 
     /** Sends a message of about {@code bytes} bytes. Call it only for a server that answers. */
@@ -53,7 +56,7 @@ public final class ActorEndpoint extends Endpoint {
         }
     }
 
-    private ClientRequest message(Target target, long number, Request request) {
+    private ClientRequest message(Target target, long number, Request request, Optional<Long> timeoutMillis) {
         if (request instanceof Request.Submit submit) {
             return new ClientRequest.Submit(
                     target,
@@ -62,7 +65,8 @@ public final class ActorEndpoint extends Endpoint {
                     submit.session(),
                     submit.firstSequence(),
                     submit.firstUnacknowledged(),
-                    submit.commands());
+                    submit.commands(),
+                    timeoutMillis);
         } else if (request instanceof Request.Query query) {
             return new ClientRequest.Query(
                     target,
@@ -71,9 +75,10 @@ public final class ActorEndpoint extends Endpoint {
                     query.consistency(),
                     query.maxAgeMillis(),
                     query.queries(),
-                    query.waitMillis());
+                    query.waitMillis(),
+                    timeoutMillis);
         } else if (request instanceof Request.OpenSession open) {
-            return new ClientRequest.OpenSession(target, number, client, open.expireAfterMillis());
+            return new ClientRequest.OpenSession(target, number, client, open.expireAfterMillis(), timeoutMillis);
         }
         return new ClientRequest.CloseSession(target, number, client, ((Request.CloseSession) request).session());
     }
