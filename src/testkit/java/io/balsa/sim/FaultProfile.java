@@ -19,7 +19,10 @@ enum FaultProfile {
     LOCKS,
 
     /** All kinds of faults, on clusters with state on disk. A third of them have the clients of {@link #LOCKS}. */
-    STORE;
+    STORE,
+
+    /** Faults that stay while the cluster must work, and load beyond its capacity; see {@link LastingRun}. */
+    LASTING;
 
     private static final Set<FaultKind> OF_DISKS = EnumSet.of(
             FaultKind.CRASH,
@@ -93,6 +96,7 @@ enum FaultProfile {
             case LEASES -> OF_LEASES.contains(fault);
             case MEMBERS -> FOR_MEMBERS.contains(fault);
             case CLIENT -> FOR_CLIENTS.contains(fault);
+            case LASTING -> false;
         };
     }
 }

@@ -93,6 +93,9 @@ final class FaultRun {
      * As {@link #run(RunPlan)}; {@code prepare} gets the environment before anything happens, for example to record it.
      */
     static Result run(RunPlan plan, Consumer<SimEnvironment> prepare) {
+        if (plan.lasting().isPresent()) {
+            return LastingRun.run(plan, plan.lasting().get(), prepare);
+        }
         FaultRun faultRun = new FaultRun(plan, prepare);
         try {
             faultRun.execute();

@@ -52,6 +52,7 @@ final class ProcessDisk implements Disk {
         private int syncsUntilCrash;
         private boolean failed;
         private long hangNanos;
+        private long longestExtraNanos;
         private long syncs;
         private OptionalLong lockedSince = OptionalLong.empty();
 
@@ -138,6 +139,11 @@ final class ProcessDisk implements Disk {
         /** Lets the next sync take this much longer. */
         void hang(long nanos) {
             hangNanos = nanos;
+        }
+
+        /** Lets each sync from now on take up to this much longer. */
+        void slowSyncs(Duration longest) {
+            longestExtraNanos = longest.toNanos();
         }
 
         boolean hasBeenFull() {
@@ -329,6 +335,9 @@ final class ProcessDisk implements Disk {
 
     private long duration() {
         long nanos = environment.nextSyncNanos() + faults.takeHang();
+        if (faults.longestExtraNanos > 0) {
+            nanos += environment.random().nextLong(faults.longestExtraNanos);
+        }
         Optional<Runnable> interruption = faults.takeInterruption();
         if (interruption.isEmpty()) {
             return nanos;

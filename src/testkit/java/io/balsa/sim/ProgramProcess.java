@@ -35,13 +35,17 @@ final class ProgramProcess implements KeptSession.Timers {
      * @param main begins the program, as soon as the client runs
      */
     ProgramProcess(NodeId id, Cluster cluster, Runnable main) {
+        this(id, cluster, SETTINGS, main);
+    }
+
+    ProgramProcess(NodeId id, Cluster cluster, ClientSettings settings, Runnable main) {
         this.id = id;
         this.environment = cluster.environment();
-        RequestQueue requestQueue = new RequestQueue(SETTINGS, this::nanos);
+        RequestQueue requestQueue = new RequestQueue(settings, this::nanos);
         List<String> addresses =
                 cluster.ids().stream().map(SimEnvironment::address).toList();
         RaftClient.Setup setup = new RaftClient.Setup(
-                ClientEndpoint.TARGET, addresses, SETTINGS, this::nanos, new SimDialer(id, cluster), 0);
+                ClientEndpoint.TARGET, addresses, settings, this::nanos, new SimDialer(id, cluster), 0);
         process = environment.system().boot(id.name(), itself -> RaftClient.create(setup, requestQueue), client -> {
             connection = ActorTransport.connection(client, requestQueue);
             after(0, main);

@@ -81,6 +81,21 @@ record RunPlan(
         drawn.sort(Comparator.comparing(PlannedFault::at));
     }
 
+    /** The plan of a run whose faults last, which replaces the conditions and the faults; empty in other profiles. */
+    Optional<LastingPlan> lasting() {
+        return profile == FaultProfile.LASTING
+                ? Optional.of(LastingPlan.of(seed, reduction.without()))
+                : Optional.empty();
+    }
+
+    /** The numbers of the faults that happen. */
+    List<Integer> faultNumbers() {
+        return lasting()
+                .map(plan -> plan.faults().stream().map(LastingPlan.Fault::number))
+                .orElseGet(() -> plannedFaults.stream().map(PlannedFault::number))
+                .toList();
+    }
+
     /** How the servers keep state on disk; empty when they have none. */
     Optional<StoreConditions> storeConditions() {
         return storeConditions(seed, profile, reduction, runConditions);
@@ -105,6 +120,9 @@ record RunPlan(
 
     @Override
     public String toString() {
+        if (lasting().isPresent()) {
+            return "seed " + seed + ", " + lasting().get();
+        }
         return "seed " + seed + ", " + runConditions
                 + storeConditions().map(store -> ", " + store).orElse("") + ", " + plannedFaults.size() + " faults";
     }

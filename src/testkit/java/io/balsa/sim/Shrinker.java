@@ -1,6 +1,5 @@
 package io.balsa.sim;
 
-import io.balsa.sim.RunPlan.PlannedFault;
 import io.balsa.sim.RunReduction.Disturbance;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,10 +33,12 @@ final class Shrinker {
      */
     static Shrunk shrink(RunPlan plan, Violation violation, Duration timeout) {
         Shrinker shrinker = new Shrinker(plan, violation, timeout);
-        shrinker.endAfterFailure();
-        shrinker.dropFaults();
-        for (Disturbance calm : Disturbance.values()) {
-            shrinker.keepIfItFails(shrinker.plan.reduction().calm(calm));
+        if (plan.lasting().isEmpty()) {
+            shrinker.endAfterFailure();
+            shrinker.dropFaults();
+            for (Disturbance calm : Disturbance.values()) {
+                shrinker.keepIfItFails(shrinker.plan.reduction().calm(calm));
+            }
         }
         shrinker.dropFaults();
         return new Shrunk(shrinker.plan, shrinker.violation, shrinker.runs);
@@ -52,18 +53,17 @@ final class Shrinker {
     }
 
     private void dropFaults() {
-        int size = plan.plannedFaults().size();
+        int size = plan.faultNumbers().size();
         while (size > 0) {
             boolean dropped = dropFaults(size);
-            size = dropped ? Math.min(size, plan.plannedFaults().size()) : size / 2;
+            size = dropped ? Math.min(size, plan.faultNumbers().size()) : size / 2;
         }
     }
 
     /** Tries to leave out each group of {@code size} neighbouring faults; returns whether any could be left out. */
     private boolean dropFaults(int size) {
         boolean any = false;
-        List<Integer> numbers =
-                plan.plannedFaults().stream().map(PlannedFault::number).toList();
+        List<Integer> numbers = plan.faultNumbers();
         for (int from = 0; from < numbers.size(); from += size) {
             List<Integer> group = new ArrayList<>(numbers.subList(from, Math.min(numbers.size(), from + size)));
             any |= keepIfItFails(plan.reduction().without(group));

@@ -41,6 +41,7 @@ final class SimEnvironment {
     private boolean hasFreezableMachines;
     private boolean contested;
     private boolean preferences;
+    private boolean shipped;
     private int formatLevel = FormatLevel.FIRST;
     private final Set<NodeId> upgraded = new TreeSet<>();
     private Function<NodeId, Settings.Replica> replicas = node -> new Settings.Replica(0, Duration.ZERO, false);
@@ -211,6 +212,11 @@ final class SimEnvironment {
         return contested;
     }
 
+    /** Gives the servers that start from now on the timings that Balsa ships, in place of shorter ones. */
+    void shippedTimings() {
+        shipped = true;
+    }
+
     /** Gives the servers different priorities, so that some are preferred as leaders. */
     void preferences(boolean prefer) {
         preferences = prefer;
@@ -306,14 +312,7 @@ final class SimEnvironment {
                 node,
                 peers,
                 Path.of("/simulated", node.name()),
-                new Settings.Timing(
-                        Duration.ofMillis(50),
-                        Duration.ofMillis(300),
-                        Duration.ofMillis(contested ? 400 : 600),
-                        Duration.ofMillis(300),
-                        Duration.ofMillis(700),
-                        Duration.ofSeconds(10),
-                        10),
+                shipped ? ShippedTimings.TIMING : shortTiming(),
                 storage(),
                 new Settings.Replication(tuning.maxBatchBytes(), tuning.maxInFlight(), 200, 32 * 1024, 48 * 1024),
                 new Settings.Limits(LARGEST_COMMAND, tuning.maxPendingBytes(), tuning.maxPendingReads()),
@@ -321,12 +320,28 @@ final class SimEnvironment {
                         tuning.sessions(), 64, Duration.ofMillis(tuning.sessions() * 250L), tuning.sessions() * 512L),
                 tuning.snapshots(),
                 new Settings.Subscriptions(8, 16 * 1024, Duration.ofSeconds(5)),
-                new Settings.Membership(
-                        join, priority(node), 5, Duration.ofSeconds(2), 4, formatLevel(node), discovery),
+                membership(node, join, discovery),
                 new Settings.Tracing(Optional.empty(), 0, 0),
                 false,
                 replicas.apply(node),
                 stores.apply(node));
+    }
+
+    private Settings.Timing shortTiming() {
+        return new Settings.Timing(
+                Duration.ofMillis(50),
+                Duration.ofMillis(300),
+                Duration.ofMillis(contested ? 400 : 600),
+                Duration.ofMillis(300),
+                Duration.ofMillis(700),
+                Duration.ofSeconds(10),
+                10);
+    }
+
+    private Settings.Membership membership(NodeId node, boolean join, Optional<Discovery> discovery) {
+        int rounds = shipped ? ShippedTimings.CATCH_UP_ROUNDS : 5;
+        Duration timeout = shipped ? ShippedTimings.CATCH_UP_TIMEOUT : Duration.ofSeconds(2);
+        return new Settings.Membership(join, priority(node), rounds, timeout, 4, formatLevel(node), discovery);
     }
 
     private Settings.Storage storage() {

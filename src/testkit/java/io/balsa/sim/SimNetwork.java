@@ -5,8 +5,10 @@ import io.balsa.model.NodeId;
 import io.balsa.protocol.ClientRequest;
 import io.balsa.protocol.Rpc;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -33,7 +35,9 @@ final class SimNetwork {
     private final TreeMap<Route, NetworkConditions> routeConditions = new TreeMap<>();
     private final Traffic traffic = new Traffic();
     private final List<Tap> taps = new ArrayList<>();
+    private final Map<Route, Long> lastArrivals = new HashMap<>();
     private boolean encodes = true;
+    private boolean ordered;
     private NetworkConditions conditions = NetworkConditions.RELIABLE;
     private Rule rule = transmission -> Optional.of(transmission.message());
     private LossListener lossListener = (transmission, why) -> {};
@@ -129,6 +133,11 @@ final class SimNetwork {
         encodes = false;
     }
 
+    /** Lets no message overtake another on its route, as on a connection. */
+    void keepOrder() {
+        ordered = true;
+    }
+
     void rule(Rule next) {
         rule = next;
     }
@@ -168,9 +177,7 @@ final class SimNetwork {
             return;
         }
         traffic.sent++;
-        if (encodes) {
-            addToHash(encoded);
-        }
+        addToHash(encoded);
         taps.forEach(tap -> tap.onSend(encoded.transmission()));
         rule.apply(encoded.transmission())
                 .filter(passed -> !cut.contains(encoded.transmission().route()))
@@ -209,7 +216,7 @@ final class SimNetwork {
     }
 
     private void deliver(EncodedTransmission encoded, NetworkConditions here) {
-        runtime.after(delay(here), () -> {
+        runtime.after(inOrder(encoded.transmission().route(), delay(here)), () -> {
             if (cut.contains(encoded.transmission().route())) {
                 cut(encoded, "cut off");
             } else {
@@ -222,6 +229,10 @@ final class SimNetwork {
                                         : encoded.transmission().message());
             }
         });
+    }
+
+    private long inOrder(Route route, long delay) {
+        return ordered ? lastArrivals.merge(route, runtime.nanos() + delay, Math::max) - runtime.nanos() : delay;
     }
 
     private long delay(NetworkConditions here) {

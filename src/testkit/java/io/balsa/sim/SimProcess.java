@@ -21,6 +21,7 @@ final class SimProcess {
     private boolean up = true;
     private long pausedUntil;
     private double rate = 1;
+    private Optional<SimProcessor> processor = Optional.empty();
     private Consumer<Optional<Throwable>> onEnd = cause -> {};
 
     private SimProcess(String name) {
@@ -81,6 +82,16 @@ final class SimProcess {
     void pauseUntil(long nanos) {
         Invariant.check(this != NONE, "the simulation itself cannot be paused");
         pausedUntil = nanos;
+    }
+
+    /** Sets the processor on which its tasks take time; without one they take none. */
+    void runOn(Optional<SimProcessor> slow) {
+        processor = slow;
+    }
+
+    /** Gives its processor a task that is ready now, and returns the virtual time at which the task is done. */
+    long finishTask(long now) {
+        return processor.isPresent() ? processor.get().finish(now) : now;
     }
 
     /** Sets how fast its clock runs; 1 is the speed of virtual time. */

@@ -58,6 +58,9 @@ final class SimRuntime {
         private long busyUntil;
         private int unsent;
 
+        /** Whether its next task has had its time on the processor. */
+        private boolean computed;
+
         ActorState(SimProcess process) {
             this.process = process;
         }
@@ -283,10 +286,7 @@ final class SimRuntime {
 
     private void run(Runnable task) {
         ActorState actor = ownerOf(task);
-        long busyUntil = actor == null ? now : Math.max(actor.busyUntil, actor.process.pausedUntil());
-        boolean busy = busyUntil > now || (actor != null && actor.unsent > 0);
-        if (busy && actor.process.isUp()) {
-            after(busyUntil - now, () -> ready.add(task));
+        if (actor != null && actor.process.isUp() && postpones(task, actor)) {
             return;
         }
         runningProcess = actor == null ? SimProcess.NONE : actor.process;
@@ -300,6 +300,20 @@ final class SimRuntime {
         runningActor = Optional.empty();
         stalled = 0;
         finishEvent();
+    }
+
+    /** Puts a task off while its actor waits for the disk, its process is paused, or its processor works. */
+    private boolean postpones(Runnable task, ActorState actor) {
+        long busyUntil = Math.max(actor.busyUntil, actor.process.pausedUntil());
+        if (busyUntil <= now && actor.unsent == 0) {
+            busyUntil = actor.computed ? now : actor.process.finishTask(now);
+            actor.computed = busyUntil > now;
+            if (!actor.computed) {
+                return false;
+            }
+        }
+        after(busyUntil - now, () -> ready.add(task));
+        return true;
     }
 
     /** Returns null for a task of the actor system itself. */

@@ -50,6 +50,7 @@ final class SimServer {
     private Settings settings;
     private SimDisk disk = new SimDisk();
     private Incarnation current = Incarnation.NONE;
+    private Optional<SimProcessor> processor = Optional.empty();
     private boolean spare;
     private boolean damaged;
     private boolean damagedStore;
@@ -299,6 +300,7 @@ final class SimServer {
                 .system()
                 .boot(id.name(), process -> behavior(next, process), ref -> next.ref = Optional.of(ref));
         next.process.drift(environment.nextClockRate());
+        next.process.runOn(processor);
         next.process.onEnd(cause -> {
             environment.trace().processEnded(id, "its process has ended: " + reason(cause));
             end();
@@ -332,6 +334,18 @@ final class SimServer {
     void pauseFor(long nanos) {
         current.process.pauseUntil(environment.runtime().nanos() + nanos);
         environment.trace().note(() -> id + " stands still for " + nanos / 1_000_000 + " ms");
+    }
+
+    boolean isPaused() {
+        return current.process.pausedUntil() > environment.runtime().nanos();
+    }
+
+    /** Lets the tasks of this process and of later ones take time on this processor, or none without one. */
+    void useProcessor(Optional<SimProcessor> slow) {
+        processor = slow;
+        if (isUp()) {
+            current.process.runOn(slow);
+        }
     }
 
     /** Lets a stopped process go on (SIGCONT). */

@@ -1,0 +1,152 @@
+package io.balsa.sim;
+
+import static io.balsa.sim.LastingFault.BRIDGED;
+import static io.balsa.sim.LastingFault.CHAIN;
+import static io.balsa.sim.LastingFault.DEAF;
+import static io.balsa.sim.LastingFault.DELAY;
+import static io.balsa.sim.LastingFault.DISTANT;
+import static io.balsa.sim.LastingFault.EXCESS_LOAD;
+import static io.balsa.sim.LastingFault.FROZEN;
+import static io.balsa.sim.LastingFault.GROWTH;
+import static io.balsa.sim.LastingFault.HAND_OVER;
+import static io.balsa.sim.LastingFault.JOINT;
+import static io.balsa.sim.LastingFault.LONG_DELAY;
+import static io.balsa.sim.LastingFault.MUTE;
+import static io.balsa.sim.LastingFault.ONE_SLOW_DISK;
+import static io.balsa.sim.LastingFault.QUOTA;
+import static io.balsa.sim.LastingFault.SLOW_DISKS;
+import static io.balsa.sim.LastingFault.SLOW_PROCESSORS;
+import static io.balsa.sim.LastingFault.STAR;
+import static io.balsa.sim.LastingFault.SUSPENDED;
+import static io.balsa.sim.LastingFault.UNHEARD_BY_ONE;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
+
+/**
+ * What a seed of {@link FaultProfile#LASTING} decides before its run, and the time limits that follow from it.
+ *
+ * @param coldStart whether the faults are there before the servers start; otherwise they meet a working cluster
+ * @param watchedLong whether the leader must last for a minute longer than usual
+ * @param quickAgain whether the run ends with the faults gone and a crash of the leader
+ */
+record LastingPlan(int voters, List<Fault> faults, boolean coldStart, boolean watchedLong, boolean quickAgain) {
+    private static final List<LastingFault> SLOWNESS = List.of(SLOW_PROCESSORS, QUOTA, SLOW_DISKS, DELAY, LONG_DELAY);
+
+    /** A run has one of these at most, so that a sound majority is left. */
+    private static final List<LastingFault> OF_SOME_SERVERS =
+            List.of(ONE_SLOW_DISK, DISTANT, DEAF, MUTE, FROZEN, SUSPENDED, UNHEARD_BY_ONE, BRIDGED, CHAIN, STAR);
+
+    /** The tasks on the way of a request and its answer, with those that wait before them. */
+    private static final int TASKS_IN_A_ROUND = 40;
+
+    /** A voter syncs a file and its folder for the term, and again for the vote. */
+    private static final int SYNCS_IN_A_ROUND = 4;
+
+    /** One fault; {@code --without} takes its number. */
+    record Fault(int number, LastingFault kind, Duration size) {
+        @Override
+        public String toString() {
+            return number + ":" + kind + (size.isZero() ? "" : " " + size.toMillis() + " ms");
+        }
+    }
+
+    static LastingPlan of(long seed, Set<Integer> without) {
+        SplittableRandom random = new SplittableRandom(seed ^ 0x1A5714C1A5714CL);
+        List<LastingFault> kinds = random.nextInt(12) == 0 ? drawOverload(random) : drawKinds(random);
+        boolean five = random.nextInt(4) == 0 || kinds.contains(CHAIN) || kinds.contains(STAR);
+        boolean needsLeader = kinds.contains(JOINT) || kinds.contains(SUSPENDED) || kinds.contains(EXCESS_LOAD);
+        List<Fault> faults = new ArrayList<>();
+        kinds.forEach(kind -> faults.add(new Fault(faults.size() + 1, kind, drawSize(kind, kinds, random))));
+        faults.removeIf(fault -> without.contains(fault.number()));
+        return new LastingPlan(
+                five ? 5 : 3,
+                List.copyOf(faults),
+                random.nextBoolean() && !needsLeader,
+                random.nextInt(8) == 0,
+                random.nextInt(4) == 0);
+    }
+
+    /** Under excess load disks are only so slow that the leader and the sessions are safe without the load. */
+    private static Duration drawSize(LastingFault kind, List<LastingFault> all, SplittableRandom random) {
+        return kind.drawSize(random).dividedBy(kind == SLOW_DISKS && all.contains(EXCESS_LOAD) ? 3 : 1);
+    }
+
+    private static List<LastingFault> drawOverload(SplittableRandom random) {
+        return switch (random.nextInt(3)) {
+            case 0 -> List.of(EXCESS_LOAD, SLOW_PROCESSORS);
+            case 1 -> List.of(EXCESS_LOAD, SLOW_DISKS);
+            default -> List.of(EXCESS_LOAD);
+        };
+    }
+
+    private static List<LastingFault> drawKinds(SplittableRandom random) {
+        List<LastingFault> kinds = new ArrayList<>();
+        SLOWNESS.stream().filter(kind -> random.nextInt(4) == 0).forEach(kinds::add);
+        if (kinds.contains(LONG_DELAY)) {
+            kinds.remove(DELAY);
+        }
+        if (kinds.isEmpty() || random.nextBoolean()) {
+            kinds.add(OF_SOME_SERVERS.get(random.nextInt(OF_SOME_SERVERS.size())));
+        } else if (random.nextInt(3) == 0) {
+            kinds.add(random.nextBoolean() ? GROWTH : HAND_OVER);
+        }
+        if (random.nextInt(6) == 0 && !kinds.contains(GROWTH)) {
+            kinds.add(JOINT);
+        }
+        return kinds;
+    }
+
+    boolean has(LastingFault kind) {
+        return faults.stream().anyMatch(fault -> fault.kind() == kind);
+    }
+
+    /** The longest task, stop, sync or delivery of this fault; zero when the run does not have it. */
+    Duration size(LastingFault kind) {
+        return faults.stream()
+                .filter(fault -> fault.kind() == kind)
+                .map(Fault::size)
+                .findFirst()
+                .orElse(Duration.ZERO);
+    }
+
+    /** The longest time for a request to another server and its answer, with all syncs, stops and mailboxes. */
+    Duration round() {
+        Duration way = longer(size(DISTANT), size(DELAY).plus(size(LONG_DELAY)));
+        return way.plus(size(QUOTA))
+                .multipliedBy(2)
+                .plus(size(SLOW_DISKS).plus(size(ONE_SLOW_DISK)).multipliedBy(SYNCS_IN_A_ROUND))
+                .plus(size(SLOW_PROCESSORS).multipliedBy(TASKS_IN_A_ROUND));
+    }
+
+    /**
+     * The limit for the first commit. Timeouts that double need four rounds to outgrow one. Four attempts may follow,
+     * each with a timeout of up to three rounds, a pre-vote and a vote. Ten seconds are the same for a quick cluster.
+     */
+    Duration electionLimit() {
+        return Duration.ofSeconds(10).plus(round().multipliedBy(4 + 4 * 5));
+    }
+
+    /** The limit for an answer. A request may wait for one round before its own, at a follower and at the leader. */
+    Duration answerLimit() {
+        return Duration.ofSeconds(1).plus(round().multipliedBy(4));
+    }
+
+    /** How long one leader must last. */
+    Duration tenure() {
+        return Duration.ofSeconds(watchedLong ? 66 : 6).plus(round().multipliedBy(4));
+    }
+
+    private static Duration longer(Duration one, Duration other) {
+        return one.compareTo(other) > 0 ? one : other;
+    }
+
+    @Override
+    public String toString() {
+        return voters + " voters, " + (coldStart ? "cold" : "warm") + ", " + faults + ", round " + round().toMillis()
+                + " ms";
+    }
+}
