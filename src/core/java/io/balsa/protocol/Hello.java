@@ -21,6 +21,7 @@ import java.util.Optional;
  * @param formats the format levels of the sender; the first release does not send them
  * @param replica the sender's copy of the state; versions below format level 4 do not send it
  * @param standing what a node of {@code raft.discovery} adds; other nodes and older versions do not send it
+ * @param stamp what both sides need to measure how slow their link is; older versions do not send it
  */
 @InternalApi
 public record Hello(
@@ -32,8 +33,24 @@ public record Hello(
         long offer,
         Optional<Formats> formats,
         Optional<Replica> replica,
-        Optional<Standing> standing)
+        Optional<Standing> standing,
+        Optional<Stamp> stamp)
         implements RaftMessage {
+
+    /**
+     * The times of a greeting, all in milliseconds. Each side compares moments only with its own clock.
+     *
+     * @param opened when the sender opened this link, on its monotonic clock; another value shows a restart
+     * @param sent how long after that it sent this greeting
+     * @param next the longest time until it sends the next one
+     * @param echo {@code sent} of the last greeting that it has received, or {@link #NO_ECHO}
+     * @param held how long ago it received that one
+     * @param majorityDelay the delay with which the sender reaches a majority of the voters
+     */
+    public record Stamp(long opened, long sent, long next, long echo, long held, long majorityDelay) {
+        /** The sender has received no greeting lately. */
+        public static final long NO_ECHO = -1;
+    }
 
     /**
      * How far a node of {@code raft.discovery} belongs to a cluster.
@@ -79,9 +96,9 @@ public record Hello(
         public static final Formats FIRST = new Formats(FormatLevel.FIRST, FormatLevel.FIRST);
     }
 
-    /** The same message with an offered pass. */
-    public Hello withOffer(long pass) {
-        return new Hello(sender, bootstrap, fresh, address, priority, pass, formats, replica, standing);
+    /** The same message with what belongs to one link: an offered pass, and a stamp. */
+    public Hello onLink(long pass, Optional<Stamp> times) {
+        return new Hello(sender, bootstrap, fresh, address, priority, pass, formats, replica, standing, times);
     }
 
     /** Leaves out the offer, which must stay secret. */

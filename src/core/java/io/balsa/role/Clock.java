@@ -11,14 +11,29 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 /**
  * A server's timers, and its only source of time: the election timer, the heartbeat, and the slow timer for
  * {@code Hello} messages.
+ *
+ * <p>The {@link ElectionTimeout} follows the measured delay of messages, and doubles when elections keep failing.
  */
 final class Clock {
+    /** This many elections in a row have the usual timeout, because a split vote does not show that it is too short. */
+    private static final int USUAL_ELECTIONS = 2;
+
+    private static final int MOST_DOUBLINGS = 3;
+
     private final TimerScheduler<RaftMessage> timers;
     private final LongSupplier nanos;
     private final LongSupplier wallMillis;
     private final RandomGenerator random;
     private final Timing timing;
+    private ElectionTimeout timeout;
+    private long delay;
+    private int electionsInARow;
     private long electionDue;
+
+    /** When the election timer was started, and the shortest timeout at that moment. */
+    private long armedAt;
+
+    private Duration armedWith = Duration.ZERO;
 
     Clock(TimerScheduler<RaftMessage> timers, Environment environment) {
         this.timers = timers;
@@ -26,6 +41,7 @@ final class Clock {
         this.wallMillis = environment.wallMillis();
         this.random = environment.random();
         this.timing = environment.settings().timing();
+        this.timeout = ElectionTimeout.forDelay(timing, 0);
     }
 
     long now() {
@@ -49,9 +65,49 @@ final class Clock {
         return timing;
     }
 
-    /** Restarts the election timer with a random timeout between the two configured bounds (§5.2). */
+    ElectionTimeout electionTimeout() {
+        return timeout;
+    }
+
+    /** Adapts the election timeout to messages that are delayed by up to this many nanoseconds. */
+    void setDelay(long nanos) {
+        delay = nanos;
+        adapt();
+        if (timeout.min().compareTo(armedWith) > 0) {
+            extendElection();
+        }
+    }
+
+    /** This server takes part in an election, as a candidate or a voter. */
+    void countElection() {
+        electionsInARow = Math.min(electionsInARow + 1, USUAL_ELECTIONS + MOST_DOUBLINGS);
+        adapt();
+    }
+
+    /** This server has been elected, or has found the leader. */
+    void endElections() {
+        electionsInARow = 0;
+        adapt();
+    }
+
+    private void adapt() {
+        long backoff = ElectionTimeout.harmlessDelay(timing) << Math.max(0, electionsInARow - USUAL_ELECTIONS);
+        timeout = ElectionTimeout.forDelay(timing, Math.max(delay, backoff));
+    }
+
+    /** Stretches a running election timer as the timeout has grown, because a round under way may need that time. */
+    private void extendElection() {
+        if (timers.isTimerActive(Tick.ELECTION)) {
+            double factor = (double) timeout.min().toNanos() / (double) armedWith.toNanos();
+            electionDue = armedAt + Math.round((double) (electionDue - armedAt) * factor);
+            armedWith = timeout.min();
+            timers.startSingleTimer(Tick.ELECTION, Tick.ELECTION, Duration.ofNanos(Math.max(0, electionDue - now())));
+        }
+    }
+
+    /** Restarts the election timer with a random timeout between the two bounds (§5.2). */
     void armElection() {
-        arm(between(timing.electionMin(), timing.electionMax()));
+        arm(between(timeout.min(), timeout.max()));
     }
 
     /**
@@ -62,22 +118,13 @@ final class Clock {
      * range is left out, because followers that heard the leader last would still refuse their votes.
      */
     void armElection(boolean firstInLine) {
-        Duration min = timing.electionMin();
-        Duration range = timing.electionMax().minus(min);
+        Duration min = timeout.min();
+        Duration range = timeout.max().minus(min);
         if (firstInLine) {
             arm(between(min.plus(range.dividedBy(32)), min.plus(range.dividedBy(8))));
         } else {
-            arm(between(min.plus(range.dividedBy(4)), timing.electionMax()));
+            arm(between(min.plus(range.dividedBy(4)), timeout.max()));
         }
-    }
-
-    /**
-     * Restarts the election timer of a follower that the leader does not hear, and to which it therefore sends only
-     * probes.
-     */
-    void armElectionWhileUnheard() {
-        Duration longer = timing.probe().multipliedBy(2);
-        arm(between(timing.electionMin().plus(longer), timing.electionMax().plus(longer)));
     }
 
     /**
@@ -92,7 +139,7 @@ final class Clock {
 
     /** Restarts the election timer with a short random timeout, after a majority refused the pre-vote. */
     void armElectionAfterRefusal() {
-        arm(between(timing.heartbeat(), timing.electionMin()));
+        arm(between(timing.heartbeat(), timeout.min()));
     }
 
     /**
@@ -125,7 +172,9 @@ final class Clock {
     }
 
     private void arm(Duration wait) {
-        electionDue = now() + wait.toNanos();
+        armedAt = now();
+        armedWith = timeout.min();
+        electionDue = armedAt + wait.toNanos();
         timers.startSingleTimer(Tick.ELECTION, Tick.ELECTION, wait);
     }
 

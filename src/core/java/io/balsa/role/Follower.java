@@ -40,7 +40,6 @@ final class Follower extends Role {
     private final long term;
     private Optional<NodeId> leader = Optional.empty();
     private long leaderHeard;
-    private boolean perhapsUnheard;
     private boolean waitedAfterPause;
     private int timeoutsInARow;
     private boolean deferredToPreferred;
@@ -80,18 +79,6 @@ final class Follower extends Role {
         return enter(node, reason);
     }
 
-    /**
-     * A server that started an election although there is a leader. Perhaps the leader does not hear this server, or
-     * refuses its messages. It then sends to it only now and then, at intervals longer than an election timeout. So
-     * this server uses a longer election timeout until the leader's messages arrive regularly. No other server waits
-     * for this one to start an election.
-     */
-    static Follower perhapsUnheard(Node node, String reason) {
-        Follower follower = enter(node, reason);
-        follower.perhapsUnheard = true;
-        return follower;
-    }
-
     private static Follower enter(Node node, String reason) {
         node.clock().stopHeartbeat();
         node.clock().armElection();
@@ -121,7 +108,20 @@ final class Follower extends Role {
 
     @Override
     boolean hearsLeader() {
-        return leader.isPresent() && node.clock().isWithin(node.clock().timing().electionMin(), leaderHeard);
+        if (leader.isEmpty()) {
+            return false;
+        }
+        // Only the leader's own delay counts, so that a slow follower does not hold up the election of a quick one.
+        long delay = node.peers().majorityDelayOf(leader.get());
+        return node.clock()
+                .isWithin(ElectionTimeout.forDelay(node.clock().timing(), delay).min(), leaderHeard);
+    }
+
+    @Override
+    long delay() {
+        return leader.map(known -> Math.max(
+                        node.peers().majorityDelayOf(known), node.peers().delayTo(known)))
+                .orElseGet(super::delay);
     }
 
     @Override
@@ -154,9 +154,9 @@ final class Follower extends Role {
             leader = Optional.of(from);
             node.reportLeader(from);
             node.replica().follow(from);
-        } else if (node.clock().isWithin(node.clock().timing().lateAfter(), leaderHeard)) {
-            perhapsUnheard = false;
-        } else if (!perhapsUnheard) {
+            node.clock().endElections();
+            node.clock().setDelay(delay());
+        } else if (!node.clock().isWithin(node.clock().timing().lateAfter(), leaderHeard)) {
             node.recorder().heartbeatLate(from, Duration.ofMillis(node.clock().millisSince(leaderHeard)));
         }
         Invariant.check(leader.get().equals(from), "two leaders in one term: %s and %s", leader.get(), from);
@@ -165,27 +165,28 @@ final class Follower extends Role {
         waitedAfterPause = false;
         timeoutsInARow = 0;
         deferredToPreferred = false;
-        if (perhapsUnheard) {
-            node.clock().armElectionWhileUnheard();
-        } else {
-            node.clock().armElection(isFirstInLine(from));
-        }
+        node.clock().armElection(isFirstInLine(from));
     }
 
     /**
      * Whether this server is to be the first to start an election when the leader fails: it is the next voter after the
-     * leader, in the order of their names, that is up and may lead, as far as this server can tell.
+     * leader, in the order of their names, that is up, quick and may lead, as far as this server can tell.
      */
     private boolean isFirstInLine(NodeId from) {
         Configuration configuration = node.configuration();
         NodeId next = configuration.voterAfter(from).orElse(from);
         for (int skipped = 0; skipped < configuration.voters().size(); skipped++) {
-            if (next.equals(node.id()) || node.peers().mayLead(next)) {
-                break;
+            if (isQuick(next) && (next.equals(node.id()) || node.peers().mayLead(next))) {
+                return next.equals(node.id());
             }
             next = configuration.voterAfter(next).orElse(from);
         }
-        return next.equals(node.id());
+        return false;
+    }
+
+    private boolean isQuick(NodeId server) {
+        return node.peers().majorityDelayOf(server)
+                <= ElectionTimeout.harmlessDelay(node.clock().timing());
     }
 
     /**
@@ -379,7 +380,7 @@ final class Follower extends Role {
      */
     private void proceedReads() {
         long now = node.clock().now();
-        reads.expire(now - 2 * node.clock().timing().electionMax().toNanos());
+        reads.expire(now - 2 * node.clock().electionTimeout().max().toNanos());
         if (leader.isPresent() && reads.mustAskLeader(now)) {
             long number = node.randomNumber();
             reads.ask(number, now);

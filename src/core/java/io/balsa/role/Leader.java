@@ -21,7 +21,6 @@ import io.balsa.protocol.Rpc;
 import io.balsa.protocol.TimeoutNow;
 import io.balsa.protocol.reply.ClientReply.Reason;
 import io.balsa.role.read.LeaderReads;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -44,6 +43,7 @@ final class Leader extends Role implements Observer.Leadership {
     private final LeadershipTransfer leadershipTransfer;
     private final Reconfiguration reconfiguration;
     private final ReplicaUpkeep upkeep;
+    private final CheckQuorum checkQuorum;
     private final long electedAt;
     private final LeaderTime time;
     private final long firstOfTerm;
@@ -54,6 +54,7 @@ final class Leader extends Role implements Observer.Leadership {
         node.stallDetector().elected(electedAt);
         this.time = new LeaderTime(node.clock(), electedAt, node.logTime());
         this.firstOfTerm = node.log().last().index() + 1;
+        this.checkQuorum = new CheckQuorum(node.clock());
         this.replication = new Replication(node);
         this.leadershipTransfer = new LeadershipTransfer(node, replication);
         this.reconfiguration = new Reconfiguration(node, replication, firstOfTerm, this::append);
@@ -66,6 +67,7 @@ final class Leader extends Role implements Observer.Leadership {
      */
     static Behavior<RaftMessage> elected(Node node, String reason) {
         node.clock().stopElection();
+        node.clock().endElections();
         node.clock().startHeartbeat();
         node.reportRole(NAME, Optional.of(node.id()), reason);
         Leader role = new Leader(node);
@@ -109,7 +111,7 @@ final class Leader extends Role implements Observer.Leadership {
 
     @Override
     boolean hearsLeader() {
-        return node.clock().isWithin(node.clock().timing().electionMin(), replication.quorumHeard());
+        return node.clock().isWithin(node.clock().electionTimeout().min(), replication.quorumHeard());
     }
 
     @Override
@@ -417,14 +419,9 @@ final class Leader extends Role implements Observer.Leadership {
         return this;
     }
 
-    /**
-     * Steps down when the leader has heard no majority for nearly an election timeout (thesis §6.2). Otherwise sends
-     * heartbeats and checks all timeouts.
-     */
+    /** Steps down when the leader has lost its majority (thesis §6.2), or sends heartbeats and checks timeouts. */
     private Behavior<RaftMessage> onHeartbeat() {
-        Duration timeout =
-                node.clock().timing().electionMax().minus(node.clock().timing().heartbeat());
-        if (!node.clock().isWithin(timeout, replication.quorumHeard())) {
+        if (checkQuorum.isLost(replication.quorumHeard())) {
             finishPendingWork();
             String silence = node.clock().millisSince(replication.quorumHeard()) + " ms";
             return Follower.inSameTerm(node, "no majority heard for " + silence);
@@ -437,7 +434,7 @@ final class Leader extends Role implements Observer.Leadership {
         replication.replicate();
         confirmReads();
         reads.expire(
-                node.clock().now() - 2 * node.clock().timing().electionMax().toNanos());
+                node.clock().now() - 2 * node.clock().electionTimeout().max().toNanos());
         leadershipTransfer.expire();
         leadershipTransfer.proceed();
         appendForExpiry();

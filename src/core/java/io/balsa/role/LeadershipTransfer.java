@@ -18,7 +18,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 
 /**
  * Transfers the leadership to another server (thesis §3.10), for one of these reasons: an operator has asked for it,
- * this process is about to stop, its disk is full, its disk or process has stalled ({@link StallDetector}), or a voter
+ * this process is about to stop, its disk is full, its disk has stalled ({@link StallDetector}), or a voter
  * with a higher configured priority is ready.
  *
  * <p>The target must have the whole log before it takes over, so the leader stops accepting commands shortly before the
@@ -100,7 +100,7 @@ final class LeadershipTransfer {
 
     /** The target has nearly all entries when a catch-up round takes at most half the shortest election timeout. */
     private CatchUp catchUp() {
-        Duration enough = node.clock().timing().electionMin().dividedBy(2);
+        Duration enough = node.clock().electionTimeout().min().dividedBy(2);
         CatchUp.Limits limits = new CatchUp.Limits(Integer.MAX_VALUE, enough, electionTimeout());
         return new CatchUp(limits, node.clock().now(), node.log().last().index());
     }
@@ -248,7 +248,7 @@ final class LeadershipTransfer {
         if (targetAsked || stallTransferSince.isPresent() || reason.isEmpty()) {
             return;
         }
-        long least = node.stallDetector().isOfDisk() ? node.log().durable().index() + 1 : node.commitIndex();
+        long least = node.log().durable().index() + 1;
         boolean betterTarget = replication
                 .successor()
                 .filter(target -> replication.followers().get(target).matchIndex() >= least)
@@ -261,7 +261,7 @@ final class LeadershipTransfer {
 
     /** Ends transfers that have not succeeded in time (thesis §3.10). Call it at every heartbeat. */
     void expire() {
-        Duration shortest = node.clock().timing().electionMin();
+        Duration shortest = node.clock().electionTimeout().min();
         if (targetAsked && !node.clock().isWithin(shortest, targetAskedAt)) {
             node.logger().warn("{} continues to lead, because the server it asked has not taken over", node.id());
             targetAsked = false;
@@ -316,7 +316,7 @@ final class LeadershipTransfer {
     }
 
     private Duration electionTimeout() {
-        return node.clock().timing().electionMax();
+        return node.clock().electionTimeout().max();
     }
 
     private Transferred suspended(AdminRequest.Transfer request) {

@@ -29,6 +29,7 @@ import io.balsa.storage.HardState;
 import io.balsa.storage.ReplicaFiles;
 import io.balsa.storage.Storage;
 import io.balsa.store.Engine;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -96,8 +97,8 @@ final class Node implements Observer.Inspection {
         this.admission = new PeerAdmission(this);
         this.founding = new Founding(this);
         this.joining = new Joining(this, new ReplicaFiles(environment.disk()));
-        this.stallDetector =
-                new StallDetector(clock.timing().heartbeat(), clock.timing().electionMax());
+        this.stallDetector = new StallDetector(
+                clock.timing().heartbeat(), () -> clock.electionTimeout().max());
         this.voterLease = new VoterLease(clock.timing().electionMin(), storage.held(), clock.now());
         this.logTime = lastTime();
     }
@@ -165,6 +166,7 @@ final class Node implements Observer.Inspection {
 
     /** Saves a vote; on disk when this returns. */
     void vote(long term, NodeId candidate) {
+        clock.countElection();
         storage.hardStateStore()
                 .save(new HardState(term, Optional.of(candidate), hardState().storageIds()));
         recorder.ballotSaved();
@@ -173,6 +175,11 @@ final class Node implements Observer.Inspection {
     @Override
     public long commitIndex() {
         return commitQueue.commitIndex();
+    }
+
+    @Override
+    public Duration longestElectionTimeout() {
+        return clock.electionTimeout().max();
     }
 
     @Override
@@ -247,7 +254,7 @@ final class Node implements Observer.Inspection {
         voterLease.renew(clock.now());
     }
 
-    /** Detects when this server's disk or process stalls while it leads. */
+    /** Detects when this server's disk stalls while it leads. */
     StallDetector stallDetector() {
         return stallDetector;
     }

@@ -5,6 +5,7 @@ import io.balsa.model.Configuration;
 import io.balsa.model.EntryId;
 import io.balsa.model.NodeId;
 import io.balsa.protocol.reply.AdminReply;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -29,6 +30,9 @@ public interface Observer {
         Optional<NodeId> votedFor();
 
         long commitIndex();
+
+        /** The upper bound of the election timeout in force. */
+        Duration longestElectionTimeout();
 
         /** The last entry in memory; the disk may be behind. */
         EntryId last();

@@ -157,6 +157,7 @@ final class PeerAdmission {
             link.setFormats(hello.formats().orElse(Hello.Formats.FIRST));
             link.setReplica(hello.replica());
             link.setPriority(hello.priority());
+            hello.stamp().ifPresent(link::measure);
             noteHeard(sender.from());
             node.joining().onHello(hello);
         }
@@ -186,7 +187,8 @@ final class PeerAdmission {
                 0,
                 Optional.of(node.formats()),
                 Optional.of(node.replica().greeting()),
-                node.joining().standing(to.to()));
+                node.joining().standing(to.to()),
+                Optional.empty());
     }
 
     /** Sends a {@link Hello} to all peers, so that the connections that an election needs are open. */

@@ -10,9 +10,9 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * A link to one peer that remembers when the peer was last heard. Over a silent link only a probe is sent now and then:
- * messages that pile up before a broken connection would arrive much later in one burst, and Pekko does not reconnect a
- * connection that is in use.
+ * A link to one peer that remembers when the peer was last heard, and how slow it has been. A quiet link carries no
+ * entries and fewer greetings, because they would pile up before a broken connection. Votes and heartbeats are always
+ * sent: the peer may only be slow.
  */
 final class PeerLink {
     private static final long NEVER = Long.MIN_VALUE / 2;
@@ -22,11 +22,11 @@ final class PeerLink {
     private Sender self;
     private final Link link;
     private final Clock clock;
-    private final Duration quietAfter;
+    private final LinkDelay delay;
     private final long openedAt;
+    private Duration quietAfter;
     private long lastHeard = NEVER;
     private long lastProbe = NEVER;
-    private boolean lastProbeWasHello = true;
     private int probes;
     private boolean reportedDown;
     private boolean replaced;
@@ -39,6 +39,7 @@ final class PeerLink {
         this.self = self;
         this.link = link;
         this.clock = clock;
+        this.delay = new LinkDelay(clock.timing(), clock.now());
         this.quietAfter = clock.timing().quietAfter();
         this.openedAt = clock.now();
     }
@@ -97,47 +98,62 @@ final class PeerLink {
         return lastHeard != NEVER && clock.isWithin(quietAfter, lastHeard);
     }
 
+    /** The recent delay of this link, ns; see {@link LinkDelay}. */
+    long delay() {
+        return delay.nanos();
+    }
+
+    /** The delay with which the peer reaches a majority, as its last {@link Hello} says, ns. */
+    long announcedDelay() {
+        return delay.announced();
+    }
+
+    /** Measures the link with the stamp of a {@link Hello} that has just arrived. */
+    void measure(Hello.Stamp stamp) {
+        delay.onHello(stamp, clock.now());
+        Duration configured = clock.timing().quietAfter();
+        Duration stretched = ElectionTimeout.forDelay(clock.timing(), delay()).min();
+        quietAfter = configured.plus(stretched).minus(clock.timing().electionMin());
+    }
+
     /** Milliseconds since the peer was last heard; -1 when it never was. */
     long silence() {
         return lastHeard == NEVER ? -1 : clock.millisSince(lastHeard);
     }
 
-    /** Sends a small message; over a silent link only when a probe is due. */
+    /** Sends a small message. */
     void tell(Function<Sender, RaftMessage> message) {
         if (isSendingBlocked()) {
             return;
         }
-        if (!isQuiet()) {
+        if (isQuiet()) {
+            link.probe(message.apply(self));
+        } else {
             link.tell(message.apply(self));
-        } else if (isProbeDue() && (lastProbeWasHello || isProbeOverdue())) {
-            probe(message);
-            lastProbeWasHello = false;
         }
     }
 
-    private void probe(Function<Sender, RaftMessage> message) {
-        probes++;
-        lastProbe = clock.now();
-        link.probe(message.apply(self));
-    }
-
     /**
-     * Sends a {@link Hello}, which says who this server is and how it is reached. Every second probe of a silent link
-     * is one: a peer that does not know this server cannot answer the heartbeats of a leader.
+     * Sends a {@link Hello}, which says who this server is and how it is reached; over a quiet link only when a probe
+     * is due.
+     *
+     * @param majorityDelay with which this server reaches a majority, ns
      */
-    void greet(Function<Sender, Hello> greeting) {
+    void greet(Function<Sender, Hello> greeting, long majorityDelay) {
+        Duration interval = clock.timing().hello();
         if (!isQuiet()) {
-            link.tell(greeting(greeting));
+            link.tell(greeting(greeting, delay.stamp(clock.now(), interval, majorityDelay)));
         } else if (isProbeDue()) {
-            probe(to -> greeting(greeting));
-            lastProbeWasHello = true;
+            probes++;
+            lastProbe = clock.now();
+            link.probe(greeting(greeting, delay.stamp(clock.now(), interval.plus(probePause()), majorityDelay)));
         }
     }
 
     /** Puts the passes into the greeting, but only on a link that no other server can read. */
-    private Hello greeting(Function<Sender, Hello> greeting) {
+    private Hello greeting(Function<Sender, Hello> greeting, Hello.Stamp stamp) {
         boolean proven = link.isProven();
-        return greeting.apply(proven ? self : self.withPass(0)).withOffer(proven ? link.pass() : 0);
+        return greeting.apply(proven ? self : self.withPass(0)).onLink(proven ? link.pass() : 0, Optional.of(stamp));
     }
 
     /** Whether this is the pass that the peer must show. */
@@ -151,7 +167,7 @@ final class PeerLink {
      */
     void echoPass(long offer, Function<Sender, Hello> greeting) {
         if (offer != 0 && link.isProven()) {
-            link.probe(greeting.apply(self.withPass(offer)).withOffer(link.pass()));
+            link.probe(greeting.apply(self.withPass(offer)).onLink(link.pass(), Optional.empty()));
         }
     }
 
@@ -192,7 +208,7 @@ final class PeerLink {
     boolean hasReachabilityChanged() {
         boolean maybeStarting =
                 lastHeard == NEVER && clock.isWithin(clock.timing().firstWord(), openedAt);
-        Duration timeout = clock.timing().quietAfter().plus(clock.timing().probe());
+        Duration timeout = quietAfter.plus(clock.timing().probe());
         boolean down = !maybeStarting && (lastHeard == NEVER || !clock.isWithin(timeout, lastHeard));
         boolean changed = down != reportedDown;
         reportedDown = down;
@@ -204,13 +220,11 @@ final class PeerLink {
         return reportedDown;
     }
 
-    /** Whether no probe was sent for two intervals, which means that no {@link Hello} messages use this link. */
-    private boolean isProbeOverdue() {
-        return clock.now() - lastProbe >= clock.timing().probe().multipliedBy(2).toNanos();
+    private boolean isProbeDue() {
+        return lastProbe == NEVER || !clock.isWithin(probePause(), lastProbe);
     }
 
-    private boolean isProbeDue() {
-        long wait = clock.timing().probe().toNanos();
-        return lastProbe == NEVER || clock.now() - lastProbe >= (probes < EAGER_PROBES ? wait / 5 : wait);
+    private Duration probePause() {
+        return probes < EAGER_PROBES ? Duration.ZERO : clock.timing().probe();
     }
 }

@@ -40,6 +40,7 @@ final class Peers {
     private final Consumer<SortedMap<NodeId, String>> expect;
     private SortedMap<NodeId, String> members = Collections.emptySortedMap();
     private SortedMap<NodeId, String> seeds = Collections.emptySortedMap();
+    private long majorityDelay;
 
     Peers(
             NodeId self,
@@ -265,6 +266,33 @@ final class Peers {
         return !isQuiet(peer) && links.get(peer).priority() > 0;
     }
 
+    /**
+     * Finds the delay with which this server reaches the quickest majority of the voters that it hears. While it hears
+     * no majority, the last figure stays.
+     */
+    void measureMajority(Configuration configuration) {
+        long negated = configuration.quorumReached(
+                voter -> voter.equals(self) ? 0 : isQuiet(voter) ? Long.MIN_VALUE : -delayTo(voter));
+        majorityDelay = negated == Long.MIN_VALUE ? majorityDelay : -negated;
+    }
+
+    /** The result of {@link #measureMajority}, ns. */
+    long majorityDelay() {
+        return majorityDelay;
+    }
+
+    /** The delay with which a server reaches a majority, as far as this one knows, ns. */
+    long majorityDelayOf(NodeId server) {
+        return server.equals(self)
+                ? majorityDelay
+                : knows(server) ? link(server).announcedDelay() : 0;
+    }
+
+    /** The recent delay of the link to a peer, ns; 0 for an unknown one. */
+    long delayTo(NodeId peer) {
+        return knows(peer) ? link(peer).delay() : 0;
+    }
+
     /** Sends entries or a part of a snapshot, if the peer is known; see {@link PeerLink#sendData}. */
     void sendData(NodeId peer, Function<Sender, RaftMessage> message, boolean bulk) {
         Optional.ofNullable(links.get(peer)).ifPresent(link -> link.sendData(message, bulk));
@@ -294,7 +322,7 @@ final class Peers {
         links.values().stream()
                 .filter(link ->
                         isMember(link.peer()) || !link.isQuiet() || isSeed(link.peer()) || sought.contains(link.peer()))
-                .forEach(link -> link.greet(message));
+                .forEach(link -> link.greet(message, majorityDelay));
     }
 
     /** Logs and publishes once when a peer has fallen silent, and once when it is heard again. */

@@ -87,8 +87,7 @@ final class PreCandidate extends Role {
 
     /** There is a leader in the current term, so this server was wrong to give up on it. */
     private Behavior<RaftMessage> onLeader(Rpc.Request request) throws Exception {
-        return Follower.perhapsUnheard(node, "leader " + request.from() + " heard")
-                .receive(node.context(), request);
+        return Follower.inSameTerm(node, "leader " + request.from() + " heard").receive(node.context(), request);
     }
 
     /** After granting a vote the server waits for the outcome as a follower (§5.2). */

@@ -28,8 +28,7 @@ import java.util.Optional;
  *       needs entries that the leader's log no longer holds
  * </pre>
  *
- * <p>A silent follower ({@link PeerLink#isQuiet}) is in {@code PROBE} and is sent heartbeats at a low rate until it
- * answers.
+ * <p>A silent follower ({@link PeerLink#isQuiet}) is in {@code PROBE} and is sent only heartbeats until it answers.
  */
 final class Progress {
     private final Deque<Sent> inFlight = new ArrayDeque<>();

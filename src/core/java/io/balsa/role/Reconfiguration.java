@@ -285,7 +285,7 @@ final class Reconfiguration {
     static CatchUp.Limits catchUpLimits(Node node) {
         Settings.Membership settings = node.settings().membership();
         return new CatchUp.Limits(
-                settings.catchUpRounds(), node.clock().timing().electionMax(), settings.catchUpTimeout());
+                settings.catchUpRounds(), node.clock().electionTimeout().max(), settings.catchUpTimeout());
     }
 
     private Verdict judge(PendingChange pendingChange, NodeId newcomer) {

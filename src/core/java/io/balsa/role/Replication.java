@@ -32,9 +32,6 @@ final class Replication {
     private final NavigableMap<NodeId, Progress> followers = new TreeMap<>();
     private final LeaderLease lease;
 
-    /** A large request or a snapshot chunk without an answer for this long counts as lost. */
-    private final Duration timeout;
-
     private Batch lastBatch = Batch.of(Entries.EMPTY);
 
     /** The last index of the log when {@link #lastBatch} was made. */
@@ -54,7 +51,6 @@ final class Replication {
     Replication(Node node) {
         this.node = node;
         this.lease = new LeaderLease(node.clock().timing().lease());
-        this.timeout = node.clock().timing().electionMax().multipliedBy(2);
         this.term = node.currentTerm();
         applyConfiguration();
     }
@@ -75,7 +71,7 @@ final class Replication {
             progress.setBack(progress.isSetBack() && configuration.isVoter(follower));
         });
         if (node.log().configurationIndex() <= node.commitIndex()) {
-            Duration keptFor = node.clock().timing().electionMax();
+            Duration keptFor = node.clock().electionTimeout().max();
             followers.values().removeIf(progress -> progress.removedSince()
                     .filter(since -> !node.clock().isWithin(keptFor, since))
                     .isPresent());
@@ -107,17 +103,29 @@ final class Replication {
         return lease;
     }
 
-    /** Begins a new confirmation round: sends an empty request to all followers at once. */
+    /**
+     * Begins a new confirmation round: sends an empty request to all followers at once. Quiet ones get the round with
+     * the next heartbeat, because reads may begin thousands of rounds a second.
+     */
     void confirmLeadership() {
+        beginRound();
+        for (NodeId follower : followers.keySet()) {
+            if (!node.peers().isQuiet(follower)) {
+                sendEmpty(follower);
+            }
+        }
+    }
+
+    private void beginRound() {
         round++;
         lease.begin(round, node.clock().now());
-        followers.keySet().forEach(this::sendEmpty);
     }
 
     /** Begins the round of a heartbeat, after reporting the followers that have not answered the heartbeat before. */
     void heartbeat() {
         followers.forEach(this::reportIfUnanswered);
-        confirmLeadership();
+        beginRound();
+        followers.keySet().forEach(this::sendEmpty);
         heartbeatRound = round;
     }
 
@@ -210,14 +218,22 @@ final class Replication {
      */
     void resendOverdueChunks() {
         long now = node.clock().now();
-        for (Progress progress : followers.values()) {
-            progress.snapshotTransfer().ifPresent(transfer -> transfer.tick(timeout, now));
+        for (NodeId follower : followers.keySet()) {
+            Progress progress = followers.get(follower);
+            progress.snapshotTransfer().ifPresent(transfer -> transfer.tick(lostAfter(follower), now));
             if (progress.snapshotTransfer()
                     .filter(SnapshotTransfer::isUnreadable)
                     .isPresent()) {
                 progress.endSnapshot(); // not sooner, or each answer to an earlier chunk would begin a transfer
             }
         }
+    }
+
+    /** A large request or a snapshot chunk without an answer for this long counts as lost. */
+    private Duration lostAfter(NodeId follower) {
+        return ElectionTimeout.forDelay(node.clock().timing(), node.peers().delayTo(follower))
+                .max()
+                .multipliedBy(2);
     }
 
     /** A chunk of a snapshot has been read from disk for a follower. */
@@ -296,7 +312,7 @@ final class Replication {
      */
     Set<NodeId> reachableMembers() {
         Set<NodeId> reachable = new TreeSet<>(followers.keySet());
-        Duration recently = node.clock().timing().electionMax();
+        Duration recently = node.clock().electionTimeout().max();
         reachable.removeIf(follower -> !isTrusted(follower)
                 || node.peers().isQuiet(follower)
                 || !node.clock().isWithin(recently, followers.get(follower).lastHeard()));
@@ -335,7 +351,8 @@ final class Replication {
 
     private void replicate(NodeId follower) {
         Progress progress = followers.get(follower);
-        boolean lost = progress.isBulkOverdue(timeout, node.clock().now());
+        boolean lost = progress.isBulkInFlight()
+                && progress.isBulkOverdue(lostAfter(follower), node.clock().now());
         if (lost || node.peers().isQuiet(follower)) {
             progress.probe();
         }

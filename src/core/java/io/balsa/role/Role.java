@@ -64,6 +64,11 @@ abstract class Role extends AbstractBehavior<RaftMessage> {
         return false;
     }
 
+    /** The delay of messages that the election timeout must allow for, ns. */
+    long delay() {
+        return node.peers().majorityDelay();
+    }
+
     /** The status of this server for operators. */
     abstract StatusReport report();
 
@@ -448,12 +453,19 @@ abstract class Role extends AbstractBehavior<RaftMessage> {
 
     private Behavior<RaftMessage> onHello(Hello hello) {
         node.admission().onHello(hello);
+        adaptElectionTimeout();
         return this;
+    }
+
+    private void adaptElectionTimeout() {
+        node.peers().measureMajority(node.configuration());
+        node.clock().setDelay(delay());
     }
 
     private Behavior<RaftMessage> onHelloTick() {
         node.replica().tick();
         node.joining().tick();
+        adaptElectionTimeout();
         node.admission().greet();
         return this;
     }

@@ -2,11 +2,12 @@ package io.balsa.role;
 
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
- * Detects that a leader has stalled: its disk has synced nothing for an election timeout although entries are waiting,
- * or its process was paused for as long. Another server should then lead. Commands still commit without this disk, but
- * each of them waits for the slowest of the other servers, and clients wait for this process.
+ * Detects that a leader's disk has stalled: it has synced nothing for an election timeout although entries are waiting.
+ * Another server should then lead. Commands still commit without this disk, but each of them waits for the slowest of
+ * the other servers. A pause of the process is no stall: it is over when the leader notices it.
  *
  * <p>One detector serves all terms of a server, so that two servers that both stall do not keep passing the leadership
  * to each other: after each attempt the detector waits twice as long before it asks for another transfer. All moments
@@ -16,22 +17,20 @@ final class StallDetector {
     private static final int MAX_DOUBLINGS = 6;
 
     private final long heartbeat;
-    private final long timeout;
+    private final Supplier<Duration> timeout;
     private long syncedAt;
     private long tickedAt;
     private Optional<String> diskStall = Optional.empty();
-    private Optional<String> processStall = Optional.empty();
-    private long processPausedAt;
     private int transferAttempts;
     private long transferAttemptedAt;
 
     /**
      * @param heartbeat the interval at which {@link #tick} should be called
-     * @param timeout how long the disk or the process may make no progress
+     * @param timeout how long the disk may make no progress
      */
-    StallDetector(Duration heartbeat, Duration timeout) {
+    StallDetector(Duration heartbeat, Supplier<Duration> timeout) {
         this.heartbeat = heartbeat.toNanos();
-        this.timeout = timeout.toNanos();
+        this.timeout = timeout;
     }
 
     /** This server has become leader. */
@@ -39,7 +38,6 @@ final class StallDetector {
         syncedAt = now;
         tickedAt = now;
         diskStall = Optional.empty();
-        processStall = Optional.empty();
     }
 
     /** The disk has synced entries, or there are none to sync. */
@@ -55,38 +53,30 @@ final class StallDetector {
      */
     void tick(long now, boolean nothingToSync) {
         long late = now - tickedAt - heartbeat;
-        if (late > timeout) {
-            processPausedAt = now;
-            processStall = Optional.of("its process was paused for " + late / 1_000_000 + " ms");
-        }
         tickedAt = now;
         if (nothingToSync) {
             synced(now);
-        } else if (now - syncedAt > timeout + Math.max(0, late)) {
+        } else if (now - syncedAt > timeout.get().toNanos() + Math.max(0, late)) {
             diskStall = Optional.of("its disk has synced nothing for " + (now - syncedAt) / 1_000_000 + " ms");
         }
     }
 
     /** The reason why another server should lead now; empty when this one should continue. */
     Optional<String> reason(long now) {
-        return isBackingOff(now)
-                ? Optional.empty()
-                : diskStall.or(() -> processStall.filter(late -> now - processPausedAt < 4 * timeout));
-    }
-
-    /** Whether the disk is what has stalled. */
-    boolean isOfDisk() {
-        return diskStall.isPresent();
+        return isBackingOff(now) ? Optional.empty() : diskStall;
     }
 
     /** The leader has tried to transfer its leadership because of a stall, successfully or not. */
     void transferAttempted(long now) {
-        transferAttempts = now - transferAttemptedAt > timeout << (MAX_DOUBLINGS + 1) ? 1 : transferAttempts + 1;
+        transferAttempts = now - transferAttemptedAt > doubled(MAX_DOUBLINGS + 1) ? 1 : transferAttempts + 1;
         transferAttemptedAt = now;
-        processStall = Optional.empty();
     }
 
     private boolean isBackingOff(long now) {
-        return transferAttempts > 0 && now - transferAttemptedAt < timeout << Math.min(transferAttempts, MAX_DOUBLINGS);
+        return transferAttempts > 0 && now - transferAttemptedAt < doubled(Math.min(transferAttempts, MAX_DOUBLINGS));
+    }
+
+    private long doubled(int times) {
+        return timeout.get().toNanos() << times;
     }
 }

@@ -77,20 +77,21 @@ final class TunnelRequests {
     }
 
     private void pass(long id, Request request, int bytes, long deadline, long end, Consumer<Frame> answer) {
-        gateway.transport().relay(new RelayedRequest(request, bytes, deadline, end, isOpen, new RelayedRequest.Answer() {
-            @Override
-            public void accept(Outcome<ClientReply> outcome, boolean doubt) {
-                answer.accept(
-                        outcome instanceof Outcome.Done<ClientReply> done
-                                ? new Frame.Replied(id, doubt, done.value())
-                                : Frame.Failed.of(id, doubt, outcome));
-            }
+        gateway.transport()
+                .relay(new RelayedRequest(request, bytes, deadline, end, isOpen, new RelayedRequest.Answer() {
+                    @Override
+                    public void accept(Outcome<ClientReply> outcome, boolean doubt) {
+                        answer.accept(
+                                outcome instanceof Outcome.Done<ClientReply> done
+                                        ? new Frame.Replied(id, doubt, done.value())
+                                        : Frame.Failed.of(id, doubt, outcome));
+                    }
 
-            @Override
-            public void atWork() {
-                news.accept(new Frame.AtWork(id));
-            }
-        }));
+                    @Override
+                    public void atWork() {
+                        news.accept(new Frame.AtWork(id));
+                    }
+                }));
     }
 
     /** An answer at the end of a part may have no change. If it has one, the next part is answered at once. */

@@ -32,6 +32,7 @@ final class GrowingMessagesTest {
             "Hello.formats",
             "Hello.replica",
             "Hello.standing",
+            "Hello.stamp",
             "AdminReply$MembersChanged.reason",
             "AdminReply$Status.formats",
             "AdminReply$Status.replica",

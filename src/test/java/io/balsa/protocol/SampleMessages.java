@@ -73,6 +73,7 @@ final class SampleMessages {
                         0,
                         Optional.empty(),
                         Optional.empty(),
+                        Optional.empty(),
                         Optional.empty()));
     }
 
@@ -126,7 +127,16 @@ final class SampleMessages {
         Hello.Standing standing = new Hello.Standing(false, true, List.of("n1"));
         return List.of(
                 new Hello(
-                        SENDER, 42, false, "h:1", 1, 0, Optional.empty(), Optional.of(replica), Optional.of(standing)),
+                        SENDER,
+                        42,
+                        false,
+                        "h:1",
+                        1,
+                        0,
+                        Optional.empty(),
+                        Optional.of(replica),
+                        Optional.of(standing),
+                        Optional.of(new Hello.Stamp(-5, 900, 300, 600, 20, 170))),
                 new AdminRequest.Verify(TARGET, 1, probe()),
                 new AdminRequest.Skip(TARGET, 1, probe(), 9),
                 new AdminRequest.Refill(TARGET, 1, probe()),

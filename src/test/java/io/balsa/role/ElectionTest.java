@@ -79,6 +79,7 @@ final class ElectionTest {
                     0,
                     Optional.empty(),
                     Optional.empty(),
+                    Optional.empty(),
                     Optional.empty()));
             server.pass(100);
         }
@@ -133,6 +134,7 @@ final class ElectionTest {
                     0,
                     Optional.empty(),
                     Optional.empty(),
+                    Optional.empty(),
                     Optional.empty()));
         }
         server.tell(heartbeat(N2, 1, EntryId.NONE));
@@ -159,6 +161,7 @@ final class ElectionTest {
                     "pekko://raft@127.0.0.1:7003/user/raft",
                     1,
                     0,
+                    Optional.empty(),
                     Optional.empty(),
                     Optional.empty(),
                     Optional.empty()));

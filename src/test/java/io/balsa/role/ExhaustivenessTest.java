@@ -142,6 +142,7 @@ final class ExhaustivenessTest {
                         0,
                         Optional.empty(),
                         Optional.empty(),
+                        Optional.empty(),
                         Optional.empty()),
                 new AdminRequest.Verify(TARGET, 1, operator.getRef()),
                 new AdminRequest.Skip(TARGET, 1, operator.getRef(), 9),

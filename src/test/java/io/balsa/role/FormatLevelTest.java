@@ -145,7 +145,17 @@ final class FormatLevelTest {
         lead();
         beat(2);
         Sender twin = new Sender("test", "main", N3, N1, 815, 0);
-        server.tell(new Hello(twin, 0, false, ADDRESS, 1, 0, Optional.of(TODAYS), Optional.empty(), Optional.empty()));
+        server.tell(new Hello(
+                twin,
+                0,
+                false,
+                ADDRESS,
+                1,
+                0,
+                Optional.of(TODAYS),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty()));
         follow(2);
 
         assertThat(lastIndex()).isEqualTo(2);
@@ -154,8 +164,17 @@ final class FormatLevelTest {
     @Test
     void anOlderVersionIsNotMadeAMember() {
         reachTheNewest();
-        server.tell(
-                new Hello(voiceOf(N4), 0, false, ADDRESS, 1, 0, Optional.empty(), Optional.empty(), Optional.empty()));
+        server.tell(new Hello(
+                voiceOf(N4),
+                0,
+                false,
+                ADDRESS,
+                1,
+                0,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty()));
         server.tell(new AdminRequest.ChangeMembers(
                 TARGET, 1, operator.ref(), AdminRequest.Members.adding(Map.of("n4", ADDRESS))));
 

@@ -151,8 +151,17 @@ final class LeadershipTransferTest {
 
     private void greetWithPriorityFive() {
         String address = "pekko://raft@127.0.0.1:7003/user/raft";
-        server.tell(
-                new Hello(voiceOf(N3), 0, false, address, 5, 0, Optional.empty(), Optional.empty(), Optional.empty()));
+        server.tell(new Hello(
+                voiceOf(N3),
+                0,
+                false,
+                address,
+                5,
+                0,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty()));
     }
 
     private void transfer(long request, String to) {

@@ -35,7 +35,7 @@ final class LinkTest {
     }
 
     @Test
-    void aSilentPeerIsOnlyProbedAndGetsEntriesAgainWhenItIsHeard() {
+    void aSilentPeerGetsEveryHeartbeatFewGreetingsAndEntriesAgainWhenItIsHeard() {
         lead();
         server.silence(N3);
         leadFor(2000);
@@ -44,7 +44,11 @@ final class LinkTest {
 
         leadFor(10 * PROBE);
         List<RaftMessage> told = server.receivedWithHellos(N3);
-        assertThat(told).as("at a low rate").hasSizeBetween(8, 12).noneMatch(LinkTest::hasEntries);
+        assertThat(told).filteredOn(Hello.class::isInstance).hasSizeBetween(7, 10);
+        assertThat(told)
+                .filteredOn(AppendEntries.Request.class::isInstance)
+                .hasSize(70)
+                .noneMatch(LinkTest::hasEntries);
 
         server.tell(new AppendEntries.Response(voiceOf(N3), term, 0, true, lastPrevious(told), 2, EntryId.NONE));
         List<RaftMessage> fed = server.receivedWithHellos(N3);
@@ -72,6 +76,7 @@ final class LinkTest {
                 "pekko://raft@127.0.0.1:7999/user/raft",
                 1,
                 0,
+                Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty()));
@@ -104,6 +109,7 @@ final class LinkTest {
                         "pekko://raft@127.0.0.1:7999/user/raft",
                         1,
                         0,
+                        Optional.empty(),
                         Optional.empty(),
                         Optional.empty(),
                         Optional.empty()));

@@ -54,6 +54,7 @@ final class OtherFolderTest {
                 0,
                 Optional.empty(),
                 Optional.empty(),
+                Optional.empty(),
                 Optional.empty());
     }
 

@@ -145,7 +145,17 @@ final class PeerPassTest {
     }
 
     private static Hello hello(Sender sender, long offer) {
-        return new Hello(sender, 0, false, ADDRESS, 1, offer, Optional.empty(), Optional.empty(), Optional.empty());
+        return new Hello(
+                sender,
+                0,
+                false,
+                ADDRESS,
+                1,
+                offer,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
     }
 
     private static Sender showing(NodeId peer, long pass) {

@@ -135,6 +135,7 @@ final class RaftEventsTest {
                 0,
                 Optional.empty(),
                 Optional.empty(),
+                Optional.empty(),
                 Optional.empty()));
         follow(300);
         assertThat(of(RaftEvent.PeerHeard.class)).containsExactly(new RaftEvent.PeerHeard(N1, 1, N3));

@@ -317,6 +317,7 @@ final class ReconfigurationTest {
                     0,
                     Optional.empty(),
                     Optional.empty(),
+                    Optional.empty(),
                     Optional.empty()));
         }
         server.pass(100);
@@ -337,8 +338,17 @@ final class ReconfigurationTest {
         follow(N2, 2);
         tell(add(1, "n4", ADDRESS));
         server.status();
-        server.tell(
-                new Hello(voiceOf(N4), 0, false, ADDRESS, 1, 0, Optional.empty(), Optional.empty(), Optional.empty()));
+        server.tell(new Hello(
+                voiceOf(N4),
+                0,
+                false,
+                ADDRESS,
+                1,
+                0,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty()));
     }
 
     private ChangeMembers add(long request, String name, String address) {

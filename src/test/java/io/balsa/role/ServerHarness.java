@@ -175,6 +175,12 @@ final class ServerHarness implements AutoCloseable {
         }
     }
 
+    /** Lets the server's clock jump while no timer fires, as in a process that is paused. */
+    void pause(int millis) {
+        status();
+        nanos.addAndGet(Duration.ofMillis(millis).toNanos());
+    }
+
     /** From now on the peer sends no {@code Hello} messages. */
     void silence(NodeId peer) {
         silent.add(peer);
@@ -208,6 +214,7 @@ final class ServerHarness implements AutoCloseable {
                         0,
                         reads,
                         Optional.ofNullable(replicas.get(peer)),
+                        Optional.empty(),
                         Optional.empty()));
             }
         }
@@ -261,6 +268,7 @@ final class ServerHarness implements AutoCloseable {
                 "pekko://raft@127.0.0.1:7999/user/raft",
                 1,
                 0,
+                Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty());

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 /** A heartbeat of 100 ms, an election timeout of 1 s; all times in milliseconds. */
 final class StallDetectorTest {
-    private final StallDetector stallDetector = new StallDetector(Duration.ofMillis(100), Duration.ofSeconds(1));
+    private final StallDetector stallDetector = new StallDetector(Duration.ofMillis(100), () -> Duration.ofSeconds(1));
     private long now = 50_000;
 
     @BeforeEach
@@ -39,21 +39,17 @@ final class StallDetectorTest {
         assertThat(stallDetector.reason(nanos(now))).isEmpty();
         ticks(1, false);
         assertThat(stallDetector.reason(nanos(now))).contains("its disk has synced nothing for 1100 ms");
-        assertThat(stallDetector.isOfDisk()).isTrue();
 
         stallDetector.synced(nanos(now));
         assertThat(stallDetector.reason(nanos(now))).isEmpty();
     }
 
     @Test
-    void aProcessWhoseHeartbeatIsLateByAnElectionTimeoutWasPaused() {
-        now += 1000;
-        ticks(1, true);
+    void aPauseOfTheProcessIsNoStall() {
+        now += 5000;
+        ticks(1, false);
+
         assertThat(stallDetector.reason(nanos(now))).isEmpty();
-        now += 1001;
-        ticks(1, true);
-        assertThat(stallDetector.reason(nanos(now))).contains("its process was paused for 1001 ms");
-        assertThat(stallDetector.isOfDisk()).isFalse();
     }
 
     @Test

@@ -13,8 +13,8 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
- * A leader that sends AppendEntries has heard from a majority within an election timeout, by its own clock (thesis
- * §6.2). A leader that no longer hears a majority must step down, or its clients wait for nothing.
+ * A leader that sends AppendEntries has heard from a majority within the election timeout in force, by its own
+ * clock (thesis §6.2). A leader that no longer hears a majority must step down, or its clients wait for nothing.
  */
 final class CheckQuorumChecks implements SimNetwork.Tap {
     private final Function<NodeId, SimServer> servers;
@@ -32,6 +32,8 @@ final class CheckQuorumChecks implements SimNetwork.Tap {
         private final Map<NodeId, Long> heard = new TreeMap<>();
         private long since;
         private long lastSent;
+        private Duration timeout = Duration.ZERO;
+        private long timeoutSeen;
 
         Leadership(long term, long now) {
             this.term = term;
@@ -46,6 +48,15 @@ final class CheckQuorumChecks implements SimNetwork.Tap {
                 heard.replaceAll((peer, before) -> now);
             }
             lastSent = now;
+        }
+
+        /** A timeout that has become shorter counts from the next heartbeat on. */
+        Duration timeout(Duration inForce, long now, Duration heartbeats) {
+            if (inForce.compareTo(timeout) >= 0 || now - timeoutSeen > heartbeats.toNanos()) {
+                timeout = inForce;
+                timeoutSeen = now;
+            }
+            return timeout;
         }
 
         boolean hasHeard(NodeId peer, long earliest) {
@@ -86,7 +97,9 @@ final class CheckQuorumChecks implements SimNetwork.Tap {
         Settings settings = leader.settings();
         Duration heartbeats = settings.timing().heartbeat().multipliedBy(2);
         leadership.sends(now, heartbeats);
-        long earliest = now - settings.timing().electionMax().plus(heartbeats).toNanos();
+        Duration inForce = leader.inspection().orElseThrow().longestElectionTimeout();
+        long earliest = now
+                - leadership.timeout(inForce, now, heartbeats).plus(heartbeats).toNanos();
         Configuration configuration = safety.observed(request.from()).configuration();
         boolean heard = MembershipChecks.isMajority(
                 configuration, peer -> peer.equals(request.from()) || leadership.hasHeard(peer, earliest));

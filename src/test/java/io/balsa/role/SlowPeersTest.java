@@ -1,0 +1,108 @@
+package io.balsa.role;
+
+import static io.balsa.role.ServerHarness.N2;
+import static io.balsa.role.ServerHarness.N3;
+import static io.balsa.role.ServerHarness.voiceOf;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.model.EntryId;
+import io.balsa.protocol.AppendEntries;
+import io.balsa.protocol.Hello;
+import io.balsa.protocol.PreVote;
+import io.balsa.protocol.RequestVote;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** One server among three whose peers, or whose own process, are slow. The configured timeout is 300 to 600 ms. */
+final class SlowPeersTest {
+    private final ServerHarness server = new ServerHarness(3, N3);
+
+    @AfterEach
+    void close() {
+        server.close();
+    }
+
+    @Test
+    void aQuietPeerIsAskedForItsVoteAtOnce() {
+        server.pass(3_000);
+        timeUntil(PreCandidate.NAME);
+        server.received(N3);
+
+        server.tell(new PreVote.Response(voiceOf(N2), 1, true));
+
+        assertThat(server.received(N3)).hasAtLeastOneElementOfType(RequestVote.Request.class);
+    }
+
+    @Test
+    void fromTheThirdFailedElectionOnEachLastsLongerUpToEightTimes() {
+        timeUntil(PreCandidate.NAME);
+
+        IntStream.of(1, 1, 2, 4, 8, 8).forEach(factor -> {
+            server.tell(new PreVote.Response(voiceOf(N2), server.term() + 1, true));
+            assertThat(timeUntil(PreCandidate.NAME)).isBetween(factor * 300, factor * 600 + 100);
+        });
+
+        heartbeat();
+        assertThat(timeUntil(PreCandidate.NAME)).as("after a leader was found").isLessThanOrEqualTo(700);
+    }
+
+    @Test
+    void aFollowerWaitsLongerForALeaderThatSaysItIsSlow() {
+        heartbeat();
+        announce(1_000);
+
+        assertThat(timeUntil(PreCandidate.NAME)).isBetween(3_000, 6_100);
+    }
+
+    @Test
+    void aFollowerRefusesPreVotesForAsLongAsItWaitsForASlowLeader() {
+        heartbeat();
+        announce(1_000);
+        server.pass(2_900);
+
+        server.tell(new PreVote.Request(voiceOf(N3), server.term() + 1, EntryId.NONE));
+
+        assertThat(server.expect(N3, PreVote.Response.class).granted()).isFalse();
+    }
+
+    @Test
+    void aLeaderAsksAgainAfterItsOwnPauseBeforeItStepsDown() {
+        server.lead();
+
+        server.pause(3_000);
+
+        assertThat(timeUntil(Follower.NAME)).isBetween(300, 600);
+    }
+
+    private void heartbeat() {
+        long term = Math.max(1, server.term());
+        server.tell(new AppendEntries.Request(voiceOf(N2), term, EntryId.NONE, new byte[0], 0, 1));
+    }
+
+    private void announce(long delayMillis) {
+        Hello.Stamp stamp = new Hello.Stamp(0, 0, 300, Hello.Stamp.NO_ECHO, 0, delayMillis);
+        String address = "pekko://raft@127.0.0.1:7999/user/raft";
+        server.tell(new Hello(
+                voiceOf(N2),
+                0,
+                false,
+                address,
+                1,
+                0,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.of(stamp)));
+    }
+
+    /** Returns the milliseconds until the server has this role, in steps of 100. */
+    private int timeUntil(String role) {
+        int passed = 0;
+        for (; passed < 60_000 && !server.role().equals(role); passed += 100) {
+            server.pass(100);
+        }
+        return passed;
+    }
+}
