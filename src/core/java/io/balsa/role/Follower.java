@@ -382,8 +382,7 @@ final class Follower extends Role {
         long now = node.clock().now();
         reads.expire(now - 2 * node.clock().electionTimeout().max().toNanos());
         if (leader.isPresent() && reads.mustAskLeader(now)) {
-            long number = node.randomNumber();
-            reads.ask(number, now);
+            long number = reads.ask(node.randomNumber(), now);
             tell(leader.get(), self -> new Rpc.ReadIndex.Request(self, term, number));
         }
     }

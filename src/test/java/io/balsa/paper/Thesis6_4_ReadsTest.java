@@ -171,7 +171,7 @@ final class Thesis6_4_ReadsTest {
         assertThat(read(server.cluster(), read)).isEmpty();
     }
 
-    /** When a request is lost, the follower sends a new one with another number, for all reads that wait by then. */
+    /** A request may be lost or only slow, so the follower repeats it. Reads that came later need a new one. */
     @Test
     void aLostRequestForAReadIndexIsRepeated() {
         SingleServer server = SingleServer.among(S2, S3).hears(heartbeat(S2, 3));
@@ -183,10 +183,14 @@ final class Thesis6_4_ReadsTest {
                 .hasSize(1);
 
         ReadIndex.Request again = server.hears(heartbeat(S2, 3)).answer(ReadIndex.Request.class);
-        assertThat(again.number()).isNotEqualTo(lost.number());
+        assertThat(again.number()).isEqualTo(lost.number());
         server.hears(new ReadIndex.Response(SingleServer.from(S2), 3, again.number(), true, 0));
-
         assertThat(read(server.cluster(), first)).isEmpty();
+        assertThat(server.cluster().answer(second)).isEmpty();
+
+        ReadIndex.Request next = server.answer(ReadIndex.Request.class);
+        assertThat(next.number()).isNotEqualTo(lost.number());
+        server.hears(new ReadIndex.Response(SingleServer.from(S2), 3, next.number(), true, 0));
         assertThat(read(server.cluster(), second)).isEmpty();
     }
 

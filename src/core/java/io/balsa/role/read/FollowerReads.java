@@ -8,9 +8,9 @@ import java.util.Deque;
  * once its own commit index has reached it.
  *
  * <p>Reads that arrive together share one request to the leader, and only one request is open at a time. When it stays
- * unanswered, the follower sends a new one with another number for all waiting reads. Only the answer to the newest
- * request counts: an answer to an earlier one, perhaps of this server's former process, may be older than a read that
- * has arrived since.
+ * unanswered, the follower repeats it with the same number and for the same reads, because its answer may only be slow.
+ * Only an answer with that number counts: an answer to an earlier request, perhaps of this server's former process, may
+ * be older than a read that has arrived since.
  */
 public final class FollowerReads {
     private final long timeout;
@@ -19,6 +19,7 @@ public final class FollowerReads {
     private final Deque<Answered> answered = new ArrayDeque<>();
     private long number;
     private long askedAt;
+    private long sentAt;
 
     /** A read and the moment at which it arrived. */
     private record Waiting(ReadAwaitingIndex pendingRead, long since) {}
@@ -31,7 +32,7 @@ public final class FollowerReads {
     private record Answered(Waiting read, long readIndex, long askedAt) {}
 
     /**
-     * @param timeout how long a request may stay unanswered before a new one is sent, in nanoseconds
+     * @param timeout how long a request may stay unanswered before it is repeated, in nanoseconds
      */
     public FollowerReads(long timeout) {
         this.timeout = timeout;
@@ -43,16 +44,20 @@ public final class FollowerReads {
 
     /** Whether the leader should be asked now. */
     public boolean mustAskLeader(long now) {
-        boolean unanswered = !asked.isEmpty() && now - askedAt >= timeout;
+        boolean unanswered = !asked.isEmpty() && now - sentAt >= timeout;
         return unanswered || (asked.isEmpty() && !waiting.isEmpty());
     }
 
-    /** Notes that the leader is now asked with this number on behalf of all waiting reads. */
-    public void ask(long newNumber, long now) {
-        number = newNumber;
-        askedAt = now;
-        asked.addAll(waiting);
-        waiting.clear();
+    /** Returns the number to ask the leader with: that of the open request, or the new one for all waiting reads. */
+    public long ask(long newNumber, long now) {
+        if (asked.isEmpty()) {
+            number = newNumber;
+            askedAt = now;
+            asked.addAll(waiting);
+            waiting.clear();
+        }
+        sentAt = now;
+        return number;
     }
 
     /** The leader has answered with a read index. */
