@@ -66,8 +66,8 @@ record LastingPlan(int voters, List<Fault> faults, boolean coldStart, boolean wa
                 five ? 5 : 3,
                 List.copyOf(faults),
                 random.nextBoolean() && !needsLeader,
-                random.nextInt(8) == 0,
-                random.nextInt(4) == 0);
+                random.nextInt(12) == 0,
+                random.nextInt(6) == 0);
     }
 
     /** Under excess load disks are only so slow that the leader and the sessions are safe without the load. */
@@ -138,6 +138,11 @@ record LastingPlan(int voters, List<Fault> faults, boolean coldStart, boolean wa
     /** How long one leader must last. */
     Duration tenure() {
         return Duration.ofSeconds(watchedLong ? 66 : 6).plus(round().multipliedBy(4));
+    }
+
+    /** How long after the faults the timeouts may still be longer: they halve in ten seconds, five times at most. */
+    Duration timeToBecomeQuick() {
+        return Duration.ofSeconds(Math.min(60, 25 + round().multipliedBy(15).toSeconds()));
     }
 
     private static Duration longer(Duration one, Duration other) {

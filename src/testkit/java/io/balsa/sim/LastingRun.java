@@ -27,7 +27,6 @@ import java.util.stream.IntStream;
  */
 final class LastingRun {
     private static final Duration QUICK_LIMIT = Duration.ofSeconds(10);
-    private static final Duration TIME_TO_BECOME_QUICK = Duration.ofSeconds(40);
 
     /** On a cluster that never was slow, the first follower stands after 562 ms at most. */
     private static final Duration QUICK_FAILOVER = Duration.ofMillis(620);
@@ -35,7 +34,7 @@ final class LastingRun {
     private static final Settings.Snapshots ON_REQUEST = new Settings.Snapshots(
             Long.MAX_VALUE, 1, Long.MAX_VALUE, Long.MAX_VALUE, 0, 0, 2, 128, 4, Duration.ofSeconds(1), Long.MAX_VALUE);
     private static final Tuning TUNING =
-            new Tuning(64 * 1024, 1 << 20, 60 * 1024, 8, 64 << 20, 50_000, 10_000, ON_REQUEST);
+            new Tuning(16 * 1024, 1 << 20, 60 * 1024, 8, 64 << 20, 50_000, 10_000, ON_REQUEST);
 
     private final LastingPlan plan;
     private final SimEnvironment environment;
@@ -151,7 +150,8 @@ final class LastingRun {
 
     private void grow() {
         AdminClient operator = cluster.members().adminClient();
-        progress.fillSegment(TUNING.segmentBytes());
+        progress.commit(TUNING.segmentBytes()); // so that the snapshot lets the leader drop a segment
+        progress.awaitSteadyLeader();
         answerTo(operator.snapshot(cluster.server(cluster.leader())), "A snapshot is taken");
         cluster.members().start(spare);
         change(Members.adding(Map.of(spare.name(), SimEnvironment.address(spare))));
@@ -180,7 +180,7 @@ final class LastingRun {
     }
 
     private void failOverQuickly() {
-        cluster.runFor(TIME_TO_BECOME_QUICK);
+        cluster.runFor(plan.timeToBecomeQuick());
         progress.require(progress.commitsWithin(QUICK_FAILOVER), "Quick again", "no commit");
         cluster.runFor(Duration.ofMillis(10 + environment.random().nextInt(100)));
         NodeId leader = cluster.leader();

@@ -29,11 +29,15 @@ final class ProgressChecks {
 
     /** Runs until a leader has acknowledged a command; returns whether one has within the limit. */
     boolean commitsWithin(Duration limit) {
+        return commitsWithin(limit, 0);
+    }
+
+    private boolean commitsWithin(Duration limit, int padding) {
         BooleanSupplier tooLate = after(limit);
         while (!tooLate.getAsBoolean()) {
             long term = cluster.safety().newestLeaderTerm();
             Optional<NodeId> leader = newestLeader();
-            if (leader.isPresent() && client.write(leader.get(), 0, () -> tooLate.getAsBoolean() || !leads(term))) {
+            if (leader.isPresent() && client.write(leader.get(), padding, () -> tooLate.getAsBoolean() || !leads(term))) {
                 return true;
             }
             cluster.runFor(PAUSE_AFTER_REFUSAL);
@@ -60,12 +64,9 @@ final class ProgressChecks {
         return true;
     }
 
-    /** Commits a command of this size and a small one, so that a snapshot lets the leader drop a part of its log. */
-    void fillSegment(int bytes) {
-        for (int padding : new int[] {bytes, 0}) {
-            boolean done = client.write(cluster.leader(), padding, after(plan.electionLimit()));
-            require(done, "Commands are answered", "not one of " + padding + " bytes");
-        }
+    /** Runs until a command of this size is committed. */
+    void commit(int bytes) {
+        require(commitsWithin(plan.electionLimit(), bytes), "A sound majority commits", "no " + bytes + " bytes");
     }
 
     /** Returns false as soon as the leader no longer leads. */
