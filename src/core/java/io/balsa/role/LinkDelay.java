@@ -4,6 +4,7 @@ import io.balsa.config.Settings.Timing;
 import io.balsa.protocol.Hello;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -26,6 +27,7 @@ final class LinkDelay {
     private Optional<Hello.Stamp> last = Optional.empty();
     private long lastAt;
     private long firstAt;
+    private OptionalLong echoedAt = OptionalLong.empty();
     private long delay;
     private long ceiling;
     private long ceilingSetAt;
@@ -38,6 +40,11 @@ final class LinkDelay {
     /** The delay in nanoseconds; 0 for a peer whose version sends no stamps. */
     long nanos() {
         return delay;
+    }
+
+    /** Whether the peer's greetings show that it does not hear this server. The delay then lacks the round trips. */
+    boolean isOneWay() {
+        return last.isPresent() && (echoedAt.isEmpty() || lastAt - echoedAt.getAsLong() > delay);
     }
 
     /** The delay, in nanoseconds, with which the peer reaches a majority, as it has said last. */
@@ -72,6 +79,9 @@ final class LinkDelay {
             firstAt = now;
             delay = 0;
             setCeiling(now);
+        }
+        if (stamp.echo() != Hello.Stamp.NO_ECHO) {
+            echoedAt = OptionalLong.of(now);
         }
         last = Optional.of(stamp);
         lastAt = now;

@@ -103,6 +103,11 @@ final class PeerLink {
         return delay.nanos();
     }
 
+    /** Whether the peer is heard, and hears this server as far as its greetings tell. */
+    boolean worksBothWays() {
+        return !isQuiet() && !delay.isOneWay();
+    }
+
     /** The delay with which the peer reaches a majority, as its last {@link Hello} says, ns. */
     long announcedDelay() {
         return delay.announced();

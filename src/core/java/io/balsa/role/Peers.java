@@ -267,12 +267,12 @@ final class Peers {
     }
 
     /**
-     * Finds the delay with which this server reaches the quickest majority of the voters that it hears. While it hears
-     * no majority, the last figure stays.
+     * Finds the delay with which this server reaches the quickest majority of the voters that it hears and that hear
+     * it. While there is no such majority, the last figure stays.
      */
     void measureMajority(Configuration configuration) {
         long negated = configuration.quorumReached(
-                voter -> voter.equals(self) ? 0 : isQuiet(voter) ? Long.MIN_VALUE : -delayTo(voter));
+                voter -> voter.equals(self) ? 0 : knows(voter) && link(voter).worksBothWays() ? -delayTo(voter) : Long.MIN_VALUE);
         majorityDelay = negated == Long.MIN_VALUE ? majorityDelay : -negated;
     }
 
