@@ -7,7 +7,7 @@ import java.util.Deque;
 /**
  * Decides whether a leader has lost its majority (thesis §6.2): it has heard none for nearly an election timeout, and
  * has sent half a timeout's worth of heartbeats in that time. A leader that was paused has sent none, so it first asks
- * again, and reads the answers that have queued up.
+ * again, and reads the answers that have queued up. Ticks that have queued up too count as one.
  */
 final class CheckQuorum {
     private final Clock clock;
@@ -28,6 +28,9 @@ final class CheckQuorum {
      * @param quorumHeard the latest moment since which the leader has heard from a majority
      */
     boolean isLost(long quorumHeard) {
+        if (!heartbeats.isEmpty() && clock.isWithin(clock.timing().heartbeat().dividedBy(2), heartbeats.getLast())) {
+            return false;
+        }
         Duration timeout = clock.electionTimeout().max().minus(clock.timing().heartbeat());
         boolean asked = heartbeats.size() == needed && heartbeats.removeFirst() > quorumHeard;
         heartbeats.addLast(clock.now());
