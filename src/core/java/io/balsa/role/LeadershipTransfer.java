@@ -10,6 +10,7 @@ import io.balsa.protocol.reply.AdminReply.Transferred.Refusal;
 import io.balsa.role.membership.CatchUp;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -24,12 +25,15 @@ import org.apache.pekko.actor.typed.ActorRef;
  * <p>The target must have the whole log before it takes over, so the leader stops accepting commands shortly before the
  * transfer. When an operator has asked for the transfer, the leader stops only once the target has nearly all entries,
  * so that clients need not wait for a target that is down or far behind. If the target does not catch up within an
- * election timeout, or then does not take over within the shortest election timeout, the transfer fails and this server
- * continues to lead.
+ * election timeout, or then does not take over within the shortest election timeout and the time of its syncs, the
+ * transfer fails and this server continues to lead.
  */
 final class LeadershipTransfer {
     private static final int MOST_DOUBLINGS = 6;
     private static final long TIMEOUTS_BEFORE_PREFERRED = 10;
+
+    /** The target syncs a file and its folder before it asks for votes; the rest is for syncs slower than recent ones. */
+    private static final int SYNCS_TO_TAKE_OVER = 6;
 
     private final Node node;
     private final Replication replication;
@@ -39,6 +43,7 @@ final class LeadershipTransfer {
     private OptionalLong stallTransferSince = OptionalLong.empty();
     private boolean targetAsked;
     private long targetAskedAt;
+    private Duration targetSyncs = Duration.ZERO;
     private int failedAttempts;
 
     LeadershipTransfer(Node node, Replication replication) {
@@ -261,10 +266,11 @@ final class LeadershipTransfer {
 
     /** Ends transfers that have not succeeded in time (thesis §3.10). Call it at every heartbeat. */
     void expire() {
-        Duration shortest = node.clock().electionTimeout().min();
+        Duration shortest = node.clock().electionTimeout().min().plus(targetSyncs);
         if (targetAsked && !node.clock().isWithin(shortest, targetAskedAt)) {
             node.logger().warn("{} continues to lead, because the server it asked has not taken over", node.id());
             targetAsked = false;
+            targetSyncs = Duration.ZERO;
             failedAttempts++;
         }
         if (stallTransferSince.isPresent()
@@ -298,6 +304,7 @@ final class LeadershipTransfer {
     private void transferTo(NodeId target) {
         replication.lease().end();
         targetAsked = true;
+        targetSyncs = Collections.min(List.of(replication.syncTime(target), electionTimeout())).multipliedBy(SYNCS_TO_TAKE_OVER);
         targetAskedAt = node.clock().now();
         if (stallTransferSince.isPresent()) {
             stallTransferSince = OptionalLong.empty();

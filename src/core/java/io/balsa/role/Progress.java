@@ -51,6 +51,10 @@ final class Progress {
     /** The last entry that was sent on the connection for large messages. */
     private long lastBulkIndex;
 
+    /** Since when the leader waits for the next acknowledgement, and a fading maximum of such waits, ns. */
+    private long waitingSince;
+
+    private long timeToStore;
     private long bulkSince;
     private long answeredRound;
     private long lastHeard;
@@ -202,6 +206,16 @@ final class Progress {
         nextIndex = Math.max(nextIndex, matchIndex + 1);
     }
 
+    /** How long the follower has recently needed to acknowledge entries, ns. */
+    long timeToStore() {
+        return timeToStore;
+    }
+
+    /** Entries are about to be sent, and no others are in flight. */
+    void beginWaiting(long now) {
+        waitingSince = now;
+    }
+
     void onSent(Entries batch) {
         nextIndex = batch.last().index() + 1;
         inFlight.addLast(new Sent(batch.last().index(), batch.count(), batch.bytes()));
@@ -269,6 +283,8 @@ final class Progress {
     void onAccepted(AppendEntries.Response response, long newestRound) {
         boolean probed = isProbing();
         if (raiseMatchIndex(response.matchIndex(), newestRound)) {
+            timeToStore = Math.max(inFlight.isEmpty() ? 0 : lastHeard - waitingSince, timeToStore / 16 * 15);
+            waitingSince = lastHeard;
             bulkSince = lastHeard;
             logState = State.REPLICATE;
         }

@@ -236,6 +236,11 @@ final class Replication {
                 .multipliedBy(2);
     }
 
+    /** How long a follower's disk has recently taken for a sync. */
+    Duration syncTime(NodeId follower) {
+        return Duration.ofNanos(Math.max(0, followers.get(follower).timeToStore() - node.peers().delayTo(follower)));
+    }
+
     /** A chunk of a snapshot has been read from disk for a follower. */
     void onChunkRead(Local.ChunkRead chunk) {
         Progress progress = followers.get(chunk.follower());
@@ -435,6 +440,9 @@ final class Replication {
                         follower,
                         self -> new AppendEntries.Request(self, term, previous, block, node.commitIndex(), round),
                         bulk);
+        if (progress.inFlight() == 0) {
+            progress.beginWaiting(node.clock().now());
+        }
         if (bulk) {
             progress.onSentInBulk(batch.entries(), node.clock().now());
         } else {
