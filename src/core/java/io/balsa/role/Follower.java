@@ -22,6 +22,7 @@ import io.balsa.protocol.reply.ClientReply.Reason;
 import io.balsa.role.read.FollowerReads;
 import io.balsa.trace.AppendEntriesLog;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.Behavior;
@@ -48,6 +49,7 @@ final class Follower extends Role {
     private long verifiedIndex;
     private long acknowledgedIndex;
     private final FollowerReads reads;
+    private final List<Local.Resign> resignRequests = new ArrayList<>();
 
     private Follower(Node node) {
         super(node);
@@ -133,6 +135,25 @@ final class Follower extends Role {
     @Override
     void finishPendingWork() {
         reads.refuse();
+        allowStop();
+    }
+
+    /**
+     * This process is about to stop. During a change of voters it stays until the joint configuration is committed,
+     * because the old voters may have no majority without it (§6).
+     */
+    @Override
+    Behavior<RaftMessage> onResign(Local.Resign request) {
+        resignRequests.add(request);
+        if (!hearsLeader() || !node.configuration().isJoint()) {
+            allowStop();
+        }
+        return this;
+    }
+
+    private void allowStop() {
+        resignRequests.forEach(request -> request.replyTo().tell(new Local.Resigned()));
+        resignRequests.clear();
     }
 
     private Behavior<RaftMessage> onAppendEntries(AppendEntries.Request request) {
@@ -145,6 +166,9 @@ final class Follower extends Role {
             return this;
         }
         accept(request);
+        if (!resignRequests.isEmpty() && !node.configuration().isJoint()) {
+            allowStop();
+        }
         return this;
     }
 

@@ -113,6 +113,20 @@ final class LinkDelayTest {
         assertThat(timeout().min()).isEqualTo(TIMING.electionMin());
     }
 
+    @Test
+    void aLinkWorksOneWayWhileThePeerEchoesNoGreeting() {
+        run(3_000, 10);
+        assertThat(here.delay.isOneWay()).isFalse();
+
+        for (long end = now + 3_000; now < end; now += 10) {
+            here.step(there, 10);
+            there.incoming.clear();
+            there.step(here, 10);
+        }
+
+        assertThat(here.delay.isOneWay()).isTrue();
+    }
+
     private ElectionTimeout timeout() {
         return ElectionTimeout.forDelay(TIMING, here.delay.nanos());
     }
