@@ -32,7 +32,7 @@ final class LeadershipTransfer {
     private static final int MOST_DOUBLINGS = 6;
     private static final long TIMEOUTS_BEFORE_PREFERRED = 10;
 
-    /** The target syncs a file and its folder before it asks for votes; the rest is for syncs slower than recent ones. */
+    /** The target syncs a file and its folder before it asks for votes. The rest allows for slower syncs. */
     private static final int SYNCS_TO_TAKE_OVER = 6;
 
     private final Node node;
@@ -304,7 +304,8 @@ final class LeadershipTransfer {
     private void transferTo(NodeId target) {
         replication.lease().end();
         targetAsked = true;
-        targetSyncs = Collections.min(List.of(replication.syncTime(target), electionTimeout())).multipliedBy(SYNCS_TO_TAKE_OVER);
+        targetSyncs = Collections.min(List.of(replication.syncTime(target), electionTimeout()))
+                .multipliedBy(SYNCS_TO_TAKE_OVER);
         targetAskedAt = node.clock().now();
         if (stallTransferSince.isPresent()) {
             stallTransferSince = OptionalLong.empty();

@@ -271,8 +271,9 @@ final class Peers {
      * it. While there is no such majority, the last figure stays.
      */
     void measureMajority(Configuration configuration) {
-        long negated = configuration.quorumReached(
-                voter -> voter.equals(self) ? 0 : knows(voter) && link(voter).worksBothWays() ? -delayTo(voter) : Long.MIN_VALUE);
+        long negated = configuration.quorumReached(voter -> voter.equals(self)
+                ? 0
+                : knows(voter) && link(voter).worksBothWays() ? -delayTo(voter) : Long.MIN_VALUE);
         majorityDelay = negated == Long.MIN_VALUE ? majorityDelay : -negated;
     }
 

@@ -238,7 +238,8 @@ final class Replication {
 
     /** How long a follower's disk has recently taken for a sync. */
     Duration syncTime(NodeId follower) {
-        return Duration.ofNanos(Math.max(0, followers.get(follower).timeToStore() - node.peers().delayTo(follower)));
+        return Duration.ofNanos(
+                Math.max(0, followers.get(follower).timeToStore() - node.peers().delayTo(follower)));
     }
 
     /** A chunk of a snapshot has been read from disk for a follower. */

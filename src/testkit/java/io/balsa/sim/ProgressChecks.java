@@ -37,7 +37,8 @@ final class ProgressChecks {
         while (!tooLate.getAsBoolean()) {
             long term = cluster.safety().newestLeaderTerm();
             Optional<NodeId> leader = newestLeader();
-            if (leader.isPresent() && client.write(leader.get(), padding, () -> tooLate.getAsBoolean() || !leads(term))) {
+            if (leader.isPresent()
+                    && client.write(leader.get(), padding, () -> tooLate.getAsBoolean() || !leads(term))) {
                 return true;
             }
             cluster.runFor(PAUSE_AFTER_REFUSAL);
