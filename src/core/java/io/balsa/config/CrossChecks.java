@@ -10,14 +10,11 @@ final class CrossChecks {
     private static final String HEARTBEAT = "raft.heartbeat-interval";
     private static final String ELECTION_MIN = "raft.election-timeout.min";
     private static final String ELECTION_MAX = "raft.election-timeout.max";
-    private static final String HELLO = "raft.link.hello-interval";
-    private static final String PROBE = "raft.link.probe-interval";
     private static final String COMMAND = "raft.max-command-size";
     private static final String BATCH = "raft.replication.max-batch-size";
     private static final String CHUNK = "raft.snapshot.chunk-size";
     private static final String PENDING = "raft.max-pending";
     private static final String UNSYNCED = "raft.storage.max-unsynced";
-    private static final String IDLE = "pekko.remote.artery.advanced.stop-idle-outbound-after";
     private static final String LARGE_FRAME = "pekko.remote.artery.advanced.maximum-large-frame-size";
 
     /** Upper estimate of the bytes that a message adds to its command: paths, class names, ids. */
@@ -32,7 +29,6 @@ final class CrossChecks {
     static void check(ConfigReader configReader, Settings settings) {
         CrossChecks crossChecks = new CrossChecks(configReader);
         crossChecks.timing(settings.timing());
-        crossChecks.links(settings.timing());
         crossChecks.sizes(settings);
         configReader.count("raft.link.max-connections", 100_000);
         configReader.size("raft.link.max-incomplete-size", 64 * 1024, 1L << 40);
@@ -74,14 +70,6 @@ final class CrossChecks {
         require(often, new Value(HEARTBEAT, timing.heartbeat()), "at most a third of", min);
         boolean range = timing.electionMax().compareTo(timing.electionMin()) > 0;
         require(range, new Value(ELECTION_MAX, timing.electionMax()), "more than", min);
-    }
-
-    /** A link in use must not count as idle, and a dead link must stay unused long enough to count as idle. */
-    private void links(Settings.Timing timing) {
-        Duration limit = configReader.read(IDLE, ValueType.DURATION);
-        Value idle = new Value(IDLE, limit);
-        require(timing.hello().compareTo(limit) < 0, new Value(HELLO, timing.hello()), "less than", idle);
-        require(timing.probe().compareTo(limit) > 0, new Value(PROBE, timing.probe()), "more than", idle);
     }
 
     private void sizes(Settings settings) {

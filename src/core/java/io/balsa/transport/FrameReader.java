@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.apache.pekko.remote.artery.ArteryTransport;
 import org.apache.pekko.remote.artery.EnvelopeBuffer;
 
@@ -20,7 +21,10 @@ final class FrameReader {
     private static final int HEADER = 28;
 
     /** The layout that this class was written for: the version of the envelope, and its positions in bytes. */
-    static final List<Integer> KNOWN_LAYOUT = List.of(0, 0, 12, 16, 20, 24, HEADER);
+    static final List<Integer> KNOWN_LAYOUT = List.of(0, 0, 4, 12, 16, 20, 24, HEADER);
+
+    /** The number of the stream for handshakes and system messages. */
+    private static final int CONTROL = 1;
 
     /** The highest stream number of control and ordinary messages. The next stream is for large messages. */
     private static final int LAST_ORDINARY = 2;
@@ -40,6 +44,8 @@ final class FrameReader {
             ByteBuffer.allocate(LENGTH + HEADER).order(ByteOrder.LITTLE_ENDIAN).limit(GREETING);
 
     private boolean greeted;
+    private boolean control;
+    private volatile OptionalLong controlOrigin = OptionalLong.empty();
     private int most;
     private int length;
     private int missing;
@@ -62,6 +68,7 @@ final class FrameReader {
                 () -> known.equals(List.of(
                         (int) ArteryTransport.HighestVersion(),
                         EnvelopeBuffer.VersionOffset(),
+                        EnvelopeBuffer.UidOffset(),
                         EnvelopeBuffer.SerializerOffset(),
                         EnvelopeBuffer.SenderActorRefTagOffset(),
                         EnvelopeBuffer.RecipientActorRefTagOffset(),
@@ -86,6 +93,11 @@ final class FrameReader {
     /** Returns how many bytes of an incomplete frame have arrived. Pekko keeps them until the frame is complete. */
     int unfinished() {
         return unfinished;
+    }
+
+    /** Returns the id of the sending process, if this is its control connection. Any thread may call it. */
+    OptionalLong controlOrigin() {
+        return controlOrigin;
     }
 
     /** Skips bytes of a frame. Returns whether the frame is complete. */
@@ -113,6 +125,9 @@ final class FrameReader {
             return false;
         }
         checkEnvelope();
+        if (control) {
+            controlOrigin = OptionalLong.of(head.getLong(LENGTH + EnvelopeBuffer.UidOffset()));
+        }
         missing = length - HEADER;
         head.clear().limit(LENGTH);
         return missing == 0;
@@ -120,6 +135,7 @@ final class FrameReader {
 
     private void greet(int stream) {
         greeted = true;
+        control = stream == CONTROL;
         most = stream <= LAST_ORDINARY ? ordinary : large;
         if (stream == 0 || stream > LAST_ORDINARY + 1) {
             fault = Optional.of("stream " + stream + ", which Artery does not have");

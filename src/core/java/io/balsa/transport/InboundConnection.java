@@ -1,7 +1,9 @@
 package io.balsa.transport;
 
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.io.TcpMessage;
 import org.apache.pekko.util.ByteString;
@@ -30,6 +32,15 @@ final class InboundConnection {
 
     ActorRef socket() {
         return socket;
+    }
+
+    InetAddress source() {
+        return from.getAddress();
+    }
+
+    /** Returns the id of the other process, if this is its control connection. */
+    OptionalLong controlOrigin() {
+        return frames.controlOrigin();
     }
 
     /** Returns when the last bytes arrived, in nanoseconds. */

@@ -72,6 +72,7 @@ final class InboundQueue implements MessageQueue {
             port.accept(socket, connected.remoteAddress());
         } else {
             dialled = true;
+            port.dialled(socket, connected.remoteAddress());
         }
     }
 

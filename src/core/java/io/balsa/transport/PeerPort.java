@@ -6,6 +6,7 @@ import io.balsa.tls.RateLimitedLogger;
 import java.lang.management.ManagementFactory;
 import java.net.InetSocketAddress;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -50,6 +51,7 @@ final class PeerPort implements Extension {
     private final int largestLargeFrame;
     private final int maxConnections;
     private final long maxKept;
+    private volatile Optional<ActorRef> linkWatch = Optional.empty();
     private volatile boolean open;
     private volatile boolean decryptedBytesSeen;
 
@@ -148,6 +150,25 @@ final class PeerPort implements Extension {
     /** Returns the connection of a socket; null if this process has opened it, or it is closed. */
     InboundConnection connection(ActorRef socket) {
         return connections.get(socket);
+    }
+
+    /** Returns the control connections by the ids of their processes; of several, the one that was heard last. */
+    Map<Long, InboundConnection> controlConnections() {
+        Map<Long, InboundConnection> controls = new HashMap<>();
+        connections.values().forEach(connection -> connection
+                .controlOrigin()
+                .ifPresent(uid -> controls.merge(uid, connection, (a, b) -> a.heard() - b.heard() > 0 ? a : b)));
+        return controls;
+    }
+
+    /** Names the {@link LinkWatch} of the actor system. */
+    void reportDialledTo(ActorRef watch) {
+        linkWatch = Optional.of(watch);
+    }
+
+    /** Reports a connection that this process has opened. */
+    void dialled(ActorRef socket, InetSocketAddress to) {
+        linkWatch.ifPresent(watch -> watch.tell(new LinkWatch.Dialled(socket, to), ActorRef.noSender()));
     }
 
     /** Removes a connection that has ended. */

@@ -24,8 +24,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tests once for each actor system that the protections of its port work. They depend on internals of Pekko. Pekko
- * loads this class at the start, because of {@code pekko.extensions} in balsa-pekko.conf.
+ * Tests once for each actor system that the protections of its port work, and starts its {@link LinkWatch}. They
+ * depend on internals of Pekko. Pekko loads this class at the start, because of {@code pekko.extensions} in
+ * balsa-pekko.conf.
  */
 @InternalApi
 public final class PeerPortCheck implements ExtensionIdProvider {
@@ -45,6 +46,8 @@ public final class PeerPortCheck implements ExtensionIdProvider {
             if (hasPort(system)) {
                 PekkoVersions.requireSupported();
                 test(port, system);
+                Associations.selfTest(system);
+                LinkWatch.start(port, system);
             }
             return port;
         }

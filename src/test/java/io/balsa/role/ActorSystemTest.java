@@ -73,7 +73,6 @@ final class ActorSystemTest {
                 "pekko.serialization.jackson.jackson-modules = [] | jackson-modules lacks org.apache.pekko",
                 "pekko.serialization.jackson.jackson-cbor.deserialization-features.FAIL_ON_NULL_FOR_PRIMITIVES = off"
                         + " | FAIL_ON_NULL_FOR_PRIMITIVES must be on",
-                "pekko.remote.artery.advanced.stop-idle-outbound-after = 5 m | must be more than pekko.remote",
             })
     void oneInWhichItCouldNotReceiveOrWouldBeOpenToStrangers(String setting, String told) throws Exception {
         assertThat(refusal(INCLUDE, setting)).contains(told.strip());

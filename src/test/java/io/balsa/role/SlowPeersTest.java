@@ -15,7 +15,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** One server among three whose peers, or whose own process, are slow. The configured timeout is 300 to 600 ms. */
+/** One server among three whose peers, or whose own process, are slow. The configured timeout is 500 to 600 ms. */
 final class SlowPeersTest {
     private final ServerHarness server = new ServerHarness(3, N3);
 
@@ -41,7 +41,7 @@ final class SlowPeersTest {
 
         IntStream.of(1, 1, 2, 4, 8, 8).forEach(factor -> {
             server.tell(new PreVote.Response(voiceOf(N2), server.term() + 1, true));
-            assertThat(timeUntil(PreCandidate.NAME)).isBetween(factor * 300, factor * 600 + 100);
+            assertThat(timeUntil(PreCandidate.NAME)).isBetween(factor * 500, factor * 600 + 100);
         });
 
         heartbeat();
@@ -53,7 +53,7 @@ final class SlowPeersTest {
         heartbeat();
         announce(1_000);
 
-        assertThat(timeUntil(PreCandidate.NAME)).isBetween(3_000, 6_100);
+        assertThat(timeUntil(PreCandidate.NAME)).isBetween(3_000, 3_700);
     }
 
     @Test

@@ -45,7 +45,7 @@ final class FrameReaderTest {
     void theSelfTestRefusesAnotherLayoutOfTheEnvelope() {
         FrameReader.selfTest(FrameReader.KNOWN_LAYOUT);
 
-        assertThatThrownBy(() -> FrameReader.selfTest(List.of(1, 0, 12, 16, 20, 24, 28)))
+        assertThatThrownBy(() -> FrameReader.selfTest(List.of(1, 0, 4, 12, 16, 20, 24, 28)))
                 .isInstanceOf(IncompatibleLibrariesException.class)
                 .hasMessageContaining("cannot check the frames");
     }

@@ -25,7 +25,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
-import java.util.stream.Stream;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.io.Tcp;
@@ -78,7 +77,7 @@ final class PeerPortTest {
 
     /**
      * By default Pekko ends the actor system after five such messages within five seconds. Each one makes it restart
-     * its streams, and now and then quarantine a peer that it knew before. So each round has a new peer.
+     * its streams, and later quarantine the peer, which {@link LinkWatchTest} shows.
      */
     @Test
     @Tag("long")
@@ -86,9 +85,9 @@ final class PeerPortTest {
         ActorSystem system = start("pekko.remote.artery.untrusted-mode = off");
         TestKit probe = new TestKit(system);
         String path = path(system, probe);
-        List<ActorSystem> peers = Stream.generate(() -> start("")).limit(8).toList();
+        ActorSystem peer = start("");
 
-        for (ActorSystem peer : peers) {
+        for (int round = 0; round < 8; round++) {
             awaitAnswer(probe, peer, path); // until the restart is over, Pekko drops messages and closes nothing
             long uid = AddressUidExtension.get(peer).longAddressUid();
             assertThat(isClosed(send(system, join(greeting(ORDINARY), ArteryFrames.nothing(uid, path)))))

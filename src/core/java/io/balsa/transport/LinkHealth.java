@@ -1,0 +1,90 @@
+package io.balsa.transport;
+
+import java.time.Duration;
+import java.util.OptionalLong;
+
+/**
+ * Judges the link to one other process by the handshakes that Artery repeats among its messages, and that every living
+ * process answers.
+ *
+ * <p>It counts ticks and not time, so a pause of this process counts against no other. A link that is unanswered for
+ * some ticks is dialled again. When that turns out to have been needless, the next one is given twice as many.
+ */
+final class LinkHealth {
+    static final int FIRST_PATIENCE = 3;
+    static final int MOST_PATIENCE = 60;
+    static final int PING_EVERY = 40;
+    static final int FORGET_AFTER = 150;
+
+    /** The patience falls by one in this many ticks. */
+    private static final int CALM = 10;
+
+    /** A process that accepts a new connection within this many ticks was reachable, and only slow. */
+    private static final int AT_ONCE = 2;
+
+    /** Artery notes a response some time after its bytes have arrived. That is no new request. */
+    private static final long READING = Duration.ofMillis(250).toNanos();
+
+    private OptionalLong answeredAt = OptionalLong.empty();
+    private long usedAt;
+    private int patience = FIRST_PATIENCE;
+    private int unanswered;
+    private int unused;
+    private long ticks;
+    private long redialledAt = Integer.MIN_VALUE;
+
+    /** What to do with a link. */
+    enum Verdict {
+        KEEP,
+        /** Close the connections to the process, so that Artery opens new ones. */
+        REDIAL,
+        /** Ask whether the process still lives. */
+        PING,
+        /** The process is dead, or not needed. */
+        FORGET
+    }
+
+    /** A connection to the process has been opened. */
+    void connected() {
+        if (ticks - redialledAt < AT_ONCE) {
+            patience = Math.min(2 * patience, MOST_PATIENCE);
+        }
+        redialledAt = Integer.MIN_VALUE;
+        unanswered = 0;
+    }
+
+    /** The connections to the process have been closed, as {@link Verdict#REDIAL} says. */
+    void redialled() {
+        redialledAt = ticks;
+    }
+
+    /**
+     * @param used see {@link Associations#usedAt}
+     * @param answered when bytes last arrived on the process's control connection, ns; empty if none is open
+     */
+    Verdict tick(long used, OptionalLong answered) {
+        ticks++;
+        unused = used == usedAt ? unused + 1 : 0;
+        usedAt = used;
+        if (answered.isPresent() && !answered.equals(answeredAt)) {
+            answeredAt = answered;
+            patience = Math.min(Math.max(patience, 2 * unanswered), MOST_PATIENCE);
+            unanswered = 0;
+        } else if (answeredAt.isPresent() && used - answeredAt.getAsLong() > READING) {
+            unanswered = Math.min(unanswered + 1, MOST_PATIENCE);
+        }
+        if (unanswered == 0 && ticks % CALM == 0) {
+            patience = Math.max(patience - 1, FIRST_PATIENCE);
+        }
+        return verdict();
+    }
+
+    private Verdict verdict() {
+        if (unused >= FORGET_AFTER) {
+            return Verdict.FORGET;
+        } else if (unused > 0 && unused % PING_EVERY == 0) {
+            return Verdict.PING;
+        }
+        return unanswered >= patience ? Verdict.REDIAL : Verdict.KEEP;
+    }
+}

@@ -1,0 +1,148 @@
+package io.balsa.transport;
+
+import io.balsa.tls.RateLimitedLogger;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.apache.pekko.actor.AbstractActorWithTimers;
+import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.actor.Address;
+import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.actor.Props;
+import org.apache.pekko.actor.Terminated;
+import org.apache.pekko.io.TcpMessage;
+import org.apache.pekko.remote.UniqueAddress;
+import org.apache.pekko.remote.artery.Association;
+import org.apache.pekko.remote.artery.QuarantinedEvent;
+
+/**
+ * Looks after the links of an actor system once a second. It replaces connections that get no answers, because TCP
+ * itself retries ever more rarely after a partition. It removes what Artery keeps for a process that has died. And it
+ * lifts a quarantine, which would otherwise last until one of the two processes is restarted.
+ *
+ * <p>It runs on the threads of the transport, so it is late whenever the reading of answers is.
+ */
+final class LinkWatch extends AbstractActorWithTimers {
+    static final String NAME = "balsa-link-watch";
+
+    private final PeerPort port;
+    private final Associations associations;
+    private final Map<ActorRef, InetSocketAddress> sockets = new HashMap<>();
+    private final RateLimitedLogger quarantines = new RateLimitedLogger(LinkWatch.class.getName());
+    private Map<Association, Link> links = new HashMap<>();
+
+    enum Timer {
+        TICK
+    }
+
+    /** This process has opened a connection. */
+    record Dialled(ActorRef socket, InetSocketAddress to) {}
+
+    /** The link to one process. */
+    private static final class Link {
+        private final Address address;
+        private final LinkHealth health = new LinkHealth();
+        private Optional<InetAddress> answersFrom = Optional.empty();
+
+        Link(Address address) {
+            this.address = address;
+        }
+
+        /** A socket knows the name that was dialled only with Pekko's default resolver, so the address counts too. */
+        boolean endsAt(InetSocketAddress to) {
+            return address.getPort().orElse(0) == to.getPort()
+                    && (to.getHostString().equalsIgnoreCase(address.getHost().orElse(""))
+                            || answersFrom.filter(to.getAddress()::equals).isPresent());
+        }
+    }
+
+    private LinkWatch(PeerPort port, Associations associations) {
+        this.port = port;
+        this.associations = associations;
+    }
+
+    static void start(PeerPort port, ExtendedActorSystem system) {
+        Associations associations = new Associations(system);
+        Props props = Props.create(LinkWatch.class, () -> new LinkWatch(port, associations))
+                .withDispatcher("pekko.actor.internal-dispatcher");
+        ActorRef watch = system.systemActorOf(props, NAME);
+        system.eventStream().subscribe(watch, QuarantinedEvent.class);
+        port.reportDialledTo(watch);
+    }
+
+    @Override
+    public void preStart() {
+        getTimers().startTimerWithFixedDelay(Timer.TICK, Timer.TICK, Duration.ofSeconds(1));
+    }
+
+    @Override
+    public Receive createReceive() {
+        return receiveBuilder()
+                .matchEquals(Timer.TICK, tick -> onTick())
+                .match(Dialled.class, this::onDialled)
+                .match(Terminated.class, closed -> sockets.remove(closed.actor()))
+                .match(QuarantinedEvent.class, event -> onQuarantine(event.uniqueAddress()))
+                .build();
+    }
+
+    private void onDialled(Dialled dialled) {
+        sockets.put(getContext().watch(dialled.socket()), dialled.to());
+        links.values().stream().filter(link -> link.endsAt(dialled.to())).forEach(link -> link.health.connected());
+    }
+
+    private void onTick() {
+        Map<Long, InboundConnection> controls = port.controlConnections();
+        Map<Association, Link> before = links;
+        links = new HashMap<>();
+        for (Association association : associations.all()) {
+            Link link = before.computeIfAbsent(association, fresh -> new Link(fresh.remoteAddress()));
+            links.put(association, link);
+            judge(association, link, Associations.uid(association).map(controls::get));
+        }
+    }
+
+    private void judge(Association association, Link link, Optional<InboundConnection> control) {
+        control.ifPresent(open -> link.answersFrom = Optional.of(open.source()));
+        OptionalLong answered =
+                control.map(open -> OptionalLong.of(open.heard())).orElse(OptionalLong.empty());
+        LinkHealth.Verdict verdict = link.health.tick(Associations.usedAt(association), answered);
+        if (verdict == LinkHealth.Verdict.REDIAL) {
+            redial(link);
+        } else if (verdict == LinkHealth.Verdict.PING && associations.mayForget(link.address)) {
+            associations.ping(association);
+        } else if (verdict == LinkHealth.Verdict.FORGET && associations.mayForget(link.address)) {
+            associations.forget(association);
+        }
+    }
+
+    private void redial(Link link) {
+        List<ActorRef> unanswered = sockets.keySet().stream()
+                .filter(socket -> link.endsAt(sockets.get(socket)))
+                .toList();
+        for (ActorRef socket : unanswered) {
+            sockets.remove(socket);
+            socket.tell(TcpMessage.abort(), ActorRef.noSender());
+            link.health.redialled();
+        }
+    }
+
+    private void onQuarantine(UniqueAddress process) {
+        String what = "Pekko has quarantined a process: " + process.address();
+        if (!associations.mayForget(process.address())) {
+            quarantines.warn(what + " gets no more messages from this one. If it still runs, restart one of the two");
+            return;
+        }
+        quarantines.warn(what + "; the link to it is opened anew");
+        for (Association association : associations.all()) {
+            if (association.remoteAddress().equals(process.address())
+                    && association.associationState().isQuarantined()) {
+                associations.forget(association);
+            }
+        }
+    }
+}

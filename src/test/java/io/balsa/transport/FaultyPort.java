@@ -1,0 +1,92 @@
+package io.balsa.transport;
+
+import io.balsa.it.fixture.Ports;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.time.Duration;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** A relay before the port of an actor system. Artery uses a connection in one direction only. */
+final class FaultyPort implements AutoCloseable {
+    private final ExecutorService threads = Executors.newCachedThreadPool();
+    private final ServerSocket relay = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+    private final int behind = Ports.free();
+    private final AtomicInteger outages = new AtomicInteger();
+    private final Duration firstRead;
+
+    /** @param firstRead the age at which a connection is first read; one that is reset before loses its bytes */
+    FaultyPort(Duration firstRead) throws IOException {
+        this.firstRead = firstRead;
+        threads.execute(this::accept);
+    }
+
+    /** The settings of the actor system behind this relay. */
+    String settings() {
+        return "pekko.remote.artery { canonical.port = " + relay.getLocalPort() + ", bind.port = " + behind + " }";
+    }
+
+    /** The open connections stay open and deliver nothing any more, as after a partition. New ones work. */
+    void strandConnections() {
+        outages.incrementAndGet();
+    }
+
+    private void accept() {
+        try {
+            while (true) {
+                Socket from = relay.accept();
+                threads.execute(() -> forward(from));
+            }
+        } catch (IOException closed) {
+            // The test has ended.
+        }
+    }
+
+    private void forward(Socket from) {
+        int before = outages.get();
+        try (from;
+                Socket to = new Socket(InetAddress.getLoopbackAddress(), behind)) {
+            to.getOutputStream().write(firstBytes(from));
+            byte[] bytes = new byte[8192];
+            for (int count = 0; count >= 0; count = from.getInputStream().read(bytes)) {
+                to.getOutputStream().write(bytes, 0, outages.get() == before ? count : 0);
+            }
+        } catch (IOException ended) {
+            // The sender connects again if it still runs.
+        }
+    }
+
+    private byte[] firstBytes(Socket from) throws IOException {
+        ByteArrayOutputStream waiting = new ByteArrayOutputStream();
+        long end = System.nanoTime() + firstRead.toNanos();
+        from.setSoTimeout(50);
+        while (end - System.nanoTime() > 0) {
+            readInto(waiting, from);
+        }
+        from.setSoTimeout(0);
+        return waiting.toByteArray();
+    }
+
+    private static void readInto(ByteArrayOutputStream waiting, Socket from) throws IOException {
+        try {
+            int next = from.getInputStream().read();
+            if (next < 0) {
+                throw new IOException("the sender has closed the connection");
+            }
+            waiting.write(next);
+        } catch (SocketTimeoutException quiet) {
+            // The connection is still open.
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        relay.close();
+        threads.shutdown();
+    }
+}
