@@ -10,7 +10,6 @@ import io.balsa.model.Payload;
 import io.balsa.model.Snapshot;
 import io.balsa.protocol.Client;
 import io.balsa.protocol.ClientRequest;
-import io.balsa.protocol.FrameLimit;
 import io.balsa.protocol.Local;
 import io.balsa.protocol.LogRead;
 import io.balsa.protocol.Subscription;
@@ -20,6 +19,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.function.LongSupplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
@@ -93,8 +93,15 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
     /**
      * Queries the state machine once everything up to {@code readIndex} is applied; 0 means at once. The sender must
      * have added the query to {@link UnansweredQueries}.
+     *
+     * @param arrivedAt when the server has received it, by {@link Parts#nanos}
      */
-    public record Query(long readIndex, ClientRequest.Query query) implements Command {}
+    public record Query(long readIndex, ClientRequest.Query query, long arrivedAt) implements Command {
+        /** Returns whether the client no longer waits for the answer. */
+        boolean isAbandoned(long now) {
+            return (now - arrivedAt) / 1_000_000 >= query.timeoutMillis().orElse(Long.MAX_VALUE);
+        }
+    }
 
     /** Starts a subscription, or restarts that of the same subscriber at another index. */
     public record Subscribe(ClientRequest.Subscribe request) implements Command {}
@@ -150,11 +157,14 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
     /** The result of work on another thread. */
     record Resume(Runnable action) implements Command {}
 
+    /** A client has received large answers; see {@link AnswersInFlight}. */
+    record Receipt(long number) implements Command {}
+
     /** Timers of the applier. */
     enum Tick implements Command {
         /** Time to look for silent subscribers. */
         SUBSCRIBERS,
-        /** Time to answer queries that have waited long enough. */
+        /** Time to answer queries that have waited long enough, and to look how long readers have taken. */
         WAITING_QUERIES,
         /** A failed snapshot may be tried again. */
         SNAPSHOT,
@@ -164,7 +174,7 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
         POISON,
         /** The store has written something, or has failed. */
         STORE_NEWS,
-        /** Time to look how much room the disk has for the store, and how long its readers have taken. */
+        /** Time to look how much room the disk has for the store. */
         STORE_ROOM,
         /** Time to check another file of the store. */
         STORE_CHECK
@@ -178,6 +188,7 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
      * @param applied publishes the applied index to other threads
      * @param queries counts the queries that are not answered yet
      * @param recovered the last entry of the log at the server's start
+     * @param nanos the server's monotonic clock
      */
     public record Parts(
             StateMachine machine,
@@ -188,19 +199,20 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
             Settings.Subscriptions subscriptions,
             SnapshotParts snapshots,
             DiskParts disk,
-            EntryId recovered) {}
+            EntryId recovered,
+            LongSupplier nanos) {}
 
     private Applier(ActorContext<Command> context, TimerScheduler<Command> timers, Parts parts) {
         super(context);
         this.parts = parts;
         this.sessions = new Sessions(parts.machine());
         Logger log = ActorLog.unlessOff(context.getLog(), context);
-        FrameLimit limit = FrameLimit.of(context.getSystem());
-        this.replies = new PendingReplies(limit);
+        AnswersInFlight inFlight = AnswersInFlight.of(context, parts);
+        this.replies = new PendingReplies(inFlight);
         Background background = new Background(context);
         this.store = new StoreHost(parts, background);
         this.fileCheck = new StoreFileCheck(parts, background, timers);
-        this.queries = new QueriesAwaitingApply(parts, sessions, store, background, limit, log);
+        this.queries = new QueriesAwaitingApply(parts, sessions, store, background, inFlight, log);
         this.suspend = () -> queries.setSuspended(true);
         this.logPageReader =
                 new LogPageReader(parts.reader(), context.messageAdapter(LogRead.Found.class, PageFound::new), timers);
@@ -211,7 +223,7 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
         this.poison = new PoisonCommands(parts, sessions, versions, store, timers, log);
         this.snapshots = new MachineSnapshots(parts, sessions, poison, digester, store);
         this.state = new ReplicatedState(parts, sessions, replies, poison, versions, store);
-        this.waitingTimer = new WaitingTimer(timers);
+        this.waitingTimer = new WaitingTimer(timers, queries);
         this.timers = timers;
     }
 
@@ -244,7 +256,8 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
     public Receive<Command> createReceive() {
         return newReceiveBuilder()
                 .onMessage(Committed.class, this::onCommitted)
-                .onMessage(Query.class, this::onQuery)
+                .onMessage(Query.class, query -> serve(() -> queries.ask(query, lastApplied)))
+                .onMessage(Receipt.class, receipt -> serve(() -> queries.confirmed(receipt.number())))
                 .onMessage(PageFound.class, page -> run(() -> logPageReader.found(page.found())))
                 .onMessage(ReadAgain.class, again -> run(() -> logPageReader.again(again.request())))
                 .onMessage(Subscribe.class, subscribe -> run(() -> subscriptions.add(subscribe.request())))
@@ -253,11 +266,11 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
                 .onMessage(Install.class, this::onInstall)
                 .onMessage(TakeSnapshot.class, take -> run(snapshots::take))
                 .onMessage(SnapshotEnded.class, this::onSnapshotEnded)
-                .onMessageEquals(Tick.SNAPSHOT, this::onSnapshotTick)
-                .onMessageEquals(Tick.WAITING_QUERIES, this::onWaitingTick)
+                .onMessageEquals(Tick.SNAPSHOT, () -> run(snapshots::retry))
+                .onMessageEquals(Tick.WAITING_QUERIES, () -> run(waitingTimer::tick))
                 .onMessageEquals(Tick.DIGESTED, this::onDigested)
                 .onMessageEquals(Tick.POISON, () -> advanceAfter(poison::allowRetry))
-                .onMessage(Resume.class, resume -> run(resume.action()))
+                .onMessage(Resume.class, resume -> serve(resume.action()))
                 .onMessageEquals(Tick.STORE_NEWS, () -> advanceAfter(this::pollStore))
                 .onMessageEquals(Tick.STORE_ROOM, () -> advanceAfter(this::retryStore))
                 .onMessageEquals(Tick.STORE_CHECK, () -> run(fileCheck::next))
@@ -326,7 +339,6 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
 
     private void retryStore() {
         store.awaited().ifPresentOrElse(this::restore, store::retry);
-        queries.tickReaders();
         snapshots.takeIfDue();
         pollStore();
     }
@@ -350,21 +362,10 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
         return this;
     }
 
-    private Behavior<Command> onSnapshotTick() {
-        snapshots.allowRetry();
-        snapshots.takeIfDue();
-        return this;
-    }
-
-    private Behavior<Command> onQuery(Query query) {
-        queries.ask(query, lastApplied);
-        waitingTimer.runWhile(queries.hasWaiting());
-        return this;
-    }
-
-    private Behavior<Command> onWaitingTick() {
-        queries.tick();
-        waitingTimer.runWhile(queries.hasWaiting());
+    /** Runs an action after which queries may begin to wait. */
+    private Behavior<Command> serve(Runnable action) {
+        action.run();
+        waitingTimer.startIfNeeded();
         return this;
     }
 
@@ -490,7 +491,7 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
         }
         replies.send();
         queries.serve(lastApplied);
-        waitingTimer.runWhile(queries.hasWaiting());
+        waitingTimer.startIfNeeded();
         snapshots.takeIfDue();
     }
 }

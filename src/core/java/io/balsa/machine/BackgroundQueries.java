@@ -4,16 +4,13 @@ import io.balsa.protocol.Client;
 import io.balsa.protocol.ClientRequest;
 import io.balsa.store.FrozenStore;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Deque;
-import java.util.HashMap;
-import java.util.HashSet;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.IdentityHashMap;
-import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -21,50 +18,80 @@ import java.util.stream.Stream;
  * Queries that read the store, which other threads answer while commands are applied. A query gets its view only when a
  * reader is free: a later state is as good, and the queries that wait then keep no old writes in memory.
  *
- * <p>A query may wait for a reader, and then read, for a limited time each. So queries that never end cannot keep all
- * others out for ever. Time is measured in ticks.
+ * <p>Long queries leave room for short ones. When all readers have long queries, a spare reader takes the new ones. If
+ * it gets a long one too and more are waiting, the client with the most readers loses its youngest query. That query
+ * begins again when one of the regular readers is free.
+ *
+ * <p>A query is ended by making its next access of the store fail.
  */
 final class BackgroundQueries {
-    /** A client that still waits sends its query again, and that of one which has given up takes no reader. */
-    private static final Duration LONGEST_WAIT = Duration.ofSeconds(2);
+    /** A query that has read for this time is long. */
+    static final Duration SHORT = Duration.ofMillis(100);
 
     private final StoreHost store;
     private final Background background;
     private final OnApplier applier;
+    private final LongSupplier nanos;
     private final int readers;
-    private final long mostTicks;
-    private final long mostWaitingTicks;
-    private final Deque<Queued> waiting = new ArrayDeque<>();
+    private final long longestRun;
+    private final long longestWait;
+    private final QueryQueue untried = new QueryQueue();
+    private final QueryQueue displaced = new QueryQueue();
 
-    /** The views that are being read, with the tick at which each was taken. */
-    private final Map<FrozenStore, Long> running = new LinkedHashMap<>();
+    /** The oldest is the first. */
+    private final List<Running> running = new ArrayList<>();
 
-    /** The request numbers of the queries that wait or run. */
-    private final Map<Client, Set<Long>> requests = new HashMap<>();
+    /** A query on a reader. */
+    private static final class Running {
+        private final Applier.Query query;
+        private final FrozenStore view;
+        private final long since;
+        private boolean cancelled;
+        private boolean isDisplaced;
+        private long cancelledAt;
 
-    private long ticks;
+        Running(Applier.Query query, FrozenStore view, long since) {
+            this.query = query;
+            this.view = view;
+            this.since = since;
+        }
 
-    private record Queued(ClientRequest.Query query, long since) {}
+        Client client() {
+            return query.query().client();
+        }
+
+        void cancel(String reason, long now) {
+            view.cancel(reason);
+            cancelled = true;
+            cancelledAt = now;
+        }
+
+        /** Returns whether its reader will probably be free soon. */
+        boolean mayEndSoon(long now) {
+            return now - (cancelled ? cancelledAt : since) < SHORT.toNanos();
+        }
+    }
 
     /** What must be done on the applier's thread. */
     interface OnApplier {
 
         /** Returns the answers with those of the machines on the heap; empty when the query was rejected. */
-        Optional<QueryAnswers> begin(ClientRequest.Query query, Predicate<byte[]> later);
+        Optional<QueryAnswers> begin(Applier.Query query, Predicate<byte[]> later);
 
         /** @param sound whether the view was free of damage, and was not replaced */
-        void end(QueryAnswers answers, boolean sound);
+        void end(Applier.Query query, QueryAnswers answers, boolean sound);
 
-        /** The query has found no reader in time. */
-        void busy(ClientRequest.Query query);
+        /** The query has found no reader in time, or its client has given up. */
+        void busy(Applier.Query query);
     }
 
-    BackgroundQueries(StoreHost store, Background background, DiskParts disk, OnApplier applier) {
+    BackgroundQueries(StoreHost store, Background background, Applier.Parts parts, OnApplier applier) {
         this.store = store;
         this.background = background;
-        this.readers = disk.settings().readers();
-        this.mostTicks = 1 + disk.settings().maxQueryTime().dividedBy(disk.fullRetry());
-        this.mostWaitingTicks = Math.min(mostTicks, 1 + LONGEST_WAIT.dividedBy(disk.fullRetry()));
+        this.nanos = parts.nanos();
+        this.readers = parts.disk().settings().readers();
+        this.longestRun = parts.disk().settings().maxQueryTime().toNanos();
+        this.longestWait = Math.min(longestRun, QueryQueue.LONGEST_WAIT.toNanos());
         this.applier = applier;
     }
 
@@ -76,44 +103,58 @@ final class BackgroundQueries {
         return store.queryInBackground(query).isPresent();
     }
 
-    void add(ClientRequest.Query query) {
-        requests.computeIfAbsent(query.client(), first -> new HashSet<>()).add(query.request());
-        waiting.addLast(new Queued(query, ticks));
+    /** Returns whether {@link #tick} has nothing to do. Queries wait only while others run. */
+    boolean isIdle() {
+        return running.isEmpty();
+    }
+
+    void add(Applier.Query query) {
+        untried.add(query, nanos.getAsLong());
         startReaders();
     }
 
     /** Returns the queries that a client need not send again, however long they take. */
-    Set<Long> requestsOf(Client client) {
-        return requests.getOrDefault(client, Set.of());
-    }
-
-    private void forget(ClientRequest.Query query) {
-        requests.computeIfPresent(query.client(), (client, numbers) -> {
-            numbers.remove(query.request());
-            return numbers.isEmpty() ? null : numbers;
-        });
+    Stream<Long> requestsOf(Client client) {
+        Stream<Long> atWork = running.stream()
+                .filter(one -> one.client().equals(client))
+                .map(one -> one.query.query().request());
+        return Stream.concat(atWork, Stream.concat(untried.requestsOf(client), displaced.requestsOf(client)));
     }
 
     private void startReaders() {
-        while (running.size() < readers && !waiting.isEmpty()) {
-            ClientRequest.Query query = waiting.removeFirst().query();
-            applier.begin(query, this::readsStore).ifPresentOrElse(this::start, () -> forget(query));
+        for (Optional<Applier.Query> next = next(); next.isPresent(); next = next()) {
+            Applier.Query query = next.get();
+            applier.begin(query, this::readsStore).ifPresent(answers -> start(query, answers));
         }
     }
 
-    private void start(QueryAnswers answers) {
+    /** Displaced queries come first, because the others have the spare reader. */
+    private Optional<Applier.Query> next() {
+        if (running.size() < readers) {
+            return displaced.take(any -> true).or(() -> untried.take(any -> true));
+        }
+        return running.size() == readers && areAllLong() ? untried.take(any -> true) : Optional.empty();
+    }
+
+    private boolean areAllLong() {
+        long now = nanos.getAsLong();
+        return running.stream().noneMatch(one -> one.mayEndSoon(now));
+    }
+
+    private void start(Applier.Query query, QueryAnswers answers) {
         IdentityHashMap<byte[], Function<FrozenStore, byte[]>> steps = new IdentityHashMap<>();
-        for (byte[] query : answers.query().queries()) {
-            store.queryInBackground(query).ifPresent(step -> steps.put(query, step));
+        for (byte[] one : query.query().queries()) {
+            store.queryInBackground(one).ifPresent(step -> steps.put(one, step));
         }
         FrozenStore view = store.freeze();
-        running.put(view, ticks);
+        Running reader = new Running(query, view, nanos.getAsLong());
+        running.add(reader);
         background.run(() -> {
             try (view) {
-                answers.fill(steps::containsKey, query -> answer(steps.get(query), view));
+                answers.fill(steps::containsKey, one -> answer(steps.get(one), view));
             }
             boolean sound = view.isSound();
-            return () -> ended(view, answers, sound);
+            return () -> ended(reader, answers, sound);
         });
     }
 
@@ -124,25 +165,53 @@ final class BackgroundQueries {
         return answer;
     }
 
-    /** Ends the queries whose time is over. */
+    /** Ends the queries whose time is over, and makes room for those that wait behind long ones. */
     void tick() {
-        ticks++;
-        running.forEach((view, since) -> {
-            if (ticks - since > mostTicks) {
-                view.cancel("the query has taken longer than raft.store.max-query-time; ask for less at a time");
-            }
-        });
-        while (!waiting.isEmpty() && ticks - waiting.getFirst().since() > mostWaitingTicks) {
-            ClientRequest.Query query = waiting.removeFirst().query();
-            forget(query);
-            applier.busy(query);
+        long now = nanos.getAsLong();
+        running.stream().filter(one -> !one.cancelled).forEach(one -> cancelIfOver(one, now));
+        untried.takeExpired(now, now - longestWait).forEach(applier::busy);
+        displaced.takeExpired(now, now - longestRun).forEach(applier::busy);
+        startReaders();
+        if (!untried.isEmpty() && running.size() > readers && areAllLong()) {
+            displaceOne(now);
         }
     }
 
-    private void ended(FrozenStore view, QueryAnswers answers, boolean sound) {
-        running.remove(view);
-        forget(answers.query());
-        applier.end(answers, sound);
+    private void cancelIfOver(Running one, long now) {
+        if (one.query.isAbandoned(now)) {
+            one.cancel("the client of the query has given up", now);
+        } else if (now - one.since > longestRun) {
+            one.cancel("the query has taken longer than raft.store.max-query-time; ask for less at a time", now);
+        }
+    }
+
+    private void displaceOne(long now) {
+        running.stream()
+                .filter(one -> !one.cancelled)
+                .max(Comparator.comparingLong(this::readersOfClient).thenComparingInt(running::indexOf))
+                .ifPresent(one -> {
+                    one.isDisplaced = true;
+                    one.cancel("the query makes room for others, and will begin again", now);
+                });
+    }
+
+    private long readersOfClient(Running query) {
+        return running.stream()
+                .filter(one -> one.client().equals(query.client()))
+                .count();
+    }
+
+    private void ended(Running reader, QueryAnswers answers, boolean sound) {
+        running.remove(reader);
+        long now = nanos.getAsLong();
+        boolean interrupted = reader.cancelled && answers.hasFailed();
+        if (interrupted && reader.query.isAbandoned(now)) {
+            applier.busy(reader.query);
+        } else if (interrupted && reader.isDisplaced) {
+            displaced.add(reader.query, now);
+        } else {
+            applier.end(reader.query, answers, sound);
+        }
         startReaders();
     }
 }

@@ -51,7 +51,8 @@ public abstract class DiskMachine implements SessionMachine, Watchable, Versione
     /**
      * Answers a query from the state after one entry of the log. It runs on one of {@code raft.store.readers} threads,
      * while commands go on. If it throws, or reads for longer than {@code raft.store.max-query-time}, only this query
-     * is refused.
+     * is refused. The view throws when the client has given up, and when the query must make room for others; it then
+     * runs again later.
      *
      * @return the answer, never null
      */

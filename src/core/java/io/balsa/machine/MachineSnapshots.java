@@ -109,7 +109,7 @@ final class MachineSnapshots {
         }
     }
 
-    /** Ends the snapshot in progress. If it has failed, the next one waits for {@link #allowRetry}. */
+    /** Ends the snapshot in progress. If it has failed, the next one waits for {@link #retry}. */
     void ended(OptionalLong size) {
         inProgress = false;
         waitsAfterFailure = size.isEmpty();
@@ -117,9 +117,10 @@ final class MachineSnapshots {
         size.ifPresent(saved -> store.snapshotSaved());
     }
 
-    /** Allows snapshots again after a failed one. */
-    void allowRetry() {
+    /** Allows snapshots again after a failed one, and takes one if it is due. */
+    void retry() {
         waitsAfterFailure = false;
+        takeIfDue();
     }
 
     /**

@@ -2,7 +2,6 @@ package io.balsa.machine;
 
 import io.balsa.model.EntryId;
 import io.balsa.model.Invariant;
-import io.balsa.protocol.FrameLimit;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -23,10 +22,13 @@ final class PendingReplies {
     /** Index of the next client's first entry. It saves a look into the queue for every entry. */
     private long next = NEVER;
 
-    private final FrameLimit limit;
+    private final AnswersInFlight inFlight;
 
-    PendingReplies(FrameLimit limit) {
-        this.limit = limit;
+    /** The bytes of the replies in {@link #complete}. */
+    private long gathered;
+
+    PendingReplies(AnswersInFlight inFlight) {
+        this.inFlight = inFlight;
     }
 
     /**
@@ -38,14 +40,18 @@ final class PendingReplies {
         PendingReply last = queue.peekLast();
         boolean inOrder = last == null || last.first().index() < waiting.first().index();
         Invariant.check(inOrder, "%s is out of order, after %s waiting clients", waiting, queue.size());
-        queue.addLast(new PendingReply(waiting, commitIndex));
+        queue.addLast(new PendingReply(waiting, commitIndex, inFlight));
         next = queue.getFirst().first().index();
     }
 
-    /** Records the result of the command at {@code id}. */
-    void command(EntryId id, CommandResult result) {
+    /**
+     * Records the result of the command at {@code id}.
+     *
+     * @param kept whether its session keeps the reply
+     */
+    void command(EntryId id, CommandResult result, boolean kept) {
         if (isAwaited(id)) {
-            queue.getFirst().add(result);
+            queue.getFirst().add(id, result, kept, gathered);
             completeFirst();
         }
     }
@@ -93,8 +99,9 @@ final class PendingReplies {
 
     /** Answers all clients whose last entry is applied. */
     void send() {
-        complete.forEach(client -> client.answer(limit));
+        complete.forEach(PendingReply::answer);
         complete.clear();
+        gathered = 0;
     }
 
     /** Returns whether a client waits for this entry. Rejects the requests of clients whose entries it has replaced. */
@@ -110,6 +117,7 @@ final class PendingReplies {
 
     private void completeFirst() {
         if (queue.getFirst().isComplete()) {
+            gathered += queue.getFirst().bytes();
             complete.add(queue.removeFirst());
             next = queue.isEmpty() ? NEVER : queue.getFirst().first().index();
         }

@@ -12,11 +12,18 @@ import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 
-/** Queries that wait until the state machine has applied their read index (thesis §6.4). */
+/**
+ * Queries that wait until the state machine has applied their read index (thesis §6.4), and their way to an answer. A
+ * query whose client has given up is refused before the machine sees it.
+ */
 final class QueriesAwaitingApply {
+    /** A query on a reader takes its room only when it ends, so the room alone does not limit these. */
+    private static final int RESUMED_AT_ONCE = 8;
+
     private final StateMachine machine;
     private final Sessions sessions;
     private final UnansweredQueries open;
@@ -25,6 +32,11 @@ final class QueriesAwaitingApply {
     private final FrameLimit limit;
     private final Logger log;
     private final QueriesAwaitingChange waitingForChange;
+    private final AnswersInFlight inFlight;
+    private final LongSupplier nanos;
+
+    /** Queries whose large answer has found no room. The answer is dropped, and made again from a later state. */
+    private final QueryQueue waitingForRoom = new QueryQueue();
 
     /** A {@link WaitingList} comes after the other queries of its read index, so that it has those that wait. */
     private final PriorityQueue<Applier.Query> waiting =
@@ -37,14 +49,21 @@ final class QueriesAwaitingApply {
     private boolean suspended;
 
     QueriesAwaitingApply(
-            Applier.Parts parts, Sessions sessions, StoreHost store, Background threads, FrameLimit limit, Logger log) {
-        this.limit = limit;
+            Applier.Parts parts,
+            Sessions sessions,
+            StoreHost store,
+            Background threads,
+            AnswersInFlight inFlight,
+            Logger log) {
+        this.limit = inFlight.frame();
+        this.inFlight = inFlight;
+        this.nanos = parts.nanos();
         this.machine = parts.machine();
         this.sessions = sessions;
         this.open = parts.queries();
         this.store = store;
         this.log = log;
-        this.inBackground = new BackgroundQueries(store, threads, parts.disk(), new Readers());
+        this.inBackground = new BackgroundQueries(store, threads, parts, new Readers());
         this.waitingForChange = new QueriesAwaitingChange(
                 open, this::answer, client -> client.ref().path().address());
     }
@@ -53,7 +72,7 @@ final class QueriesAwaitingApply {
     void ask(Applier.Query query, long lastApplied) {
         applied = lastApplied;
         if (query.readIndex() <= lastApplied) {
-            serve(query.query());
+            serve(query);
         } else {
             waiting.add(query);
         }
@@ -63,9 +82,9 @@ final class QueriesAwaitingApply {
     void serve(long lastApplied) {
         applied = lastApplied;
         while (!waiting.isEmpty() && waiting.peek().readIndex() <= lastApplied) {
-            serve(waiting.remove().query());
+            serve(waiting.remove());
         }
-        if (hasWaiting()) {
+        if (!waitingForChange.isEmpty()) {
             waitingForChange.applied();
         }
     }
@@ -77,42 +96,62 @@ final class QueriesAwaitingApply {
 
     /** Returns whether no query waits, neither for its read index nor for a change. */
     boolean isEmpty() {
-        return waiting.isEmpty() && !hasWaiting();
+        return waiting.isEmpty() && waitingForChange.isEmpty();
     }
 
     /** Returns whether {@link #tick} must be called. */
     boolean hasWaiting() {
-        return !waitingForChange.isEmpty();
+        return !waitingForChange.isEmpty() || !inBackground.isIdle() || !waitingForRoom.isEmpty();
     }
 
-    /** Answers queries that have waited for a change long enough. */
+    /** Answers queries that have waited for a change long enough, and ends others whose time is over. */
     void tick() {
         waitingForChange.tick();
+        inBackground.tick();
+        long now = nanos.getAsLong();
+        waitingForRoom.takeExpired(now, now - QueryQueue.LONGEST_WAIT.toNanos()).forEach(this::refuseAsBusy);
+        useRoom();
     }
 
-    private void serve(ClientRequest.Query query) {
-        if (query.waitMillis().isPresent() && query.queries().length == 1 && machine instanceof Watchable watchable) {
-            open.answered(query); // it is counted as waiting from now on
-            serveWhenReady(query, watchable);
-        } else if (WaitingList.isQuestion(query)) {
-            Set<Long> requests = new HashSet<>(waitingForChange.requestsOf(query.client()));
-            requests.addAll(inBackground.requestsOf(query.client()));
-            byte[] list = WaitingListReply.encode(requests);
-            QueryAnswers.only(list, query, applied, limit).send(log);
-            open.answered(query);
-        } else {
-            answerSomewhere(query);
+    /** Handles a client's receipt for large answers. */
+    void confirmed(long receipt) {
+        inFlight.confirm(receipt);
+        useRoom();
+    }
+
+    /** Answers queries for whose large answers there is room again. */
+    private void useRoom() {
+        for (int left = RESUMED_AT_ONCE; left > 0 && !waitingForRoom.isEmpty(); left--) {
+            waitingForRoom.take(inFlight::hasRoom).ifPresent(this::answerSomewhere);
         }
     }
 
-    private void serveWhenReady(ClientRequest.Query query, Watchable watchable) {
+    private void serve(Applier.Query asked) {
+        ClientRequest.Query query = asked.query();
+        if (query.waitMillis().isPresent() && query.queries().length == 1 && machine instanceof Watchable watchable) {
+            open.answered(query); // it is counted as waiting from now on
+            serveWhenReady(asked, watchable);
+        } else if (WaitingList.isQuestion(query)) {
+            Set<Long> requests = new HashSet<>(waitingForChange.requestsOf(query.client()));
+            inBackground.requestsOf(query.client()).forEach(requests::add);
+            waitingForRoom.requestsOf(query.client()).forEach(requests::add);
+            byte[] list = WaitingListReply.encode(requests);
+            QueryAnswers.only(list, query, applied, limit).send(inFlight, log);
+            open.answered(query);
+        } else {
+            answerSomewhere(asked);
+        }
+    }
+
+    private void serveWhenReady(Applier.Query asked, Watchable watchable) {
+        ClientRequest.Query query = asked.query();
         try {
             tellNewestIndex(query);
             BooleanSupplier condition = Interrupts.clearedAfter(() -> watchable.readyFor(query.queries()[0]));
             BooleanSupplier ready = () -> Interrupts.clearedAfter(condition::getAsBoolean);
             if (inBackground.isNeededFor(query) && ready.getAsBoolean()) {
                 open.take(query);
-                inBackground.add(query);
+                inBackground.add(asked);
             } else {
                 waitingForChange.add(query, ready);
             }
@@ -126,18 +165,40 @@ final class QueriesAwaitingApply {
         }
     }
 
-    private void answerSomewhere(ClientRequest.Query query) {
-        if (inBackground.isNeededFor(query)) {
-            inBackground.add(query);
+    private void answerSomewhere(Applier.Query asked) {
+        if (inBackground.isNeededFor(asked.query())) {
+            inBackground.add(asked);
         } else {
-            answer(query);
-            open.answered(query);
+            begin(asked, one -> true).ifPresent(answers -> send(asked, answers));
         }
     }
 
-    /** Ends the queries on other threads whose time is over. */
-    void tickReaders() {
-        inBackground.tick();
+    /** Answers some of the queries on this thread. Returns nothing when the query was rejected. */
+    private Optional<QueryAnswers> begin(Applier.Query asked, Predicate<byte[]> wanted) {
+        if (asked.isAbandoned(nanos.getAsLong())) {
+            refuseAsBusy(asked);
+            return Optional.empty();
+        }
+        Optional<QueryAnswers> answers = answerHere(asked.query(), wanted);
+        if (answers.isEmpty()) {
+            open.answered(asked.query());
+        }
+        return answers;
+    }
+
+    private void send(Applier.Query asked, QueryAnswers answers) {
+        if (answers.mustWait(inFlight)) {
+            waitingForRoom.add(asked, nanos.getAsLong());
+        } else {
+            answers.send(inFlight, log);
+            open.answered(asked.query());
+        }
+    }
+
+    /** Also for a client that has given up by this server's clock: if it still waits, it asks again. */
+    private void refuseAsBusy(Applier.Query asked) {
+        QueryAnswers.reject(asked.query(), Reason.BUSY);
+        open.answered(asked.query());
     }
 
     /** Answers on this thread, where the budgets for queries that have waited apply. Returns the bytes. */
@@ -146,7 +207,7 @@ final class QueriesAwaitingApply {
         if (answers.isEmpty()) {
             return 0;
         }
-        answers.get().send(log);
+        answers.get().send(inFlight, log);
         return answers.get().bytes();
     }
 
@@ -173,26 +234,22 @@ final class QueriesAwaitingApply {
     /** A query that another thread answers counts as open until it is answered. */
     private final class Readers implements BackgroundQueries.OnApplier {
         @Override
-        public Optional<QueryAnswers> begin(ClientRequest.Query query, Predicate<byte[]> later) {
-            Optional<QueryAnswers> answers = answerHere(query, later.negate());
-            if (answers.isEmpty()) {
-                open.answered(query);
-            }
-            return answers;
+        public Optional<QueryAnswers> begin(Applier.Query asked, Predicate<byte[]> later) {
+            return QueriesAwaitingApply.this.begin(asked, later.negate());
         }
 
         @Override
-        public void end(QueryAnswers answers, boolean sound) {
-            if (isAnswerable(answers.query(), sound)) {
-                answers.send(log);
+        public void end(Applier.Query asked, QueryAnswers answers, boolean sound) {
+            if (isAnswerable(asked.query(), sound)) {
+                send(asked, answers);
+            } else {
+                open.answered(asked.query());
             }
-            open.answered(answers.query());
         }
 
         @Override
-        public void busy(ClientRequest.Query query) {
-            QueryAnswers.reject(query, Reason.BUSY);
-            open.answered(query);
+        public void busy(Applier.Query asked) {
+            refuseAsBusy(asked);
         }
     }
 

@@ -38,8 +38,13 @@ final class QueryAnswers {
         return one;
     }
 
-    ClientRequest.Query query() {
-        return query;
+    boolean hasFailed() {
+        return failure.isPresent();
+    }
+
+    /** Returns whether the answers could be sent, but not now. */
+    boolean mustWait(AnswersInFlight inFlight) {
+        return !hasFailed() && !isTooLarge() && !inFlight.hasRoom(query.client(), bytes);
     }
 
     long bytes() {
@@ -70,7 +75,7 @@ final class QueryAnswers {
     }
 
     /** Sends the answers, or why there are none. */
-    void send(Logger log) {
+    void send(AnswersInFlight inFlight, Logger log) {
         if (failure.isPresent()) {
             log.warn("The state machine failed to answer a query, which is refused", failure.get());
             reject(query, Reason.REFUSED);
@@ -78,7 +83,8 @@ final class QueryAnswers {
             log.info("{} answers of {} bytes are too large to be sent: {} fit", answers.length, bytes, limit.bytes());
             reject(query, Reason.TOO_LARGE);
         } else {
-            query.client().answer(new ClientReply.Queried(query.request(), query.consistency(), index, answers), bytes);
+            ClientReply answer = new ClientReply.Queried(query.request(), query.consistency(), index, answers);
+            inFlight.send(query.client(), answer, bytes);
         }
     }
 

@@ -50,7 +50,8 @@ final class ReplicatedState {
         sessions.begin(entry.index(), entry.time());
         Payload payload = entry.payload();
         if (payload instanceof Payload.Command command) {
-            replies.command(entry.id(), poison.apply(entry.index(), command));
+            CommandResult result = poison.apply(entry.index(), command);
+            replies.command(entry.id(), result, sessions.keepsReplyTo(command));
         } else if (payload instanceof Payload.OpenSession open) {
             long session = open.idAt(entry.index());
             if (sessions.open(session, open)) {

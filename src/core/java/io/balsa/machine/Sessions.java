@@ -208,6 +208,11 @@ final class Sessions {
         return result;
     }
 
+    /** Returns whether a repetition of the command that was applied last would get its reply again. */
+    boolean keepsReplyTo(Payload.Command command) {
+        return recentId != 0 && command.session() == recentId && !recent.isSettled(command.sequence());
+    }
+
     void write(DataOutput out) throws IOException {
         out.writeLong(now);
         out.writeLong(maxReplyBytes);

@@ -16,6 +16,8 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 @InternalApi
 public final class UnansweredQueries {
+    private static final long FEWEST_ANSWER_BYTES = 4 << 20;
+
     private final int most;
     private final long mostBytes;
     private final AtomicInteger count = new AtomicInteger();
@@ -71,6 +73,11 @@ public final class UnansweredQueries {
     /** Returns how many answers of a megabyte, each with a copy, may be in memory together. */
     long largeAnswers() {
         return Math.max(4, mostBytes / (2 * 1024 * 1024));
+    }
+
+    /** Returns the limit for the bytes of answers that have not reached their clients. */
+    long answerBytes() {
+        return Math.max(FEWEST_ANSWER_BYTES, mostBytes);
     }
 
     void endWaiting(ClientRequest.Query query) {

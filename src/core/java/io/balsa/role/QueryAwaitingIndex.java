@@ -8,10 +8,14 @@ import io.balsa.role.read.ReadAwaitingIndex;
 import java.util.Optional;
 
 /** A client's query that counts as open until it is answered or refused, which happens exactly once. */
-record QueryAwaitingIndex(Node node, ClientRequest.Query query) implements ReadAwaitingIndex {
+record QueryAwaitingIndex(Node node, ClientRequest.Query query, long arrivedAt) implements ReadAwaitingIndex {
+    QueryAwaitingIndex(Node node, ClientRequest.Query query) {
+        this(node, query, node.clock().now());
+    }
+
     @Override
     public void read(long readIndex) {
-        node.commitQueue().applier().tell(new Applier.Query(readIndex, query));
+        node.commitQueue().applier().tell(new Applier.Query(readIndex, query, arrivedAt));
     }
 
     /** Refuses the query. A client that accepts a state of limited age learns how old this server's state is. */

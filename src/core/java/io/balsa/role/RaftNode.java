@@ -163,7 +163,8 @@ public final class RaftNode {
                 settings.subscriptions(),
                 snapshots,
                 disk,
-                storage.log().last());
+                storage.log().last(),
+                environment.nanos());
     }
 
     /**

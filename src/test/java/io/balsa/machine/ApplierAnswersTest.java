@@ -6,17 +6,20 @@ import static io.balsa.machine.ApplierHarness.entry;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.Consistency;
 import io.balsa.model.Configuration;
 import io.balsa.model.Entries;
 import io.balsa.model.EntryId;
 import io.balsa.model.FormatLevel;
 import io.balsa.model.NodeId;
 import io.balsa.model.Payload;
+import io.balsa.protocol.ClientRequest;
 import io.balsa.protocol.reply.ClientReply;
 import io.balsa.protocol.reply.ClientReply.Reason;
 import io.balsa.protocol.reply.ClientReply.Status;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.junit.jupiter.api.AfterAll;
@@ -41,6 +44,36 @@ final class ApplierAnswersTest {
         assertThat(answer.indexes()).containsExactly(2, 3, 4);
         assertThat(ApplierHarness.texts(answer.replies())).containsExactly("reply 2", "reply 3", "reply 4");
         applierHarness.client.expectNoMessage(Duration.ZERO);
+    }
+
+    @Test
+    void aQueryWhoseClientHasGivenUpNeverReachesTheMachine() {
+        for (long timeout : new long[] {5000, 5001}) {
+            applierHarness.ask(1, queryWithin(timeout));
+        }
+        applierHarness.clock.set(Duration.ofSeconds(5).toNanos());
+
+        applierHarness.commit(1, commands(1, 1));
+
+        assertThat(applierHarness.expectReply(ClientReply.Rejected.class))
+                .isEqualTo(new ClientReply.Rejected(5000, Reason.BUSY, Optional.empty()));
+        assertThat(applierHarness.expectReply(ClientReply.Queried.class).request())
+                .isEqualTo(5001);
+        applierHarness.settled();
+        assertThat(applierHarness.queries.count()).isZero();
+    }
+
+    /** Returns a query whose request number is its timeout. */
+    private ClientRequest.Query queryWithin(long timeoutMillis) {
+        return new ClientRequest.Query(
+                ApplierHarness.TARGET,
+                timeoutMillis,
+                applierHarness.client(),
+                Consistency.LINEARIZABLE,
+                ClientRequest.Query.ANY_AGE,
+                new byte[][] {"q".getBytes(UTF_8)},
+                Optional.empty(),
+                Optional.of(timeoutMillis));
     }
 
     @Test

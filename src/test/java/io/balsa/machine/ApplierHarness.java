@@ -28,6 +28,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
@@ -55,6 +56,7 @@ final class ApplierHarness {
     final ManualTime time;
     final ActorRef<Applier.Command> applier;
 
+    final AtomicLong clock = new AtomicLong();
     final UnansweredQueries queries = new UnansweredQueries(10, 1000);
 
     private ApplierHarness(
@@ -86,7 +88,16 @@ final class ApplierHarness {
         Settings.Store onHeap = new Settings.Store(false, 1 << 20, 1 << 16, 0, 2, Duration.ZERO, Duration.ofMinutes(1));
         DiskParts disk = new DiskParts(new SimDisk(), Engine.Provider.onClassPath(), onHeap, 0, TIMEOUT);
         this.applier = kit.spawn(Applier.create(new Applier.Parts(
-                hosted, reader.getRef(), raft.getRef(), applied, queries, limits, snapshots, disk, recovered)));
+                hosted,
+                reader.getRef(),
+                raft.getRef(),
+                applied,
+                queries,
+                limits,
+                snapshots,
+                disk,
+                recovered,
+                clock::get)));
     }
 
     static ApplierHarness of(ActorTestKit kit) {
@@ -207,8 +218,12 @@ final class ApplierHarness {
     private void ask(long readIndex, long request, Optional<Long> waitMillis, byte[]... queries) {
         ClientRequest.Query query = new ClientRequest.Query(
                 TARGET, request, client(), Consistency.LINEARIZABLE, ClientRequest.Query.ANY_AGE, queries, waitMillis);
+        ask(readIndex, query);
+    }
+
+    void ask(long readIndex, ClientRequest.Query query) {
         this.queries.take(query);
-        applier.tell(new Applier.Query(readIndex, query));
+        applier.tell(new Applier.Query(readIndex, query, 0));
     }
 
     /** Answers a read with these entries. */

@@ -19,6 +19,7 @@ import io.balsa.storage.ReplicaFiles;
 import io.balsa.storage.StoreFile;
 import io.balsa.storage.WatchedDisk;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -84,7 +85,7 @@ final class ApplierOnDiskTest {
         askSlowly(2);
         server.ask(bytes("get a"), Optional.empty());
 
-        IntStream.range(0, 3).forEach(tick -> server.applier.tell(Applier.Tick.STORE_ROOM));
+        server.pass(Duration.ofHours(2));
 
         expectRejection(Reason.BUSY);
         assertThat(server.inspect(server.queries::count)).as("after all ticks").isEqualTo(2);

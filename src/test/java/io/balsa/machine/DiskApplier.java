@@ -43,6 +43,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
@@ -63,6 +64,7 @@ public final class DiskApplier implements AutoCloseable {
     final WatchedDisk disk;
     final UnansweredQueries queries = new UnansweredQueries(100, 1 << 20);
     final TestProbe<ClientReply> client = KIT.createTestProbe();
+    final AtomicLong clock = new AtomicLong();
     ActorRef<Applier.Command> applier;
     SnapshotStore snapshots;
 
@@ -107,7 +109,8 @@ public final class DiskApplier implements AutoCloseable {
                 new Settings.Subscriptions(1, 1000, NEVER),
                 new SnapshotParts(snapshots, newest, writer, RARE, new ReplicaFiles(disk)),
                 new DiskParts(disk, engines, store, 0, NEVER),
-                EntryId.NONE)));
+                EntryId.NONE,
+                clock::get)));
         inspect(() -> last);
         return this;
     }
@@ -175,16 +178,33 @@ public final class DiskApplier implements AutoCloseable {
 
     /** @param waitMillis how long the query may wait for a change */
     void ask(byte[] query, Optional<Long> waitMillis) {
+        ask(client, query, waitMillis, Optional.empty());
+    }
+
+    /** Returns the probe of a new client. */
+    static TestProbe<ClientReply> anotherClient() {
+        return KIT.createTestProbe();
+    }
+
+    /** Lets time pass for the queries. */
+    void pass(Duration time) {
+        inspect(() -> clock.addAndGet(time.toNanos()));
+        applier.tell(Applier.Tick.WAITING_QUERIES);
+        inspect(() -> last);
+    }
+
+    void ask(TestProbe<ClientReply> sender, byte[] query, Optional<Long> waitMillis, Optional<Long> timeoutMillis) {
         ClientRequest.Query request = new ClientRequest.Query(
                 ApplierHarness.TARGET,
                 1,
-                new Client(client.ref(), client.ref()),
+                new Client(sender.ref(), sender.ref()),
                 Consistency.LINEARIZABLE,
                 ClientRequest.Query.ANY_AGE,
                 new byte[][] {query},
-                waitMillis);
+                waitMillis,
+                timeoutMillis);
         queries.take(request);
-        applier.tell(new Applier.Query(0, request));
+        applier.tell(new Applier.Query(0, request, clock.get()));
     }
 
     public byte[] query(byte[] query) {

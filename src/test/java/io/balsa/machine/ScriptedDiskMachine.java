@@ -5,17 +5,22 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.balsa.store.Store;
 import io.balsa.store.StoreView;
 import java.util.Arrays;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
 /** A machine on disk whose commands and queries are words: a verb, a key, and maybe a value. */
 final class ScriptedDiskMachine extends DiskMachine {
-    /** Gets a permit when a query {@code slow} has begun. */
+    /** Gets a permit when a query {@code slow} or {@code endless} has begun. */
     final Semaphore begun = new Semaphore(0);
 
     /** Lets one such query go on. */
     final Semaphore proceed = new Semaphore(0);
+
+    /** The keys of the queries {@code endless} that have begun. */
+    final Queue<String> starts = new ConcurrentLinkedQueue<>();
 
     static byte[] bytes(String text) {
         return text.getBytes(UTF_8);
@@ -58,6 +63,7 @@ final class ScriptedDiskMachine extends DiskMachine {
             case "swallow" -> swallowing(key, view);
             case "unwritten" -> notImplementedOnceThereIs(key, view);
             case "interrupted" -> bytes(Boolean.toString(Thread.currentThread().isInterrupted()));
+            case "endless" -> endlessly(key, view);
             case "slow" -> slowly(key, view);
             default -> view.get(key).orElse(bytes("none"));
         };
@@ -97,6 +103,20 @@ final class ScriptedDiskMachine extends DiskMachine {
             return view.get(key).orElse(bytes("none"));
         } catch (RuntimeException e) {
             return bytes("swallowed");
+        }
+    }
+
+    /** Reads a key again and again, while the test does not let it end. */
+    private byte[] endlessly(byte[] key, StoreView view) {
+        starts.add(new String(key, UTF_8));
+        begun.release();
+        try {
+            for (int i = 0; i < 30_000 && !proceed.tryAcquire(1, TimeUnit.MILLISECONDS); i++) {
+                var unused = view.get(key);
+            }
+            return key;
+        } catch (InterruptedException e) {
+            throw new IllegalStateException(e);
         }
     }
 

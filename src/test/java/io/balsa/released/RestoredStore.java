@@ -73,7 +73,8 @@ final class RestoredStore {
                         SETTINGS.snapshots(),
                         new ReplicaFiles(new SimDisk())),
                 new DiskParts(new SimDisk(), Engine.Provider.onClassPath(), SETTINGS.store(), 0, Duration.ofSeconds(1)),
-                EntryId.NONE)));
+                EntryId.NONE,
+                System::nanoTime)));
         long end = storage.log().last().index();
         last = storage.log().read(end, end, 1).entry(end);
         commit(List.of(), List.of());

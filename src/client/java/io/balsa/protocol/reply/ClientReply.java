@@ -33,11 +33,17 @@ public sealed interface ClientReply {
         BUSY,
         /** The disk is full. Nothing was done. */
         STORAGE_FULL,
-        /** The server stopped being leader before it knew the outcome; the commands may or may not be applied. */
+        /**
+         * The server stopped being leader before it knew the outcome, or has no room for the replies now. The commands
+         * may or may not be applied; a repetition in the same session finds out.
+         */
         LEADERSHIP_LOST,
         /** The request was meant for another cluster or group. Nothing was done. */
         FOREIGN,
-        /** Larger than {@code raft.max-command-size}, or the answers to queries are too large. Nothing was done. */
+        /**
+         * Larger than {@code raft.max-command-size}, or the answers to queries or to repeated commands are too large
+         * together. Nothing was done.
+         */
         TOO_LARGE,
         /** The state machine failed to answer a query. Nothing was changed. */
         REFUSED,

@@ -6,8 +6,8 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
- * Replaces a reply that is too large to be sent, with the status {@link Status#SETTLED}: the command was applied. A
- * client of an older version takes it as a reply that is no longer kept.
+ * Replaces a reply that is too large to be sent, alone or with others. Its status is {@link Status#SETTLED}: the
+ * command was applied. A client of an older version takes it as a reply that is no longer kept.
  *
  * @param bytes the size of the reply
  * @param largest the largest content of a message, bytes
@@ -31,6 +31,10 @@ public record WithheldReply(long bytes, long largest) {
 
     @Override
     public String toString() {
+        if (bytes <= largest) {
+            return "the server had no room for its answer of " + bytes + " bytes beside other large answers"
+                    + " (raft.max-pending, raft.session.max-replies); send fewer such commands at a time";
+        }
         return "its answer has " + bytes + " bytes, and a message of the servers may carry " + largest
                 + " (pekko.remote.artery.advanced.maximum-large-frame-size)";
     }

@@ -1,0 +1,137 @@
+package io.balsa.machine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.model.EntryId;
+import io.balsa.protocol.Client;
+import io.balsa.protocol.FrameLimit;
+import io.balsa.protocol.reply.ClientReply;
+import io.balsa.protocol.reply.ClientReply.Reason;
+import io.balsa.protocol.reply.ClientReply.Status;
+import io.balsa.protocol.reply.WithheldReply;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
+import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+
+/** The limits for replies that are gathered, and for answers that are on their way. */
+final class LargeRepliesTest {
+    private static final ActorTestKit KIT = ApplierHarness.kit();
+    private static final int MIB = 1 << 20;
+    private static final byte[] LARGE = new byte[MIB];
+
+    private final AtomicLong clock = new AtomicLong();
+    private final List<Long> receipts = new ArrayList<>();
+    private final AnswersInFlight inFlight = new AnswersInFlight(
+            new FrameLimit(4L * MIB), 8L * MIB, clock::get, any -> true, (client, number) -> receipts.add(number));
+    private final PendingReplies replies = new PendingReplies(inFlight);
+    private final TestProbe<ClientReply> probe = KIT.createTestProbe();
+    private final Client client = new Client(probe.ref(), probe.ref());
+    private long index = 100;
+
+    @AfterAll
+    static void stop() {
+        KIT.shutdownTestKit();
+    }
+
+    @Test
+    void repliesThatNoSessionKeepsAreSentAsFarAsTheyFit() {
+        apply(client, 1000, LARGE, false, false);
+        replies.send();
+
+        ClientReply.Submitted answer = probe.expectMessageClass(ClientReply.Submitted.class);
+        assertThat(answer.statuses()).startsWith(Status.DONE, Status.DONE, Status.DONE, Status.SETTLED);
+        assertThat(answer.indexes()[999]).isEqualTo(index);
+        assertThat(WithheldReply.in(answer, 999).orElseThrow().toString()).contains("no room", MIB + " bytes");
+    }
+
+    /** A client that took its first attempt for not applied would repeat it in another session. */
+    @Test
+    void keptRepliesThatDoNotFitTogetherAreAskedForAgainAndThenOneByOne() {
+        apply(client, 5, LARGE, true, false);
+        apply(client, 5, LARGE, true, true);
+        replies.send();
+
+        expectRejection(Reason.LEADERSHIP_LOST);
+        expectRejection(Reason.TOO_LARGE);
+    }
+
+    @Test
+    void theRepliesOfManyClientsAreLimitedTogetherAndATinyOneStillPasses() {
+        IntStream.range(0, 100).forEach(i -> apply(anotherClient(), 1, LARGE, false, false));
+        apply(client, 1, new byte[1000], false, false);
+        apply(client, 1, new byte[100], false, false);
+        replies.send();
+
+        assertThat(receipts).hasSize(8);
+        assertThat(probe.expectMessageClass(ClientReply.Submitted.class).statuses())
+                .containsExactly(Status.SETTLED);
+        assertThat(probe.expectMessageClass(ClientReply.Submitted.class).statuses())
+                .containsExactly(Status.DONE);
+    }
+
+    @Test
+    void aClientWithUnconfirmedAnswersMustAskAgainAndOthersNeedNot() {
+        sendLarge(2);
+        apply(client, 1, LARGE, true, true);
+        replies.send();
+
+        expectRejection(Reason.BUSY);
+        assertThat(inFlight.hasRoom(client, Client.SMALL)).isTrue();
+        assertThat(inFlight.hasRoom(anotherClient(), MIB)).isTrue();
+    }
+
+    @Test
+    void aReceiptConfirmsOnlyWhatWasSentBeforeItsRequest() {
+        sendLarge(3);
+
+        inFlight.confirm(receipts.get(0));
+        assertThat(inFlight.hasRoom(client)).isFalse();
+
+        inFlight.confirm(receipts.get(1));
+        assertThat(inFlight.hasRoom(client)).isTrue();
+        assertThat(receipts).hasSize(2);
+    }
+
+    @Test
+    void answersToAClientThatHasDiedExpire() {
+        sendLarge(8);
+        clock.set(AnswersInFlight.EXPIRY.minus(Duration.ofMillis(1)).toNanos());
+        assertThat(inFlight.hasRoom(anotherClient())).isFalse();
+
+        clock.set(AnswersInFlight.EXPIRY.toNanos());
+
+        assertThat(inFlight.hasRoom(anotherClient())).isTrue();
+    }
+
+    private void sendLarge(int count) {
+        for (int i = 0; i < count; i++) {
+            inFlight.send(client, new ClientReply.SessionClosed(i), MIB);
+            probe.receiveMessage();
+        }
+    }
+
+    private void apply(Client sender, int count, byte[] reply, boolean kept, boolean repeated) {
+        EntryId last = new EntryId(index + count, 1);
+        replies.expect(new Applier.Waiting(new EntryId(index + 1, 1), last, sender, 1), last.index());
+        while (index < last.index()) {
+            index++;
+            replies.command(new EntryId(index, 1), CommandResult.done(repeated ? 1 : index, reply), kept);
+        }
+    }
+
+    private static Client anotherClient() {
+        TestProbe<ClientReply> other = KIT.createTestProbe();
+        return new Client(other.ref(), other.ref());
+    }
+
+    private void expectRejection(Reason reason) {
+        assertThat(probe.expectMessageClass(ClientReply.Rejected.class).reason())
+                .isEqualTo(reason);
+    }
+}
