@@ -139,3 +139,10 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} nearly lost its leader several times"
           description: "The leader or the network stalls: a busy machine, long pauses of the JVM, a lossy link."
+      - alert: BalsaShortOfCpu
+        expr: rate(raft_processor_checks_late_total[2m]) / rate(raft_processor_checks_total[2m]) >= 0.2
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} is short of processor time"
+          description: "Raise its CPU limit, or move other programs off its machine. If its heap is nearly full, give it more."

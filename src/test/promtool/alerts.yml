@@ -193,3 +193,20 @@ tests:
               summary: 'The engine of a1 is far behind with rewriting its files'
               description: 'Writes will slow down. Write less, or give it a faster disk or more raft.store.memory.'
       - {eval_time: 38m, alertname: BalsaCompactionLags, exp_alerts: []}
+
+  - name: a node whose timers are often late is short of processor time, and one with a few late ones is not
+    interval: 15s
+    input_series:
+      - {series: 'raft_processor_checks_total{job="balsa",instance="a1"}', values: '0+70x40'}
+      - {series: 'raft_processor_checks_late_total{job="balsa",instance="a1"}', values: '0+30x40'}
+      - {series: 'raft_processor_checks_total{job="balsa",instance="a2"}', values: '0+70x40'}
+      - {series: 'raft_processor_checks_late_total{job="balsa",instance="a2"}', values: '0+7x40'}
+    alert_rule_test:
+      - {eval_time: 4m, alertname: BalsaShortOfCpu, exp_alerts: []}
+      - eval_time: 8m
+        alertname: BalsaShortOfCpu
+        exp_alerts:
+          - exp_labels: {severity: warning, job: balsa, instance: a1}
+            exp_annotations:
+              summary: 'a1 is short of processor time'
+              description: 'Raise its CPU limit, or move other programs off its machine. If its heap is nearly full, give it more.'

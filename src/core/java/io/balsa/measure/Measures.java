@@ -1,5 +1,6 @@
 package io.balsa.measure;
 
+import io.balsa.InternalApi;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
@@ -46,6 +47,7 @@ public final class Measures {
     private final LabelledCounter<Class<?>> sent = new LabelledCounter<>();
     private final LabelledCounter<Class<?>> received = new LabelledCounter<>();
     private final LabelledCounter<String> refused = new LabelledCounter<>();
+    private final TimerDelays timers = new TimerDelays();
     private volatile long fullSince;
     private volatile boolean full;
 
@@ -114,6 +116,12 @@ public final class Measures {
     /** Returns the requests and messages that this node has refused, by reason. */
     public LabelledCounter<String> refused() {
         return refused;
+    }
+
+    /** Returns how late the timers of this process fire. */
+    @InternalApi
+    public TimerDelays timers() {
+        return timers;
     }
 
     /** Returns the durations of syncs of the log, in nanoseconds. */

@@ -1,6 +1,7 @@
 package io.balsa.monitor;
 
 import io.balsa.measure.Measures;
+import io.balsa.measure.TimerDelays;
 import io.balsa.protocol.Rpc;
 import io.balsa.protocol.reply.ClientReply.Reason;
 import io.micrometer.core.instrument.FunctionCounter;
@@ -54,6 +55,18 @@ final class CounterExporter {
         FunctionCounter.builder("raft.entries.committed", measures, all -> (double) all.committedEntries())
                 .description(
                         "Entries that this node committed as a leader; only one node of the cluster counts an entry")
+                .tags(tags)
+                .register(registry);
+        registerTimers(measures.timers(), registry, tags);
+    }
+
+    private static void registerTimers(TimerDelays timers, MeterRegistry registry, Tags tags) {
+        FunctionCounter.builder("raft.processor.checks", timers, all -> (double) all.count())
+                .description("Timers by which the node checks whether it gets processor time; five a second")
+                .tags(tags)
+                .register(registry);
+        FunctionCounter.builder("raft.processor.checks.late", timers, all -> (double) all.lateCount())
+                .description("Those of them that fired more than 25 ms late")
                 .tags(tags)
                 .register(registry);
     }

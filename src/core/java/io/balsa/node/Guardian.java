@@ -9,6 +9,7 @@ import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.role.AdmissionCheck;
 import io.balsa.role.NodeView;
+import io.balsa.role.ProcessorCheck;
 import io.balsa.role.RaftNode;
 import io.balsa.warmup.JvmWarmup;
 import java.time.Duration;
@@ -115,6 +116,8 @@ public final class Guardian extends AbstractBehavior<Guardian.Command> {
     private Behavior<Command> onRecovered(Recovered recovered) {
         owner.recovered(recovered.reply());
         getContext().spawn(AdmissionCheck.create(setup.config().settings(), server, setup.view()), "admission");
+        getContext()
+                .spawn(ProcessorCheck.create(setup.config().settings().nodeId(), setup.view(), System::nanoTime), "processor");
         JvmWarmup.schedule(setup.config(), getContext().getSystem(), server);
         return this;
     }

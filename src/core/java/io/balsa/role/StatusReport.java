@@ -74,7 +74,8 @@ final class StatusReport {
                 syncs.count(),
                 TimeUnit.NANOSECONDS.toMicros(syncs.mean()),
                 TimeUnit.NANOSECONDS.toMicros(syncs.largest()),
-                node.admission().refused());
+                node.admission().refused(),
+                ProcessorCheck.shortage(measures, now));
     }
 
     private List<AdminReply.Peer> peers() {

@@ -74,6 +74,9 @@ interface Cluster extends AutoCloseable {
      */
     Optional<String> unreachableReason();
 
+    /** Returns whether a port that this client would use for the address accepts a connection within a second. */
+    boolean isListening(String address);
+
     /** The largest command, in bytes, that the cluster accepts according to this client's configuration. */
     int maxCommandBytes();
 

@@ -18,6 +18,11 @@ import io.balsa.model.PeerAddress;
 import io.balsa.show.ClusterView;
 import io.balsa.threads.TimerThread;
 import io.balsa.tls.TlsProbe;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.URI;
+import java.net.URL;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -127,6 +132,29 @@ final class RemoteCluster implements Cluster {
                 .map(PeerAddress::parse)
                 .flatMap(server -> reason(server, probe.ask(server)).stream())
                 .findFirst();
+    }
+
+    /** Over HTTP the address of a member may mean another machine here, so only the endpoints are tried. */
+    @Override
+    public boolean isListening(String address) {
+        if (clusterAddresses.areHttp() && !clusterAddresses.addresses().containsValue(address)) {
+            return false;
+        }
+        try (Socket socket = new Socket()) {
+            socket.connect(portOf(address), Math.toIntExact(STEP_TIMEOUT.toMillis()));
+            return true;
+        } catch (IOException | IllegalArgumentException closed) {
+            return false;
+        }
+    }
+
+    private InetSocketAddress portOf(String address) throws IOException {
+        if (clusterAddresses.areHttp()) {
+            URL url = URI.create(address).toURL();
+            return new InetSocketAddress(url.getHost(), url.getPort() < 0 ? url.getDefaultPort() : url.getPort());
+        }
+        PeerAddress peer = PeerAddress.parse(address);
+        return new InetSocketAddress(peer.bareHost(), peer.port());
     }
 
     private boolean anyMemberAnswers() {

@@ -266,7 +266,7 @@ final class InMemoryCluster implements Cluster, NodeAdmin {
     public CompletionStage<Condition> condition(String address) {
         long now = System.currentTimeMillis();
         return failure == null && !address.equals("a2")
-                ? answer(new Condition(1, leader, "1.0", now, -1, 10, 500, 900, List.of()))
+                ? answer(new Condition(1, leader, "1.0", now, -1, 10, 500, 900, List.of(), Optional.empty()))
                 : CompletableFuture.failedFuture(new UnavailableException("no answer"));
     }
 
@@ -359,6 +359,11 @@ final class InMemoryCluster implements Cluster, NodeAdmin {
     @Override
     public Optional<String> unreachableReason() {
         return obstacle;
+    }
+
+    @Override
+    public boolean isListening(String address) {
+        return false;
     }
 
     @Override

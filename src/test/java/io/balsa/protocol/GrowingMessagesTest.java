@@ -34,6 +34,7 @@ final class GrowingMessagesTest {
             "Hello.standing",
             "Hello.stamp",
             "AdminReply$MembersChanged.reason",
+            "AdminReply$Condition.shortage",
             "AdminReply$Status.formats",
             "AdminReply$Status.replica",
             "AdminReply$Status.replica.store",

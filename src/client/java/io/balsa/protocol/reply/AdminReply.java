@@ -166,6 +166,7 @@ public sealed interface AdminReply {
      * @param meanSyncMicros mean duration of these syncs, µs
      * @param maxSyncMicros longest duration of these syncs, µs
      * @param refused the peers whose messages it refuses
+     * @param shortage present while it is short of processor time; servers of earlier releases never send it
      */
     record Condition(
             long request,
@@ -176,7 +177,8 @@ public sealed interface AdminReply {
             long syncs,
             long meanSyncMicros,
             long maxSyncMicros,
-            List<Refused> refused)
+            List<Refused> refused,
+            Optional<Alarm> shortage)
             implements AdminReply {}
 
     /**

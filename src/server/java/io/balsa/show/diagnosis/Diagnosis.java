@@ -23,18 +23,22 @@ import java.util.stream.Stream;
  * @param findings the worst first
  */
 public record Diagnosis(Optional<ClusterView> view, List<Finding> findings) {
-    /** Runs all checks on the answers. */
+    /**
+     * Runs all checks on the answers.
+     *
+     * @param living the sign of life of each address that has not answered but has given one
+     */
     static Diagnosis of(
-            SortedMap<String, String> asked, SortedMap<String, ProbeResult> probeResults, Thresholds thresholds) {
+            SortedMap<String, String> asked, SortedMap<String, ProbeResult> probeResults, Map<String, SignOfLife> living, Thresholds thresholds) {
         Map<String, Status> answers = new TreeMap<>();
         probeResults.values().forEach(one -> one.status().ifPresent(status -> answers.put(one.address(), status)));
         List<Finding> findings = new ArrayList<>(AddressChecks.check(asked, probeResults));
         Optional<ClusterView> view = Optional.empty();
         if (answers.isEmpty()) {
-            findings.addAll(silence(asked, probeResults));
+            findings.addAll(silence(asked, probeResults, living));
         } else {
             ClusterView seen = ClusterView.of(asked, answers);
-            findings.addAll(new MemberChecks(seen, probeResults, thresholds).check());
+            findings.addAll(new MemberChecks(seen, probeResults, living, thresholds).check());
             findings.addAll(StoreChecks.check(seen));
             RaisedAlarm.in(seen).forEach(alarm -> findings.add(Finding.of(alarm)));
             view = Optional.of(seen);
@@ -52,16 +56,16 @@ public record Diagnosis(Optional<ClusterView> view, List<Finding> findings) {
                         .toList());
     }
 
-    private static List<Finding> silence(Map<String, String> asked, Map<String, ProbeResult> probeResults) {
+    private static List<Finding> silence(Map<String, String> asked, Map<String, ProbeResult> probeResults, Map<String, SignOfLife> living) {
         List<Finding> findings = new ArrayList<>();
         findings.add(Finding.of(
                 Kind.NO_QUORUM,
                 "cluster",
                 "no member answers",
-                "start the nodes, or name others: --endpoints HOST:PORT,…"));
+                living.isEmpty() ? "start the nodes, or name others: --endpoints HOST:PORT,…" : SignOfLife.NEXT_STEP));
         asked.forEach((id, address) -> {
             if (probeResults.get(address).refusal().isEmpty()) {
-                findings.add(MemberChecks.down(id, address));
+                findings.add(MemberChecks.silent(id, address, living));
             }
         });
         return findings;

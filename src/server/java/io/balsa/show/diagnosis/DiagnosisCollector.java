@@ -20,11 +20,14 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 
 /**
  * Asks every given member, and then those that the answers name. Until one has answered, it waits as long as a request
  * may take; after that, each of the others gets the same limited time. A member that another one hears is alive, and
  * gets five times as long: on an overloaded machine a first connection takes seconds.
+ *
+ * <p>A member that stays silent is down only if no other one has heard it meanwhile, and its port accepts no connection.
  */
 public final class DiagnosisCollector {
     private static final int MORE_IF_HEARD = 4;
@@ -35,9 +38,15 @@ public final class DiagnosisCollector {
     private final Set<String> heard = ConcurrentHashMap.newKeySet();
     private final CompletableFuture<Void> answered = new CompletableFuture<>();
 
-    /** The requests to a single server. A stage fails within a bounded time when there is no answer. */
+    /**
+     * The requests to a single server. A stage fails within a bounded time when there is no answer.
+     *
+     * @param listens whether the port of an address accepts a connection; it may block for a second
+     */
     public record Questions(
-            Function<String, CompletionStage<Status>> status, Function<String, CompletionStage<Condition>> condition) {}
+            Function<String, CompletionStage<Status>> status,
+            Function<String, CompletionStage<Condition>> condition,
+            Predicate<String> listens) {}
 
     private record Reply(Optional<Status> status, Optional<String> refusal) {
         static final Reply NONE = new Reply(Optional.empty(), Optional.empty());
@@ -59,13 +68,48 @@ public final class DiagnosisCollector {
      * @param members addresses by id, or by the address itself
      */
     public CompletionStage<Diagnosis> examine(SortedMap<String, String> members, Thresholds thresholds) {
+        long begun = clock.getAsLong();
         return all(members.values())
                 .thenCompose(probeResults -> all(unasked(probeResults)).thenApply(more -> {
                     probeResults.putAll(more);
                     return probeResults;
                 }))
-                .thenApply(probeResults -> Diagnosis.of(members, probeResults, thresholds))
+                .thenCompose(probeResults -> living(probeResults.values(), begun)
+                        .thenApply(living -> Diagnosis.of(members, probeResults, living, thresholds)))
                 .thenCompose(new StallCheck(questions.status(), timeout)::addTo);
+    }
+
+    /** Looks for signs of life of the addresses that have not answered. */
+    private CompletionStage<Map<String, SignOfLife>> living(Collection<ProbeResult> probeResults, long begun) {
+        List<String> silent = probeResults.stream()
+                .filter(probe -> !probe.answers() && probe.refusal().isEmpty())
+                .map(ProbeResult::address)
+                .toList();
+        if (silent.isEmpty()) {
+            return CompletableFuture.completedFuture(Map.of());
+        }
+        Map<String, SignOfLife> living = new ConcurrentHashMap<>();
+        long millis = clock.getAsLong() - begun;
+        CompletableFuture<?>[] askedAgain = probeResults.stream()
+                .filter(ProbeResult::answers)
+                .map(probe -> questions.status().apply(probe.address()))
+                .map(answer -> answer.thenAccept(status -> noteHeardWithin(millis, status, living))
+                        .exceptionally(silence -> null)
+                        .toCompletableFuture())
+                .toArray(CompletableFuture<?>[]::new);
+        return CompletableFuture.allOf(askedAgain).thenApply(done -> {
+            living.keySet().retainAll(silent);
+            silent.stream()
+                    .filter(address -> !living.containsKey(address) && questions.listens().test(address))
+                    .forEach(address -> living.put(address, SignOfLife.LISTENING));
+            return living;
+        });
+    }
+
+    private static void noteHeardWithin(long millis, Status status, Map<String, SignOfLife> living) {
+        status.peers().stream()
+                .filter(peer -> peer.lastContactMs() >= 0 && peer.lastContactMs() < millis)
+                .forEach(peer -> living.put(peer.address(), SignOfLife.HEARD));
     }
 
     private static List<String> unasked(Map<String, ProbeResult> probeResults) {

@@ -28,6 +28,8 @@ public record Finding(Kind kind, String where, Optional<Duration> since, String 
         /** An alarm that only a later version knows by its name. */
         ALARM,
         NODE_DOWN,
+        SHORT_OF_CPU,
+        NO_ANSWER,
         WRONG_ENTRY,
         REFUSED,
         CUT_OFF,

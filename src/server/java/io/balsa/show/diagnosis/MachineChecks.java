@@ -11,7 +11,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Checks the machines of the members: disks, clocks, versions, and peers that a node refuses. */
+/** Checks the machines of the members: processors, disks, clocks, versions, and peers that a node refuses. */
 final class MachineChecks {
     /** Older refusals are ignored, because their reason may have been corrected since. */
     private static final long RECENT_MS = 10_000;
@@ -30,6 +30,8 @@ final class MachineChecks {
     List<Finding> check() {
         answering.forEach(one -> one.condition().ifPresent(timed -> {
             checkDisk(one.id(), timed.condition());
+            timed.condition().shortage().ifPresent(shortage ->
+                    findings.add(Finding.of(Kind.SHORT_OF_CPU, one.id(), shortage.problem(), shortage.nextStep())));
             timed.condition().refused().stream()
                     .filter(refused -> refused.lastMillis() < RECENT_MS)
                     .forEach(refused -> findings.add(refusal(one.id(), refused)));

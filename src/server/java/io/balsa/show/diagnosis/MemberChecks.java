@@ -18,12 +18,14 @@ import java.util.stream.Stream;
 final class MemberChecks {
     private final ClusterView view;
     private final Map<String, ProbeResult> probeResults;
+    private final Map<String, SignOfLife> living;
     private final Thresholds thresholds;
     private final List<Finding> findings = new ArrayList<>();
 
-    MemberChecks(ClusterView view, Map<String, ProbeResult> probeResults, Thresholds thresholds) {
+    MemberChecks(ClusterView view, Map<String, ProbeResult> probeResults, Map<String, SignOfLife> living, Thresholds thresholds) {
         this.view = view;
         this.probeResults = probeResults;
+        this.living = living;
         this.thresholds = thresholds;
     }
 
@@ -46,7 +48,12 @@ final class MemberChecks {
         return findings;
     }
 
-    static Finding down(String id, String address) {
+    /** Returns the finding for a member that has not answered. */
+    static Finding silent(String id, String address, Map<String, SignOfLife> living) {
+        if (living.containsKey(address)) {
+            String what = "it has not answered in time at " + address + ", but " + living.get(address);
+            return Finding.of(Kind.NO_ANSWER, id, what, SignOfLife.NEXT_STEP);
+        }
         return Finding.of(
                 Kind.NODE_DOWN,
                 id,
@@ -58,14 +65,16 @@ final class MemberChecks {
         long voters = view.nodes().values().stream().filter(Node::isVoter).count();
         long needed = voters / 2 + 1;
         long there = view.nodes().values().stream()
-                .filter(node -> node.isVoter() && node.status().isPresent())
+                .filter(node -> node.isVoter() && (node.status().isPresent() || living.get(node.address()) == SignOfLife.HEARD))
                 .count();
         if (there < needed) {
             findings.add(Finding.of(
                     Kind.NO_QUORUM,
                     "cluster",
                     there + " of " + voters + " voters answer, and " + needed + " are needed",
-                    "start those that are down; operations.md says what to do if they are lost"));
+                    living.containsValue(SignOfLife.LISTENING)
+                            ? SignOfLife.NEXT_STEP
+                            : "start those that are down; operations.md says what to do if they are lost"));
         } else if (!view.quorum() && view.leader().isPresent()) {
             findings.add(Finding.of(
                     Kind.NO_QUORUM,
@@ -74,14 +83,18 @@ final class MemberChecks {
                     "check the network between the nodes"));
         }
         if (view.leader().isEmpty()) {
-            findings.add(Finding.of(
-                    Kind.NO_LEADER,
-                    "cluster",
-                    "no member leads in term " + view.term(),
-                    there < needed
-                            ? "the members elect one as soon as a majority runs"
-                            : "ask again in a few seconds; if there is still none, the nodes do not hear each other"));
+            findings.add(noLeader(there >= needed));
         }
+    }
+
+    private Finding noLeader(boolean majority) {
+        return Finding.of(
+                Kind.NO_LEADER,
+                "cluster",
+                "no member leads in term " + view.term(),
+                majority
+                        ? "ask again in a few seconds; if there is still none, the nodes are slow or do not hear each other"
+                        : "the members elect one as soon as a majority runs");
     }
 
     /** Checks whether a single member holds back the format level of the cluster. */
@@ -118,7 +131,7 @@ final class MemberChecks {
         if (there != null && there.refusal().isPresent()) {
             return;
         }
-        Finding down = down(node.id(), node.address());
+        Finding down = silent(node.id(), node.address(), living);
         OptionalLong silence = views().flatMap(status -> status.peers().stream())
                 .filter(peer -> peer.node().equals(node.id()) && peer.lastContactMs() >= 0)
                 .mapToLong(Peer::lastContactMs)

@@ -13,10 +13,10 @@ import org.junit.jupiter.api.io.TempDir;
 /** Causes real problems in a cluster, and checks that {@code diagnose} finds them. */
 @Tag("long")
 final class DiagnoseIT {
-    /** Ignores slow disks, because the test does not depend on the disk of the machine that runs it. */
-    private static final String[] DIAGNOSE = {"--timeout", "10s", "diagnose", "--except", "slow-disk"};
+    /** Ignores slow disks and processors, because the test does not depend on the machine that runs it. */
+    private static final String[] DIAGNOSE = {"--timeout", "10s", "diagnose", "--except", "slow-disk,short-of-cpu"};
 
-    private static final String[] DIAGNOSE_TEXT = {"--timeout", "10s", "-o", "text", "diagnose", "--except", "slow-disk"
+    private static final String[] DIAGNOSE_TEXT = {"--timeout", "10s", "-o", "text", "diagnose", "--except", "slow-disk,short-of-cpu"
     };
 
     @TempDir
@@ -37,12 +37,12 @@ final class DiagnoseIT {
             assertThat(down.text().lines().skip(1))
                     .singleElement()
                     .asString()
-                    .matches("node-down +" + frozen + " +\\d+ s +it does not answer at .*start it with bin/node.sh.*");
-            assertThat(down.err()).startsWith("error: one thing looks wrong\nhint: begin with node-down: ");
+                    .matches("no-answer +" + frozen + " +\\d+ s +it has not answered .*port accepts .*or stopped.*");
+            assertThat(down.err()).startsWith("error: one thing looks wrong\nhint: begin with no-answer: ");
 
             nodes.kill(leader);
             assertThat(kinds(nodes.verb(DIAGNOSE_TEXT)))
-                    .contains("no-quorum", "node-down")
+                    .contains("no-quorum", "node-down", "no-answer")
                     .doesNotContain("cut-off", "wrong-entry", "refused");
 
             nodes.thaw(frozen);

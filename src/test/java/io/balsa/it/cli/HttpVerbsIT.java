@@ -110,7 +110,7 @@ final class HttpVerbsIT {
             session.run(0, "member list");
             session.run(0, "leader show");
             session.run(0, "replication");
-            session.run(0, "diagnose --except slow-disk,clock-drift");
+            session.run(0, "diagnose --except slow-disk,short-of-cpu,clock-drift");
         });
     }
 
@@ -262,7 +262,7 @@ final class HttpVerbsIT {
                 assertThat(session.run(0, "get before --consistency stale")).isEqualTo("outage\n");
                 assertThat(session.run(0, "status")).contains("quorum lost");
                 session.run(3, "member remove node-1");
-                assertThat(session.run(9, "diagnose --except slow-disk,clock-drift"))
+                assertThat(session.run(9, "diagnose --except slow-disk,short-of-cpu,clock-drift"))
                         .contains("no-quorum");
             });
         } finally {

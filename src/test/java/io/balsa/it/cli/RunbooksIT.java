@@ -224,13 +224,13 @@ final class RunbooksIT {
         return new String(verb(words).out(), UTF_8);
     }
 
-    /** The disk of the machine that runs the test may be slow. */
+    /** The machine that runs the test may be slow. */
     private InProcessClient.Ended verb(String... words) {
         List<String> line = new ArrayList<>(List.of("--cluster", "runbooks", "--timeout", Waiting.OF_VERBS));
         line.addAll(List.of("--endpoints", endpoints()));
         line.addAll(List.of(words));
         if (words[0].equals("diagnose")) {
-            line.addAll(List.of("--except", "slow-disk"));
+            line.addAll(List.of("--except", "slow-disk,short-of-cpu"));
         }
         return InProcessClient.run(Shell.HOME, line.toArray(String[]::new));
     }

@@ -17,7 +17,11 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import io.balsa.protocol.reply.Alarm;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -36,6 +40,12 @@ final class DiagnosisTest {
     private final Map<String, Status> statuses = new HashMap<>();
     private final Map<String, Condition> conditions = new HashMap<>();
     private final Map<String, Throwable> failures = new HashMap<>();
+    private final Set<String> listening = new HashSet<>();
+    private final AtomicLong clock = new AtomicLong(NOW);
+
+    /** The milliseconds that pass with each look at the clock. */
+    private long step;
+
     private SortedMap<String, String> asked = new TreeMap<>(Map.of("n1", "a1", "n2", "a2", "n3", "a3"));
 
     @BeforeEach
@@ -67,6 +77,42 @@ final class DiagnosisTest {
         assertThat(down.where()).isEqualTo("n2");
         assertThat(down.since()).contains(Duration.ofMillis(20));
         assertThat(found()).doesNotContain(Kind.NO_QUORUM, Kind.NO_LEADER);
+    }
+
+    @Test
+    void silentMembersThatAreHeardDuringTheDiagnosisAreNotDownAndStillAMajority() {
+        step = 100;
+        silence("a2");
+        silence("a3");
+
+        assertThat(found()).containsExactly(Kind.NO_ANSWER, Kind.NO_ANSWER);
+    }
+
+    @Test
+    void aSilentMemberThatWasLastHeardBeforeTheDiagnosisIsDown() {
+        step = 100;
+        silence("a2");
+        statuses.put("a1", status("n1", "Leader", 5000, voters("quiet", 5000)));
+        statuses.put("a3", status("n3", "Follower", 5000, voters("quiet", 5000)));
+
+        assertThat(found()).containsExactly(Kind.NODE_DOWN);
+    }
+
+    @Test
+    void silentMembersWhosePortsAcceptConnectionsAreNotDown() {
+        List.of("a1", "a2", "a3").forEach(this::silence);
+        listening.addAll(List.of("a1", "a2"));
+
+        assertThat(found()).containsExactly(Kind.NO_QUORUM, Kind.NODE_DOWN, Kind.NO_ANSWER, Kind.NO_ANSWER);
+        assertThat(only(Kind.NO_QUORUM).next()).contains("processor time").doesNotContain("start the");
+    }
+
+    @Test
+    void aShortageOfProcessorTimeIsReportedInTheWordsOfTheNode() {
+        Optional<Alarm> shortage = Optional.of(new Alarm("short-of-cpu", false, "late", "give more"));
+        conditions.put("a2", new Condition(1, "n2", "1.0", NOW, -1, 10, 500, 900, List.of(), shortage));
+
+        assertThat(diagnose().findings()).containsExactly(Finding.of(Kind.SHORT_OF_CPU, "n2", "late", "give more"));
     }
 
     @Test
@@ -135,9 +181,9 @@ final class DiagnosisTest {
 
     @Test
     void findsFullAndSlowDisksAndASingleLongSync() {
-        conditions.put("a1", new Condition(1, "n1", "1.0", NOW, 5000, 10, 500, 900, List.of()));
-        conditions.put("a2", new Condition(1, "n2", "1.0", NOW, -1, 10, 150_000, 160_000, List.of()));
-        conditions.put("a3", new Condition(1, "n3", "1.0", NOW, -1, 10, 500, 1_500_000, List.of()));
+        conditions.put("a1", new Condition(1, "n1", "1.0", NOW, 5000, 10, 500, 900, List.of(), Optional.empty()));
+        conditions.put("a2", new Condition(1, "n2", "1.0", NOW, -1, 10, 150_000, 160_000, List.of(), Optional.empty()));
+        conditions.put("a3", new Condition(1, "n3", "1.0", NOW, -1, 10, 500, 1_500_000, List.of(), Optional.empty()));
 
         assertThat(found()).containsExactly(Kind.DISK_FULL, Kind.SLOW_DISK, Kind.SLOW_DISK);
         assertThat(only(Kind.DISK_FULL).age()).isEqualTo("5 s");
@@ -211,7 +257,7 @@ final class DiagnosisTest {
                 address -> address.equals("a3")
                         ? new CompletableFuture<>()
                         : atLast.thenCompose(now -> answer(address, statuses)),
-                address -> answer(address, conditions));
+                address -> answer(address, conditions), listening::contains);
 
         Diagnosis diagnosis = new DiagnosisCollector(questions, Duration.ofMillis(500), () -> NOW)
                 .examine(asked, LIMITS)
@@ -231,7 +277,7 @@ final class DiagnosisTest {
                 address -> address.equals("a3")
                         ? atLast.thenCompose(now -> answer(address, statuses))
                         : answer(address, statuses),
-                address -> answer(address, conditions));
+                address -> answer(address, conditions), listening::contains);
 
         assertThat(new DiagnosisCollector(questions, Duration.ofMillis(100), () -> NOW).examine(asked, LIMITS))
                 .succeedsWithin(Duration.ofMinutes(1))
@@ -252,8 +298,8 @@ final class DiagnosisTest {
 
     private Diagnosis diagnose() {
         DiagnosisCollector.Questions questions = new DiagnosisCollector.Questions(
-                address -> answer(address, statuses), address -> answer(address, conditions));
-        return new DiagnosisCollector(questions, Duration.ofSeconds(30), () -> NOW)
+                address -> answer(address, statuses), address -> answer(address, conditions), listening::contains);
+        return new DiagnosisCollector(questions, Duration.ofSeconds(30), () -> clock.getAndAdd(step))
                 .examine(asked, LIMITS)
                 .toCompletableFuture()
                 .orTimeout(1, TimeUnit.MINUTES)
@@ -282,11 +328,11 @@ final class DiagnosisTest {
     }
 
     private static Condition condition(String id, String version, long ahead) {
-        return new Condition(1, id, version, NOW + ahead, -1, 10, 500, 900, List.of());
+        return new Condition(1, id, version, NOW + ahead, -1, 10, 500, 900, List.of(), Optional.empty());
     }
 
     private static Condition refusing(Refused refused) {
-        return new Condition(1, "n", "1.0", NOW, -1, 10, 500, 900, new ArrayList<>(List.of(refused)));
+        return new Condition(1, "n", "1.0", NOW, -1, 10, 500, 900, new ArrayList<>(List.of(refused)), Optional.empty());
     }
 
     private static Status status(String id, String role, long last, List<Peer> peers) {
