@@ -24,6 +24,9 @@ final class QueriesAwaitingApply {
     /** A query on a reader takes its room only when it ends, so the room alone does not limit these. */
     private static final int RESUMED_AT_ONCE = 8;
 
+    /** When so many queries of a client wait for room, its next ones wait too. Their answers would only be dropped. */
+    private static final int CROWD = 16;
+
     private final StateMachine machine;
     private final Sessions sessions;
     private final UnansweredQueries open;
@@ -138,6 +141,8 @@ final class QueriesAwaitingApply {
             byte[] list = WaitingListReply.encode(requests);
             QueryAnswers.only(list, query, applied, limit).send(inFlight, log);
             open.answered(query);
+        } else if (waitingForRoom.countOf(query.client()) >= CROWD) {
+            waitingForRoom.add(asked, nanos.getAsLong());
         } else {
             answerSomewhere(asked);
         }

@@ -38,6 +38,11 @@ final class QueryQueue {
         return lines.isEmpty();
     }
 
+    int countOf(Client client) {
+        Line line = lines.get(client);
+        return line == null ? 0 : line.queries.size();
+    }
+
     void add(Applier.Query query, long now) {
         Line line = lines.computeIfAbsent(query.query().client(), first -> new Line());
         line.queries.addLast(new Queued(query, now));

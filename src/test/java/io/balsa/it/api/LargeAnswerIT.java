@@ -102,6 +102,20 @@ final class LargeAnswerIT {
         }
     }
 
+    /** The answers are three times what the leader sends to one client before it has a receipt. */
+    @EachClientKind
+    void manyLargeAnswersWaitForTheirTurn(ClientKind kind) {
+        try (Connection client = kind.open(cluster, follower)) {
+            List<CompletableFuture<Integer>> sizes = Stream.generate(() -> client.read(request(1 << 20))
+                            .thenApply(answer -> answer.reply().length)
+                            .toCompletableFuture())
+                    .limit(48)
+                    .toList();
+
+            assertThat(sizes).allSatisfy(size -> assertThat(size.join()).isEqualTo(1 << 20));
+        }
+    }
+
     @Test
     void throughTheHttpPortOfTheLeaderThereIsNoLimit() {
         try (Connection client = ClientKind.HTTP.open(cluster, cluster.leader())) {
