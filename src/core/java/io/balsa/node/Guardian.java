@@ -117,7 +117,9 @@ public final class Guardian extends AbstractBehavior<Guardian.Command> {
         owner.recovered(recovered.reply());
         getContext().spawn(AdmissionCheck.create(setup.config().settings(), server, setup.view()), "admission");
         getContext()
-                .spawn(ProcessorCheck.create(setup.config().settings().nodeId(), setup.view(), System::nanoTime), "processor");
+                .spawn(
+                        ProcessorCheck.create(setup.config().settings().nodeId(), setup.view(), System::nanoTime),
+                        "processor");
         JvmWarmup.schedule(setup.config(), getContext().getSystem(), server);
         return this;
     }

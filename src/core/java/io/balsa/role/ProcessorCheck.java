@@ -42,7 +42,11 @@ public final class ProcessorCheck extends AbstractBehavior<ProcessorCheck.Tick> 
     }
 
     private ProcessorCheck(
-            ActorContext<Tick> context, TimerScheduler<Tick> timers, NodeId node, Measures measures, LongSupplier nanos) {
+            ActorContext<Tick> context,
+            TimerScheduler<Tick> timers,
+            NodeId node,
+            Measures measures,
+            LongSupplier nanos) {
         super(context);
         this.timers = timers;
         this.node = node;
@@ -84,7 +88,7 @@ public final class ProcessorCheck extends AbstractBehavior<ProcessorCheck.Tick> 
         return delays.shortagePercent(now)
                 .map(percent -> new Alarm(
                         "short-of-cpu",
- false,
+                        false,
                         "it is short of processor time: " + percent + " % of its recent timers were late, by up to "
                                 + delays.longest(now).toMillis() + " ms",
                         "raise its CPU limit, or move other programs off its machine; if its heap is nearly full,"

@@ -121,7 +121,8 @@ final class ClusterVerbs {
         /** When no HTTP address has a node of this cluster, each counts as a member that is silent or foreign. */
         private Diagnosis examine(ClientMain client) {
             NodeAdmin nodes = client.cluster().nodes();
-            DiagnosisCollector.Questions questions = new DiagnosisCollector.Questions(nodes::status, nodes::condition, client.cluster()::isListening);
+            DiagnosisCollector.Questions questions =
+                    new DiagnosisCollector.Questions(nodes::status, nodes::condition, client.cluster()::isListening);
             Map<String, String> members = client.addresses().addresses();
             try {
                 members = client.addresses().areHttp() ? client.cluster().firstMembers() : members;

@@ -29,7 +29,10 @@ public record Diagnosis(Optional<ClusterView> view, List<Finding> findings) {
      * @param living the sign of life of each address that has not answered but has given one
      */
     static Diagnosis of(
-            SortedMap<String, String> asked, SortedMap<String, ProbeResult> probeResults, Map<String, SignOfLife> living, Thresholds thresholds) {
+            SortedMap<String, String> asked,
+            SortedMap<String, ProbeResult> probeResults,
+            Map<String, SignOfLife> living,
+            Thresholds thresholds) {
         Map<String, Status> answers = new TreeMap<>();
         probeResults.values().forEach(one -> one.status().ifPresent(status -> answers.put(one.address(), status)));
         List<Finding> findings = new ArrayList<>(AddressChecks.check(asked, probeResults));
@@ -56,7 +59,8 @@ public record Diagnosis(Optional<ClusterView> view, List<Finding> findings) {
                         .toList());
     }
 
-    private static List<Finding> silence(Map<String, String> asked, Map<String, ProbeResult> probeResults, Map<String, SignOfLife> living) {
+    private static List<Finding> silence(
+            Map<String, String> asked, Map<String, ProbeResult> probeResults, Map<String, SignOfLife> living) {
         List<Finding> findings = new ArrayList<>();
         findings.add(Finding.of(
                 Kind.NO_QUORUM,

@@ -27,7 +27,7 @@ import java.util.function.Predicate;
  * may take; after that, each of the others gets the same limited time. A member that another one hears is alive, and
  * gets five times as long: on an overloaded machine a first connection takes seconds.
  *
- * <p>A member that stays silent is down only if no other one has heard it meanwhile, and its port accepts no connection.
+ * <p>A member that stays silent is down only if no other one has heard it meanwhile, and its port is closed.
  */
 public final class DiagnosisCollector {
     private static final int MORE_IF_HEARD = 4;
@@ -100,7 +100,8 @@ public final class DiagnosisCollector {
         return CompletableFuture.allOf(askedAgain).thenApply(done -> {
             living.keySet().retainAll(silent);
             silent.stream()
-                    .filter(address -> !living.containsKey(address) && questions.listens().test(address))
+                    .filter(address ->
+                            !living.containsKey(address) && questions.listens().test(address))
                     .forEach(address -> living.put(address, SignOfLife.LISTENING));
             return living;
         });

@@ -30,8 +30,10 @@ final class MachineChecks {
     List<Finding> check() {
         answering.forEach(one -> one.condition().ifPresent(timed -> {
             checkDisk(one.id(), timed.condition());
-            timed.condition().shortage().ifPresent(shortage ->
-                    findings.add(Finding.of(Kind.SHORT_OF_CPU, one.id(), shortage.problem(), shortage.nextStep())));
+            timed.condition()
+                    .shortage()
+                    .ifPresent(shortage -> findings.add(
+                            Finding.of(Kind.SHORT_OF_CPU, one.id(), shortage.problem(), shortage.nextStep())));
             timed.condition().refused().stream()
                     .filter(refused -> refused.lastMillis() < RECENT_MS)
                     .forEach(refused -> findings.add(refusal(one.id(), refused)));

@@ -22,7 +22,11 @@ final class MemberChecks {
     private final Thresholds thresholds;
     private final List<Finding> findings = new ArrayList<>();
 
-    MemberChecks(ClusterView view, Map<String, ProbeResult> probeResults, Map<String, SignOfLife> living, Thresholds thresholds) {
+    MemberChecks(
+            ClusterView view,
+            Map<String, ProbeResult> probeResults,
+            Map<String, SignOfLife> living,
+            Thresholds thresholds) {
         this.view = view;
         this.probeResults = probeResults;
         this.living = living;
@@ -65,7 +69,8 @@ final class MemberChecks {
         long voters = view.nodes().values().stream().filter(Node::isVoter).count();
         long needed = voters / 2 + 1;
         long there = view.nodes().values().stream()
-                .filter(node -> node.isVoter() && (node.status().isPresent() || living.get(node.address()) == SignOfLife.HEARD))
+                .filter(node ->
+                        node.isVoter() && (node.status().isPresent() || living.get(node.address()) == SignOfLife.HEARD))
                 .count();
         if (there < needed) {
             findings.add(Finding.of(
@@ -93,7 +98,7 @@ final class MemberChecks {
                 "cluster",
                 "no member leads in term " + view.term(),
                 majority
-                        ? "ask again in a few seconds; if there is still none, the nodes are slow or do not hear each other"
+                        ? "ask again in a few seconds; if it stays so, the nodes are slow or do not hear each other"
                         : "the members elect one as soon as a majority runs");
     }
 

@@ -76,7 +76,17 @@ public final class SampleFrames implements TunnelReader.Receiver {
         return List.of(
                 ScriptedMembers.status("n1", ScriptedMembers.SUSPENDED),
                 new AdminReply.Begun(1, 2, Optional.of(AdminReply.Begun.Refusal.NOT_READY), "why"),
-                new AdminReply.Condition(1, "n", "v", 2, 3, 4, 5, 6, List.of(new AdminReply.Refused("m", "why", 7, 8)), Optional.empty()),
+                new AdminReply.Condition(
+                        1,
+                        "n",
+                        "v",
+                        2,
+                        3,
+                        4,
+                        5,
+                        6,
+                        List.of(new AdminReply.Refused("m", "why", 7, 8)),
+                        Optional.empty()),
                 new AdminReply.LogPage(1, 2, 3, 4, new byte[] {5}),
                 new AdminReply.Transferred(1, 2, Optional.empty(), Optional.of("why")),
                 new AdminReply.SnapshotTaken(1, last, Optional.empty()),

@@ -16,7 +16,8 @@ final class DiagnoseIT {
     /** Ignores slow disks and processors, because the test does not depend on the machine that runs it. */
     private static final String[] DIAGNOSE = {"--timeout", "10s", "diagnose", "--except", "slow-disk,short-of-cpu"};
 
-    private static final String[] DIAGNOSE_TEXT = {"--timeout", "10s", "-o", "text", "diagnose", "--except", "slow-disk,short-of-cpu"
+    private static final String[] DIAGNOSE_TEXT = {
+        "--timeout", "10s", "-o", "text", "diagnose", "--except", "slow-disk,short-of-cpu"
     };
 
     @TempDir

@@ -10,6 +10,7 @@ import io.balsa.protocol.reply.AdminReply.FormatLevels;
 import io.balsa.protocol.reply.AdminReply.Peer;
 import io.balsa.protocol.reply.AdminReply.Refused;
 import io.balsa.protocol.reply.AdminReply.Status;
+import io.balsa.protocol.reply.Alarm;
 import io.balsa.show.Answer;
 import io.balsa.show.diagnosis.Finding.Kind;
 import io.balsa.threads.TimerThread;
@@ -19,16 +20,15 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.atomic.AtomicLong;
-import io.balsa.protocol.reply.Alarm;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -257,7 +257,8 @@ final class DiagnosisTest {
                 address -> address.equals("a3")
                         ? new CompletableFuture<>()
                         : atLast.thenCompose(now -> answer(address, statuses)),
-                address -> answer(address, conditions), listening::contains);
+                address -> answer(address, conditions),
+                listening::contains);
 
         Diagnosis diagnosis = new DiagnosisCollector(questions, Duration.ofMillis(500), () -> NOW)
                 .examine(asked, LIMITS)
@@ -277,7 +278,8 @@ final class DiagnosisTest {
                 address -> address.equals("a3")
                         ? atLast.thenCompose(now -> answer(address, statuses))
                         : answer(address, statuses),
-                address -> answer(address, conditions), listening::contains);
+                address -> answer(address, conditions),
+                listening::contains);
 
         assertThat(new DiagnosisCollector(questions, Duration.ofMillis(100), () -> NOW).examine(asked, LIMITS))
                 .succeedsWithin(Duration.ofMinutes(1))
