@@ -48,6 +48,7 @@ public final class ProcessorCheck extends AbstractBehavior<ProcessorCheck.Tick> 
             Measures measures,
             LongSupplier nanos) {
         super(context);
+        context.setLoggerName(ProcessorCheck.class);
         this.timers = timers;
         this.node = node;
         this.measures = measures;
