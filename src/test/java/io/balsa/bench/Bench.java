@@ -17,6 +17,7 @@ import picocli.CommandLine.Command;
         subcommands = {
             Loads.Closed.class,
             Loads.Open.class,
+            Overload.class,
             Failovers.Election.class,
             Failovers.Handover.class,
             Banks.class,

@@ -63,6 +63,11 @@ abstract class Measurement implements Callable<Integer> {
         return false;
     }
 
+    /** Lines of HOCON that this measurement needs in all nodes. */
+    List<String> ownSettings() {
+        return List.of();
+    }
+
     /** More flags for the JVMs of the nodes. */
     String flags() throws IOException {
         return recordsSyncs() ? SyncCounter.recording(folder) : "";
@@ -117,7 +122,7 @@ abstract class Measurement implements Callable<Integer> {
     }
 
     private List<String> settings() {
-        List<String> all = new ArrayList<>();
+        List<String> all = new ArrayList<>(ownSettings());
         if (timing.length == 3) {
             all.add("raft.heartbeat-interval = " + timing[0] + " ms");
             all.add("raft.election-timeout { min = " + timing[1] + " ms, max = " + timing[2] + " ms }");
