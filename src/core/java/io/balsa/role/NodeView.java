@@ -1,10 +1,12 @@
 package io.balsa.role;
 
+import io.balsa.InternalApi;
 import io.balsa.LowLevel;
 import io.balsa.machine.AppliedIndex;
 import io.balsa.measure.Measures;
 import io.balsa.model.NodeId;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * What one server is doing, for any thread to read at any time. Two values that are read one after the other may be of
@@ -14,6 +16,7 @@ import java.util.Optional;
 public final class NodeView {
     private final AppliedIndex applied = new AppliedIndex();
     private final Measures measures = new Measures();
+    private final AtomicLong handled = new AtomicLong();
     private volatile String role = "Starting";
     private volatile long term;
     private volatile Optional<NodeId> leader = Optional.empty();
@@ -62,6 +65,17 @@ public final class NodeView {
     /** The measurements of this server. */
     public Measures measures() {
         return measures;
+    }
+
+    /** Returns how many messages the server has handled. The number grows as long as the server does not hang. */
+    @InternalApi
+    public long handledMessages() {
+        return handled.get();
+    }
+
+    /** Only the server calls this. */
+    void countHandled() {
+        handled.setRelease(handled.getPlain() + 1);
     }
 
     AppliedIndex applied() {

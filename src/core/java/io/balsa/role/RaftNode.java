@@ -91,7 +91,7 @@ public final class RaftNode {
         clock.startHello();
         node.admission().greet();
         node.recorder().started(node.log().configuration());
-        return node.recorder().observe(Follower.started(node));
+        return node.recorder().observe(Follower.started(node), environment.view());
     }
 
     private static StorageOptions options(Environment environment) {

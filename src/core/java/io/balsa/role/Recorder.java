@@ -226,9 +226,11 @@ final class Recorder {
     /**
      * Returns the behavior, which then counts the messages received from other servers in every role and, if there is a
      * trace, records them.
+     *
+     * @param view counts all messages
      */
-    Behavior<RaftMessage> observe(Behavior<RaftMessage> role) {
-        Behavior<RaftMessage> counted = Behaviors.intercept(() -> new CountingInterceptor(role), role);
+    Behavior<RaftMessage> observe(Behavior<RaftMessage> role, NodeView view) {
+        Behavior<RaftMessage> counted = Behaviors.intercept(() -> new CountingInterceptor(role, view), role);
         return isTracing() ? Behaviors.intercept(TracingInterceptor::new, counted) : counted;
     }
 
@@ -263,10 +265,12 @@ final class Recorder {
 
     /** Counts the messages of other servers. Stays around the server's behavior when its role changes. */
     private final class CountingInterceptor extends BehaviorInterceptor<RaftMessage, RaftMessage> {
+        private final NodeView view;
         private Behavior<RaftMessage> current;
 
-        CountingInterceptor(Behavior<RaftMessage> first) {
+        CountingInterceptor(Behavior<RaftMessage> first, NodeView view) {
             super(RaftMessage.class);
+            this.view = view;
             this.current = first;
         }
 
@@ -277,6 +281,7 @@ final class Recorder {
                 measures.received().count(message.getClass());
             }
             Behavior<RaftMessage> next = role.apply(context, message);
+            view.countHandled();
             if (next == current) {
                 return Behaviors.same(); // otherwise Pekko would wrap the behavior again for each message
             }

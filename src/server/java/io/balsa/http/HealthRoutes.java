@@ -69,13 +69,12 @@ final class HealthRoutes {
 
     /**
      * Returns 200 whenever the node answers, even with a full disk: supervisors restart a process that fails here, and
-     * a restart frees no space.
+     * a restart frees no space. Nor does it help a busy node, so it is enough that the node handles other messages.
      */
     private synchronized CompletionStage<HttpResponse> alive(RoutedRequest routed) {
         if (aliveAnswer.isDone()) {
-            aliveAnswer = gateway.self()
-                    .thenApply(status -> Responses.json(Map.of("alive", true)))
-                    .toCompletableFuture();
+            aliveAnswer = Liveness.check(gateway::self, view::handledMessages)
+                    .thenApply(alive -> Responses.json(Map.of("alive", true)));
         }
         return aliveAnswer;
     }

@@ -42,7 +42,7 @@ final class RecorderTest {
             return Behaviors.same();
         });
         Behavior<RaftMessage> first = Behaviors.receiveMessage(message -> second);
-        BehaviorTestKit<RaftMessage> server = BehaviorTestKit.create(recorder.observe(first));
+        BehaviorTestKit<RaftMessage> server = BehaviorTestKit.create(recorder.observe(first, new NodeView()));
         server.run(REQUEST);
         server.run(REQUEST);
         server.run(REQUEST);
@@ -53,17 +53,19 @@ final class RecorderTest {
 
     @Test
     void countsMessagesOfOtherServersAndNotLocalOnes() {
-        BehaviorTestKit<RaftMessage> server =
-                BehaviorTestKit.create(recorder.observe(Behaviors.receiveMessage(message -> {
-                    arrived.add(message);
-                    return Behaviors.same();
-                })));
+        Behavior<RaftMessage> role = Behaviors.receiveMessage(message -> {
+            arrived.add(message);
+            return Behaviors.same();
+        });
+        NodeView view = new NodeView();
+        BehaviorTestKit<RaftMessage> server = BehaviorTestKit.create(recorder.observe(role, view));
         server.run(REQUEST);
         server.run(Local.Tick.HELLO);
 
         assertThat(arrived).containsExactly(REQUEST, Local.Tick.HELLO);
         assertThat(measures.received().of(PreVote.Request.class)).isEqualTo(1);
         assertThat(measures.received().of(Local.Tick.class)).isZero();
+        assertThat(view.handledMessages()).isEqualTo(2);
         assertThat(measures.sent().of(PreVote.Request.class)).isZero();
     }
 }
