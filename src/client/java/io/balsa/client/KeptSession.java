@@ -6,6 +6,7 @@ import io.balsa.LowLevel;
 import io.balsa.client.delivery.Outcome;
 import io.balsa.model.MachineAddress;
 import io.balsa.protocol.reply.ClientReply.SessionOpened;
+import io.balsa.threads.Backoff;
 import io.balsa.threads.Log;
 import io.balsa.threads.OwnThreads;
 import io.balsa.threads.Waits;
@@ -43,7 +44,12 @@ public final class KeptSession implements AutoCloseable {
 
     private static final Log LOG = new Log(KeptSession.class);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
-    private static final long RETRY_MILLIS = 50;
+    private static final long SHORTEST_MILLIS = 50;
+    private static final Backoff RETRY = Backoff.ofMillis(SHORTEST_MILLIS, 400);
+
+    /** A renewal without an answer is sent again after this part of the lifetime. */
+    private static final int RENEWAL_REPEATS = 6;
+
     private static final String LATE = "it could not be renewed in time";
 
     private final Connection connection;
@@ -66,6 +72,9 @@ public final class KeptSession implements AutoCloseable {
     private long nextSequence = 1;
     private long renewedAt;
     private boolean renewing;
+
+    /** The attempts that have failed since the last answer. */
+    private int failures;
 
     /** A command and the future of its caller. */
     private record Sent(byte[] command, CompletableFuture<Applied> future) {}
@@ -284,20 +293,22 @@ public final class KeptSession implements AutoCloseable {
         return end(why);
     }
 
-    private void send(long sequence) {
+    /** Returns false if the command has its final answer. */
+    private boolean send(long sequence) {
         long sentAt = timers.nanos();
         Sent sent;
         long first;
         synchronized (this) {
             sent = open.get(sequence);
             if (sent == null) {
-                return;
+                return false;
             }
             first = open.firstKey();
         }
         connection
                 .transport()
                 .submitKept(id, sequence, first, sent.command(), outcome -> onOutcome(sequence, sentAt, outcome));
+        return true;
     }
 
     private void onOutcome(long sequence, long sentAt, Outcome<Applied> outcome) {
@@ -314,14 +325,23 @@ public final class KeptSession implements AutoCloseable {
                 settle(sequence).completeExceptionally(new AnswerTooLargeException(index, unknown.reason()));
             }
         } else {
-            after(RETRY_MILLIS, () -> send(sequence));
+            sendAfterPause(sequence);
         }
+    }
+
+    private void sendAfterPause(long sequence) {
+        long pause;
+        synchronized (this) {
+            failures = Math.min(failures + 1, Short.MAX_VALUE);
+            pause = Math.min(RETRY.nanos(failures, timers.nanos() ^ id), lifetime / 12);
+        }
+        after(TimeUnit.NANOSECONDS.toMillis(pause), () -> send(sequence));
     }
 
     private void onRefused(long sequence, Outcome.Refused<Applied> refused) {
         switch (refused.refusal()) {
             case SESSION_EXPIRED -> end("the cluster has ended it");
-            case BEYOND_WINDOW -> after(RETRY_MILLIS, () -> send(sequence));
+            case BEYOND_WINDOW -> sendAfterPause(sequence);
             case SETTLED -> settle(sequence).completeExceptionally(new OutcomeUnknownException(refused.reason()));
             default ->
                 settle(sequence).completeExceptionally(new RefusedException(refused.refusal(), refused.reason()));
@@ -342,6 +362,7 @@ public final class KeptSession implements AutoCloseable {
         synchronized (this) {
             if (isAlive()) {
                 renewedAt = sentAt - renewedAt > 0 ? sentAt : renewedAt;
+                failures = 0;
                 return true;
             }
         }
@@ -354,7 +375,7 @@ public final class KeptSession implements AutoCloseable {
         synchronized (this) {
             due = renewedAt + renewAfter - timers.nanos();
         }
-        after(Math.max(RETRY_MILLIS, TimeUnit.NANOSECONDS.toMillis(due)), this::renewIfDue);
+        after(Math.max(SHORTEST_MILLIS, TimeUnit.NANOSECONDS.toMillis(due)), this::renewIfDue);
     }
 
     private void renewIfDue() {
@@ -381,10 +402,14 @@ public final class KeptSession implements AutoCloseable {
         }
     }
 
-    /** Sends a renewal, and once more if it has no answer. The client repeats too late for a short session. */
+    /**
+     * Sends a renewal again and again until it is answered. The client repeats too late for a short session, and after
+     * an outage only the answer to a recent copy gives the session enough time for its next renewal.
+     */
     private void sendRenewal(long sequence) {
-        send(sequence);
-        after(TimeUnit.NANOSECONDS.toMillis(lifetime / 6), () -> send(sequence));
+        if (send(sequence)) {
+            after(TimeUnit.NANOSECONDS.toMillis(lifetime / RENEWAL_REPEATS), () -> sendRenewal(sequence));
+        }
     }
 
     private void scheduleLoss() {

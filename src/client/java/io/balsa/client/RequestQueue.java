@@ -11,6 +11,7 @@ import io.balsa.client.delivery.SendQueue;
 import io.balsa.client.delivery.SingleRequest;
 import io.balsa.config.ClientSettings;
 import io.balsa.protocol.Request;
+import io.balsa.protocol.Urgency;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -111,7 +112,7 @@ public final class RequestQueue {
             answer.accept(tooLarge(spec.bytes()));
             return Optional.empty();
         }
-        if (cost > 0 && !reserve(cost)) {
+        if (cost > 0 && !reserve(cost, Urgency.isUrgent(spec.message()) ? Urgency.RESERVE : 0)) {
             answer.accept(busy());
             return Optional.empty();
         }
@@ -198,8 +199,12 @@ public final class RequestQueue {
      * its size.
      */
     boolean reserve(long bytes) {
+        return reserve(bytes, 0);
+    }
+
+    private boolean reserve(long bytes, long beyondLimit) {
         long pending = pendingBytes.addAndGet(bytes);
-        boolean room = pending <= settings.maxPendingBytes() || pending == bytes;
+        boolean room = pending - beyondLimit <= settings.maxPendingBytes() || pending == bytes;
         if (!room) {
             release(bytes);
         }

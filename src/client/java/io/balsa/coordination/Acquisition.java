@@ -6,6 +6,7 @@ import io.balsa.client.SessionLostException;
 import io.balsa.client.UnavailableException;
 import io.balsa.lock.LockQuery;
 import io.balsa.lock.LockReply;
+import io.balsa.threads.Backoff;
 import io.balsa.threads.TimerThread;
 import java.time.Duration;
 import java.util.Optional;
@@ -37,9 +38,12 @@ final class Acquisition {
 
     /**
      * The least time between two requests. Without it, they would follow each other at once when the leader lets no
-     * more queries wait, or when there is no leader.
+     * more queries wait.
      */
     private static final Duration PAUSE = Duration.ofMillis(100);
+
+    /** The pause after the cluster has not answered, or the session was lost. */
+    private static final Backoff AFTER_FAILURE = Backoff.ofMillis(100, 1600);
 
     private final Context context;
     private final Wanted wanted;
@@ -51,6 +55,7 @@ final class Acquisition {
     private volatile boolean taken;
 
     private volatile String problem = "the cluster does not answer";
+    private int failures;
     private Optional<Attempt> attempt = Optional.empty();
     private Future<?> pause = CompletableFuture.completedFuture(null);
 
@@ -138,6 +143,16 @@ final class Acquisition {
         }
     }
 
+    /** The pause leaves most of the remaining wait for further attempts. */
+    private synchronized void afterFailure(Runnable action) {
+        failures = Math.min(failures + 1, Short.MAX_VALUE);
+        after(min(AFTER_FAILURE.after(failures), max(PAUSE, left().dividedBy(4))), action);
+    }
+
+    private synchronized void forgetFailures() {
+        failures = 0;
+    }
+
     private void openSession() {
         Future<?> unused = context.session().get().whenComplete((session, failure) -> {
             if (failure == null) {
@@ -153,7 +168,7 @@ final class Acquisition {
             result.completeExceptionally(failure);
         } else if (patience == Patience.FOR_CLUSTER && !context.session().isClosed()) {
             problem = failure.getMessage();
-            after(PAUSE, this::openSession);
+            afterFailure(this::openSession);
         } else {
             fail(failure.getMessage());
         }
@@ -212,7 +227,7 @@ final class Acquisition {
                 claim.session().removeListener(onLoss);
                 taken = false;
                 problem = reason;
-                after(Duration.ZERO, Acquisition.this::openSession);
+                afterFailure(Acquisition.this::openSession);
             }
         }
 
@@ -221,9 +236,10 @@ final class Acquisition {
                 return;
             }
             if (failure != null) {
-                onFailure(Operation.unchecked(failure), askedAt);
+                onFailure(Operation.unchecked(failure));
                 return;
             }
+            forgetFailures();
             switch (reply.status()) {
                 case GRANTED -> onGrant(reply.fence());
                 case TAKEN -> result.complete(Optional.empty());
@@ -248,13 +264,13 @@ final class Acquisition {
             askSoon(askedAt);
         }
 
-        private void onFailure(RuntimeException failure, long askedAt) {
+        private void onFailure(RuntimeException failure) {
             if (failure instanceof SessionLostException) {
                 onLost(failure.getMessage());
             } else if (failure instanceof UnavailableException
                     && !context.session().isClosed()) {
                 problem = failure.getMessage();
-                askSoon(askedAt);
+                afterFailure(this::askForGrant);
             } else if (failure instanceof UnavailableException || failure instanceof OutcomeUnknownException) {
                 fail(failure.getMessage());
             } else {

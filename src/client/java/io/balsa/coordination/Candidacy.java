@@ -2,6 +2,7 @@ package io.balsa.coordination;
 
 import io.balsa.InternalApi;
 import io.balsa.client.UnavailableException;
+import io.balsa.threads.Backoff;
 import io.balsa.threads.Log;
 import io.balsa.threads.TimerThread;
 import io.balsa.threads.Waits;
@@ -15,6 +16,7 @@ public final class Candidacy implements AutoCloseable {
     private static final Log LOG = new Log(Candidacy.class);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration PAUSE = Duration.ofMillis(200);
+    private static final Backoff WHILE_UNAVAILABLE = Backoff.ofMillis(200, 1600);
     private static final Duration FAILURE_PAUSE = Duration.ofSeconds(5);
     private static final int MOST_DOUBLINGS = 6;
     private static final String LEFT = "this program has left the election";
@@ -28,6 +30,9 @@ public final class Candidacy implements AutoCloseable {
 
     /** The terms in a row whose {@code elected} has failed. */
     private int failures;
+
+    /** How often in a row the cluster was unavailable. */
+    private int outages;
 
     /** Guards the two fields below. The program could block the monitor of this object. */
     private final Object lock = new Object();
@@ -129,11 +134,13 @@ public final class Candidacy implements AutoCloseable {
         try (Held held = Acquisition.within(Acquisition.FOREVER, context, wanted, Acquisition.Patience.FOR_CLUSTER)
                 .awaitInterruptibly()
                 .orElseThrow()) {
+            outages = 0;
             // After a failure of the program, another candidate follows during the pause.
             failures = lead(held) ? 0 : Math.min(failures + 1, MOST_DOUBLINGS);
             pause = failures == 0 ? Duration.ZERO : PAUSE.multipliedBy(1L << (failures - 1));
         } catch (UnavailableException later) {
-            pause = PAUSE;
+            outages = Math.min(outages + 1, MOST_DOUBLINGS);
+            pause = WHILE_UNAVAILABLE.after(outages);
         } catch (RuntimeException failure) {
             LOG.error("the election {} has failed, and is tried again", wanted.name(), failure);
             pause = FAILURE_PAUSE;

@@ -6,6 +6,7 @@ import io.balsa.client.RefusedException;
 import io.balsa.kv.KvCommand;
 import io.balsa.kv.KvQuery;
 import io.balsa.kv.KvReply;
+import io.balsa.threads.Backoff;
 import io.balsa.threads.Log;
 import io.balsa.threads.OwnThreads;
 import io.balsa.threads.TimerThread;
@@ -16,6 +17,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
@@ -29,10 +31,12 @@ public final class Registration implements AutoCloseable {
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration WAIT = Duration.ofSeconds(30);
     private static final Duration PAUSE = Duration.ofMillis(200);
+    private static final Backoff AFTER_FAILURE = Backoff.ofMillis(200, 1600);
     private static final Duration REFUSAL_PAUSE = Duration.ofSeconds(5);
     private static final int MOST_CHANGES = 1000;
 
     private final KeyClient keys;
+    private final AtomicInteger failures = new AtomicInteger();
     private final KvCommand.PutExpiring put;
     private final Context.Activity activity = this::stop;
     private final CompletableFuture<Round> lastRound = new CompletableFuture<>();
@@ -65,6 +69,7 @@ public final class Registration implements AutoCloseable {
         private CompletionStage<Void> store(KeptSession own) {
             return KeyClient.submit(own, put).thenAccept(applied -> {
                 KeyClient.checked(applied);
+                failures.set(0);
                 own.addListener(onLoss);
                 watch(applied.index());
             });
@@ -79,12 +84,13 @@ public final class Registration implements AutoCloseable {
             keys.await(new KvQuery.Changes(put.key(), false, index, MOST_CHANGES), WAIT)
                     .thenAccept(this::onChanges)
                     .exceptionally(failure -> {
-                        after(PAUSE, this, () -> watch(index));
+                        after(pauseAfterFailure(), this, () -> watch(index));
                         return null;
                     });
         }
 
         private void onChanges(Applied answer) {
+            failures.set(0);
             KvReply.Changes page = Watch.changes(KeyClient.checked(answer));
             List<KvReply.Change> changes = page.changes();
             boolean gone = changes.isEmpty()
@@ -162,6 +168,10 @@ public final class Registration implements AutoCloseable {
         }
     }
 
+    private Duration pauseAfterFailure() {
+        return AFTER_FAILURE.after(failures.incrementAndGet());
+    }
+
     private void storeAgain() {
         Round next = new Round();
         Round last;
@@ -185,7 +195,7 @@ public final class Registration implements AutoCloseable {
             OwnThreads.CALLBACKS.execute(() ->
                     LOG.warn("{} cannot be registered again: {}", KeyClient.text(put.key()), failure.getMessage()));
         }
-        after(refused ? REFUSAL_PAUSE : PAUSE, failed, this::storeAgain);
+        after(refused ? REFUSAL_PAUSE : pauseAfterFailure(), failed, this::storeAgain);
     }
 
     /** Stores the value no more. It ends with its session. */

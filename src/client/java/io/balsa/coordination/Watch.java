@@ -5,6 +5,7 @@ import io.balsa.client.OutcomeUnknownException;
 import io.balsa.client.UnavailableException;
 import io.balsa.kv.KvQuery;
 import io.balsa.kv.KvReply;
+import io.balsa.threads.Backoff;
 import io.balsa.threads.Log;
 import io.balsa.threads.OwnThreads;
 import io.balsa.threads.TimerThread;
@@ -29,7 +30,7 @@ import java.util.function.Consumer;
 public final class Watch implements AutoCloseable {
     private static final Log LOG = new Log(Watch.class);
     private static final Duration WAIT = Duration.ofSeconds(30);
-    private static final Duration PAUSE = Duration.ofMillis(200);
+    private static final Backoff PAUSE = Backoff.ofMillis(200, 1600);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
     /** Limited, because one change can wake thousands of watches. */
@@ -66,6 +67,9 @@ public final class Watch implements AutoCloseable {
 
     private Future<?> pause = CompletableFuture.completedFuture(null);
     private volatile boolean closed;
+
+    /** The queries that have failed in a row. Only one is open at a time. */
+    private int failures;
 
     /**
      * The watched keys.
@@ -161,12 +165,14 @@ public final class Watch implements AutoCloseable {
             if (failure != null) {
                 throw Operation.unchecked(failure);
             }
+            failures = 0;
             if (deliver(answer)) {
                 next();
             } else {
                 nextAfterPause(); // A leader with too many waiting queries answers at once.
             }
         } catch (UnavailableException | OutcomeUnknownException again) {
+            failures = Math.min(failures + 1, Short.MAX_VALUE);
             nextAfterPause();
         } catch (RuntimeException lasting) {
             LOG.error("the watch of {} has failed and gets no more changes", range.key(), lasting);
@@ -177,7 +183,7 @@ public final class Watch implements AutoCloseable {
     private void nextAfterPause() {
         synchronized (lock) {
             if (!closed && !keys.context().connection().isClosed()) {
-                pause = TimerThread.after(PAUSE, this::next);
+                pause = TimerThread.after(PAUSE.after(failures), this::next);
             }
         }
     }

@@ -21,7 +21,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 /** Sends admin requests to single servers, for callers and to find the leader. */
 final class AdminRequests implements RequestDispatcher.Context {
     /** How long the client waits for an answer when it asks a server for the leader. */
-    private static final long LEADER_TIMEOUT = Duration.ofSeconds(5).toNanos();
+    private static final long LEADER_TIMEOUT = Duration.ofSeconds(15).toNanos();
 
     private final Endpoints<ActorEndpoint> endpoints;
     private final LongSupplier nanos;
@@ -66,7 +66,7 @@ final class AdminRequests implements RequestDispatcher.Context {
                     now + LEADER_TIMEOUT,
                     request -> new GetStatus(target, request, inbound.small()),
                     reply -> onWhoLeads(endpoint, reply));
-            pendingAdminRequests.ask(inquiry, now);
+            pendingAdminRequests.probe(inquiry, now);
         }
     }
 
@@ -147,6 +147,7 @@ final class AdminRequests implements RequestDispatcher.Context {
             endpoints.leadershipClaimed(endpoint, status.term(), status.quorum());
         } else {
             Optional<String> named = status.leader().flatMap(leader -> address(status, leader));
+            named.ifPresent(address -> endpoints.leaderFollowed(address, status.term()));
             endpoints.leadershipDenied(endpoint, named, nanos());
         }
     }

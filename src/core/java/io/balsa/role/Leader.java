@@ -1,7 +1,6 @@
 package io.balsa.role;
 
 import io.balsa.Consistency;
-import io.balsa.config.Settings;
 import io.balsa.config.Settings.Timing;
 import io.balsa.machine.Applier;
 import io.balsa.model.Entries;
@@ -39,6 +38,7 @@ final class Leader extends Role implements Observer.Leadership {
 
     private final Replication replication;
     private final Pending pending = new Pending();
+    private final Backlog backlog = new Backlog();
     private final LeaderReads reads = new LeaderReads();
     private final LeadershipTransfer leadershipTransfer;
     private final Reconfiguration reconfiguration;
@@ -186,50 +186,23 @@ final class Leader extends Role implements Observer.Leadership {
     }
 
     private Behavior<RaftMessage> onSubmit(ClientRequest.Submit request) {
-        List<Payload> commands = new ArrayList<>(request.commands().length);
-        boolean numbered = request.session() != 0;
-        for (byte[] command : request.commands()) {
-            if (isTooLarge(command)) {
-                return reject(request, Reason.TOO_LARGE);
-            }
-            long sequence = numbered ? request.firstSequence() + commands.size() : 0;
-            commands.add(new Payload.Command(request.session(), sequence, request.firstUnacknowledged(), command));
-        }
-        return propose(request, commands);
+        return ClientPayloads.isAnyTooLarge(request.commands(), node.settings())
+                ? reject(request, Reason.TOO_LARGE)
+                : propose(request, ClientPayloads.of(request));
     }
 
     private Behavior<RaftMessage> onBundle(ClientRequest.Bundle request) {
-        List<Payload> commands = new ArrayList<>(request.commands().length);
-        for (int i = 0; i < request.commands().length; i++) {
-            byte[] command = request.commands()[i];
-            if (isTooLarge(command)) {
-                return reject(request, Reason.TOO_LARGE);
-            }
-            long session = request.sessions()[i];
-            long sequence = session == 0 ? 0 : request.sequences()[i];
-            commands.add(new Payload.Command(session, sequence, request.firstUnacknowledged()[i], command));
-        }
-        return propose(request, commands);
-    }
-
-    private boolean isTooLarge(byte[] command) {
-        return command.length > node.settings().limits().maxCommandBytes() + ClientRequest.ROOM;
+        return ClientPayloads.isAnyTooLarge(request.commands(), node.settings())
+                ? reject(request, Reason.TOO_LARGE)
+                : propose(request, ClientPayloads.of(request));
     }
 
     private Behavior<RaftMessage> onOpenSession(ClientRequest.OpenSession request) {
         if (request.expireAfterMillis().isPresent() && expectsKeptSessions()) {
             return reject(request, Reason.BUSY);
         }
-        Settings.Sessions limits = node.settings().sessions();
-        long longest = limits.expireAfter().toMillis();
         return propose(
-                request,
-                List.of(new Payload.OpenSession(
-                        Payload.OpenSession.id(node.randomNumber()),
-                        limits.max(),
-                        limits.window(),
-                        Math.min(Math.max(1, request.expireAfterMillis().orElse(longest)), longest),
-                        limits.maxReplyBytes())));
+                request, List.of(ClientPayloads.of(request, node.settings().sessions(), node.randomNumber())));
     }
 
     /** A new cluster has a leader before its last node has said which formats it reads. A client should ask again. */
@@ -247,7 +220,14 @@ final class Leader extends Role implements Observer.Leadership {
         if (refusal.isPresent() || payloads.isEmpty()) {
             return reject(request, refusal.orElse(Reason.UNSUPPORTED));
         }
+        long now = node.clock().now();
+        backlog.advance(node.commitIndex(), node.commitQueue().applied(), now);
+        Backlog.Verdict verdict = backlog.judge(request, isFull(), now);
+        if (verdict == Backlog.Verdict.BUSY) {
+            return reject(request, Reason.BUSY);
+        }
         Entries block = append(payloads);
+        backlog.add(request, verdict, block, now);
         time.requestedAt(block.timeAt(block.last().index()));
         Applier.Waiting answer = new Applier.Waiting(block.first(), block.last(), request.client(), request.request());
         pending.add(new Pending.Batch(answer, block.bytes(), node.clock().now()));
@@ -255,17 +235,20 @@ final class Leader extends Role implements Observer.Leadership {
         return this;
     }
 
+    private boolean isFull() {
+        return pending.bytes() + node.commitQueue().waitingBytes()
+                >= node.settings().limits().maxPendingBytes();
+    }
+
+    /** Returns why the leader appends nothing now, however urgent. */
     private Optional<Reason> refusal() {
-        long bytes = pending.bytes() + node.commitQueue().waitingBytes();
         if (node.isStorageFull()) {
             return Optional.of(Reason.STORAGE_FULL);
         }
         if (leadershipTransfer.isUnderWay()) {
             return Optional.of(Reason.NOT_LEADER);
         }
-        boolean busy = bytes >= node.settings().limits().maxPendingBytes()
-                || node.log().isBacklogged()
-                || node.replica().poisonIndex() != 0;
+        boolean busy = node.log().isBacklogged() || node.replica().poisonIndex() != 0;
         return busy || leadershipTransfer.blocksNewCommands() || reconfiguration.isLeaving()
                 ? Optional.of(Reason.BUSY)
                 : Optional.empty();
@@ -456,7 +439,7 @@ final class Leader extends Role implements Observer.Leadership {
 
     /** Appends an entry that no client waits for. Returns false when the leader accepts no entry now. */
     private boolean appendOwn(Payload payload) {
-        boolean accepted = refusal().isEmpty();
+        boolean accepted = refusal().isEmpty() && !isFull();
         if (accepted) {
             append(List.of(payload));
             advanceCommit();

@@ -4,6 +4,7 @@ import io.balsa.client.delivery.Outcome.Refusal;
 import io.balsa.client.tunnel.Frame;
 import io.balsa.client.tunnel.TunnelReader;
 import io.balsa.protocol.Request;
+import io.balsa.protocol.Urgency;
 import java.net.ProtocolException;
 import java.time.Duration;
 import java.util.Optional;
@@ -163,7 +164,7 @@ final class Tunnel implements TunnelReader.Receiver {
             return Optional.of(answering(() -> pending.release(cost)));
         } else if (frame instanceof Frame.Relay relay
                 && !(relay.request() instanceof Request.Query)
-                && pending.tryTakeReserve()) {
+                && pending.tryTakeReserve(Urgency.isUrgent(relay.request()))) {
             return Optional.of(answering(pending::releaseReserve));
         }
         outbox.send(busy(frame.id()));

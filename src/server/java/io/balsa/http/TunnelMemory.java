@@ -15,6 +15,10 @@ final class TunnelMemory {
     static final int SMALL = 512;
 
     private static final int ALWAYS_ADMITTED = 4;
+
+    /** Renewals and releases have more places, which other requests cannot take. */
+    private static final int WITH_URGENT = 8;
+
     private static final int SHARES = 4;
 
     private final SharedBytes shared;
@@ -47,8 +51,9 @@ final class TunnelMemory {
     }
 
     /** Takes one of the few places that small requests have when there is no room. */
-    boolean tryTakeReserve() {
-        return beyondLimit.getAndUpdate(taken -> Math.min(taken + 1, ALWAYS_ADMITTED)) < ALWAYS_ADMITTED;
+    boolean tryTakeReserve(boolean urgent) {
+        int places = urgent ? WITH_URGENT : ALWAYS_ADMITTED;
+        return beyondLimit.getAndUpdate(taken -> taken < places ? taken + 1 : taken) < places;
     }
 
     void releaseReserve() {

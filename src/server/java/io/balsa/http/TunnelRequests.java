@@ -52,8 +52,10 @@ final class TunnelRequests {
         long id = frame.id();
         long deadline =
                 System.nanoTime() + limited(frame.timeoutMillis(), timeout).toNanos();
+        long end = System.nanoTime()
+                + limited(frame.timeoutMillis(), Duration.ofDays(1)).toNanos();
         if (!(frame.request() instanceof Request.Query query)) {
-            pass(id, frame.request(), bytes, deadline, deadline, answer);
+            pass(id, frame.request(), bytes, deadline, end, answer);
         } else if (query.maxAgeMillis() < 0 || (query.waitMillis().isPresent() && query.queries().length != 1)) {
             String reason = "the age of a query cannot be negative, and only a single one may wait";
             answer.accept(new Frame.Failed(id, false, Optional.of(Outcome.Refusal.UNSUPPORTED), reason));
@@ -65,9 +67,6 @@ final class TunnelRequests {
                     answer);
         } else {
             Request atOnce = query.waitMillis().isPresent() ? Request.Query.waiting(0, query.queries()) : query;
-            // A query that a server is at work on outlasts this node's timeout, but ends with its client.
-            long end = System.nanoTime()
-                    + limited(frame.timeoutMillis(), Duration.ofDays(1)).toNanos();
             reads.run(() -> {
                 CompletableFuture<Frame> answered = new CompletableFuture<>();
                 pass(id, atOnce, bytes, deadline, end, answered::complete);

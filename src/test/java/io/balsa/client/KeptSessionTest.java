@@ -93,6 +93,22 @@ final class KeptSessionTest {
         assertThat(session.isAlive()).isTrue();
     }
 
+    @Test
+    void afterALongOutageARecentCopyOfTheRenewalCounts() {
+        ManualTimers timers = new ManualTimers();
+        KeptSession session = opened(KeptSession.open(connection, Duration.ofSeconds(10), timers), 10_000);
+        timers.passMillis(2800);
+        RaftClient.SubmitKept copy = submitted();
+        for (int i = 0; i < 3; i++) {
+            timers.passMillis(1400);
+            copy = submitted(copy);
+        }
+
+        copy.answer().accept(new Outcome.Done<>(new Applied(1, MachineAddress.unknown())));
+
+        assertThat(session.timeLeft()).isGreaterThan(Duration.ofSeconds(7));
+    }
+
     /** The client repeats a lost message after a second, which is too late for a short session. */
     @Test
     void aRenewalWithoutAnAnswerIsSentAgainInTime() {

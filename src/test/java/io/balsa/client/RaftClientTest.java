@@ -74,7 +74,7 @@ final class RaftClientTest {
         AdminRequest.GetStatus first = probes.expectMessageClass(AdminRequest.GetStatus.class);
         AdminRequest.GetStatus second = (AdminRequest.GetStatus) inTime(probes);
 
-        assertThat(second.request()).isEqualTo(first.request());
+        assertThat(second.request()).as("so that an answer can be timed").isNotEqualTo(first.request());
         passes(SETTINGS.timeout());
         assertThat(inTime(outcomes)).isInstanceOf(Outcome.Unavailable.class);
         server.expectNoMessage(Duration.ZERO);

@@ -69,6 +69,21 @@ final class LeaderTest {
         assertThat(done.indexes()).containsExactly(3);
     }
 
+    @Test
+    void appendsNoSecondCopyOfALargeMessageThatIsUnderWay() {
+        follow(N2, 2);
+        Client both = new Client(client.getRef(), client.getRef());
+        byte[][] commands = {new byte[2000]};
+
+        server.tell(new ClientRequest.Submit(TARGET, 7, both, 10, 1, 1, commands));
+        server.tell(new ClientRequest.Submit(TARGET, 8, both, 10, 1, 1, commands));
+
+        assertThat(server.status().last().index()).isEqualTo(3);
+        ClientReply.Rejected copy = client.expectMessageClass(ClientReply.Rejected.class);
+        assertThat(copy.request()).isEqualTo(8);
+        assertThat(copy.reason()).isEqualTo(Reason.BUSY);
+    }
+
     /** Clients of the release f1cf063 send bundles. */
     @Test
     void theCommandsOfABundleKeepTheirSessions() {

@@ -53,6 +53,16 @@ final class CommandBatch extends PendingRequest {
     }
 
     @Override
+    Lane lane() {
+        return Lane.COMMAND;
+    }
+
+    @Override
+    int commands() {
+        return calls.size();
+    }
+
+    @Override
     long bytes() {
         long bytes = 0;
         for (Call call : calls) {

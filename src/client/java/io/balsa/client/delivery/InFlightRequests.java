@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 
 /** The open requests, in the order in which they were accepted, and every attempt that may still be answered. */
 @InternalApi
@@ -103,23 +104,36 @@ public final class InFlightRequests {
     }
 
     long count(Predicate<PendingRequest> filter) {
-        return select(filter).size();
+        return sum(pending -> filter.test(pending) ? 1 : 0);
+    }
+
+    /** Returns how many commands that count against the budget are with this server. */
+    long commandsWith(Endpoint endpoint) {
+        return sum(pending -> pending.lane() == Lane.COMMAND && pending.isWith(endpoint) ? pending.commands() : 0);
+    }
+
+    long sum(ToLongFunction<PendingRequest> number) {
+        long sum = 0;
+        for (PendingRequest pending : open) {
+            sum += number.applyAsLong(pending);
+        }
+        return sum;
     }
 
     /**
      * Returns since when this server should have sent a message, because it has open requests.
      *
-     * @param quietTime how long it may be silent when a request lets it wait for a change
+     * @param allowed how long it may be silent after a request
      */
-    OptionalLong silentSince(Endpoint endpoint, long quietTime) {
+    OptionalLong silentSince(Endpoint endpoint, ToLongFunction<PendingRequest> allowed) {
         if (!used.contains(endpoint)) {
             return OptionalLong.empty();
         }
         long earliest = Long.MAX_VALUE;
         for (PendingRequest pending : open) {
             if (pending.isWith(endpoint)) {
-                long allowed = pending.answerAfter() > 0 ? quietTime : pending.allowance();
-                earliest = Math.min(earliest, Math.max(pending.sentAt(), endpoint.heardAt()) + allowed);
+                long since = Math.max(pending.sentAt(), endpoint.heardAt());
+                earliest = Math.min(earliest, since + allowed.applyAsLong(pending));
             }
         }
         if (earliest == Long.MAX_VALUE) {

@@ -32,19 +32,18 @@ final class LostQueryCheck {
         this.inFlight = inFlight;
     }
 
-    /** Asks a server for its list, if that is due. Returns whether it has asked. */
-    boolean askIfDue(Endpoint server, Target target, long now) {
+    /** Asks a server for its list, if that is due. */
+    void askIfDue(Endpoint server, Target target, long now) {
         boolean recent =
                 last.filter(question -> now - question.sentAt() < INTERVAL).isPresent();
         if (recent || waitingAt(server, now).isEmpty()) {
-            return false;
+            return;
         }
         last = Optional.of(new Question(inFlight.askForWaitingList(server, target), server, now));
         open.addLast(last.get());
         if (open.size() > MOST_OPEN) {
             open.removeFirst();
         }
-        return true;
     }
 
     /** Marks the queries that a list lacks to be sent again. Ignores replies to other requests. */

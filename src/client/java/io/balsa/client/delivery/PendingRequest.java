@@ -46,6 +46,13 @@ public abstract class PendingRequest {
     /** Returns the approximate size of the message. */
     abstract long bytes();
 
+    abstract Lane lane();
+
+    /** Returns the number of commands in the message; 1 for another request. */
+    int commands() {
+        return 1;
+    }
+
     /** Returns whether any server may answer, not only the leader. */
     boolean isForAnyServer() {
         return false;
@@ -109,6 +116,11 @@ public abstract class PendingRequest {
 
     final int attempts() {
         return requests.size();
+    }
+
+    /** Returns how many attempts have had no answer at all. */
+    final int unanswered() {
+        return unanswered;
     }
 
     final List<Long> requests() {
@@ -195,11 +207,16 @@ public abstract class PendingRequest {
         return Math.max(0, Math.min(server.orElseThrow().allowance(), (deadline - sentAt) / 5));
     }
 
+    /** Returns the {@link Endpoint#patience} for the latest attempt, as far as it leaves time for another one. */
+    final long patience() {
+        return Math.max(allowance(), Math.min(server.orElseThrow().patience(), (awaitedUntil() - sentAt) / 2));
+    }
+
     /** Returns whether the latest attempt counts as lost. */
     final boolean isLost(long now) {
         int doublings = Math.max(0, Math.min(unanswered - 1, MOST_DOUBLINGS));
         return !waiting
                 && server.orElseThrow().losesMessages()
-                && now - confirmedAt - answerAfter() - allowance() >= LOST << doublings;
+                && now - confirmedAt - answerAfter() - patience() >= LOST << doublings;
     }
 }

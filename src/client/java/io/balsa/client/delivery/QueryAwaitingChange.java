@@ -49,6 +49,11 @@ public final class QueryAwaitingChange extends PendingRequest {
     }
 
     @Override
+    Lane lane() {
+        return Lane.WAITING_QUERY;
+    }
+
+    @Override
     long bytes() {
         return query.length;
     }

@@ -38,6 +38,11 @@ final class QueryBatch extends PendingRequest {
     }
 
     @Override
+    Lane lane() {
+        return Lane.ofQuery(isForAnyServer());
+    }
+
+    @Override
     long bytes() {
         return calls.stream()
                 .mapToLong(call -> call.bytes().length + SendQueue.ENCODING)

@@ -3,6 +3,7 @@ package io.balsa.client.delivery;
 import io.balsa.InternalApi;
 import io.balsa.protocol.Request;
 import io.balsa.protocol.reply.ClientReply;
+import java.time.Duration;
 import java.util.function.BooleanSupplier;
 
 /** A request that a node passes on for a client on HTTP. That client interprets the reply. */
@@ -10,6 +11,9 @@ import java.util.function.BooleanSupplier;
 public final class RelayedRequest extends PendingRequest {
     /** So many commands are divided at their first loss, before their client leaves this node for another one. */
     private static final int FEW = 64;
+
+    /** How long after its own timeout a node waits for the answer to an attempt. */
+    private static final long LONGEST_OVERTIME = Duration.ofMinutes(1).toNanos();
 
     private final Request request;
     private final long bytes;
@@ -28,7 +32,7 @@ public final class RelayedRequest extends PendingRequest {
     }
 
     /**
-     * @param deadline when this node gives the request up, unless a server is at work on it
+     * @param deadline when this node gives the request up, unless an answer may still come
      * @param awaitedUntil when the client gives it up
      * @param wanted returns false when the client has gone, and repeats the request elsewhere
      */
@@ -58,15 +62,26 @@ public final class RelayedRequest extends PendingRequest {
         answer.atWork();
     }
 
-    /** A long query outlasts this node's timeout. Its client would send it again, and it would never be answered. */
+    /** A slow request outlasts this node's timeout. Its client would send it again, and it would never be answered. */
     @Override
     boolean isOver(long now) {
-        return (super.isOver(now) && !isAtWork(now)) || awaitedUntil <= now || !wanted.getAsBoolean();
+        boolean underWay = isAtWork(now) || (unanswered() > 0 && now - deadline() < LONGEST_OVERTIME);
+        return (super.isOver(now) && !underWay) || awaitedUntil <= now || !wanted.getAsBoolean();
     }
 
     @Override
     long awaitedUntil() {
         return awaitedUntil;
+    }
+
+    @Override
+    Lane lane() {
+        return isQuery() ? Lane.ofQuery(isForAnyServer()) : Lane.of(request);
+    }
+
+    @Override
+    int commands() {
+        return request instanceof Request.Submit submit ? submit.commands().length : 1;
     }
 
     @Override
@@ -93,8 +108,7 @@ public final class RelayedRequest extends PendingRequest {
     /** The leader does not answer commands whose replies are too large together. */
     @Override
     boolean isDividedByItsSender() {
-        int commands = request instanceof Request.Submit submit ? submit.commands().length : 1;
-        return commands > 1 && (commands <= FEW || attempts() > 1);
+        return commands() > 1 && (commands() <= FEW || unanswered() > 1);
     }
 
     @Override

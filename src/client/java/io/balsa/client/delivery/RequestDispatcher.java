@@ -1,6 +1,5 @@
 package io.balsa.client.delivery;
 
-import io.balsa.Applied;
 import io.balsa.InternalApi;
 import io.balsa.client.link.Endpoint;
 import io.balsa.client.link.Endpoints;
@@ -13,7 +12,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.LongConsumer;
-import java.util.function.Predicate;
 
 /**
  * Sends requests to the leader, or another server, and repeats them until they are answered or their time is up.
@@ -22,44 +20,19 @@ import java.util.function.Predicate;
  * queue up meanwhile are sent together.
  */
 @InternalApi
-public final class RequestDispatcher implements CommandBatch.Origin {
-    /**
-     * After this time without a message, a server with open requests is probed. If it is the leader, all servers are
-     * asked for the leader, so that the client knows a new one before it gives up the silent one.
-     */
-    static final long PROBE_AFTER = Duration.ofMillis(100).toNanos();
-
-    /** The same for a server whose open requests all let it wait for a change. */
-    static final long PROBE_QUIET_AFTER = Duration.ofSeconds(1).toNanos();
-
-    /**
-     * A server at which queries wait gets a message at least this often. Artery closes an idle link ({@code
-     * stop-idle-outbound-after}) and drops what is sent at that moment, which could be the grant of a lock.
-     */
-    private static final long KEEP_LINK_AFTER = Duration.ofMillis(250).toNanos();
-
+public final class RequestDispatcher {
     /** Clients with a shorter timeout check their requests at the shortest interval. */
     private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(1);
-
-    /** How long to send nothing to a busy leader. The pause doubles with each attempt. */
-    static final long BUSY_PAUSE = Duration.ofMillis(20).toNanos();
-
-    private static final int MOST_DOUBLINGS = 5;
-
-    /** Artery drops messages when more than 1024 wait for a connection. */
-    private static final int MOST_AT_ONCE = 500;
 
     private final Endpoints<?> endpoints;
     private final InFlightRequests inFlight;
     private final LostQueryCheck lostQueryCheck;
     private final SlowQueryCheck slowQueryCheck;
+    private final SilenceCheck silenceCheck;
+    private final Throttle throttle = new Throttle();
     private final ClientSettings settings;
-    private final LongConsumer release;
+    private final RequestSender sender;
     private final SendQueue sendQueue = new SendQueue();
-    private Optional<ClientSession> session = Optional.empty();
-    private boolean opening;
-    private boolean hasMoreToSend;
-    private long pausedUntil = Long.MIN_VALUE;
     private long nextTick;
     private final PollInterval pollInterval = new PollInterval();
     private String problem = "";
@@ -84,8 +57,9 @@ public final class RequestDispatcher implements CommandBatch.Origin {
         this.inFlight = inFlight;
         this.lostQueryCheck = new LostQueryCheck(inFlight);
         this.slowQueryCheck = new SlowQueryCheck(inFlight);
+        this.silenceCheck = new SilenceCheck(endpoints, inFlight, lostQueryCheck);
         this.settings = settings;
-        this.release = release;
+        this.sender = new RequestSender(inFlight, sendQueue, throttle, settings, release, this::reason);
     }
 
     /** Returns the queue for new calls; {@link #sendPending} sends them. */
@@ -103,14 +77,12 @@ public final class RequestDispatcher implements CommandBatch.Origin {
 
     /** Returns whether a request waits for its turn, so that the next {@link #tick} must come soon. */
     public boolean hasUnsent(Context context) {
-        return hasMoreToSend || !sendQueue.isEmpty() || isPaused(context);
+        return sender.hasMoreToSend() || !sendQueue.isEmpty() || isPaused(context);
     }
 
     /** Gives up the current session and returns its id, if there is one. Later commands open another session. */
     public OptionalLong releaseSession() {
-        OptionalLong left = session.map(ClientSession::id).map(OptionalLong::of).orElse(OptionalLong.empty());
-        session = Optional.empty();
-        return left;
+        return sender.releaseSession();
     }
 
     /** Sends everything that can be sent now, and looks for a leader if one is needed. */
@@ -122,10 +94,8 @@ public final class RequestDispatcher implements CommandBatch.Origin {
                 .known());
         Optional<Endpoint> anyServer = endpoints.anyServer(context.nanos()).filter(known -> context.target()
                 .known());
-        if (leader.isPresent() && context.nanos() >= pausedUntil) {
-            sendTo(leader.get(), context);
-        }
-        anyServer.ifPresent(endpoint -> sendToAnyServer(endpoint, context));
+        leader.ifPresent(endpoint -> sender.sendToLeader(endpoint, context));
+        anyServer.ifPresent(endpoint -> sender.sendToAnyServer(endpoint, context));
         if ((leader.isEmpty() && wantsLeader()) || anyServer.isEmpty()) {
             endpoints.all().forEach(context::askWhoLeads);
         }
@@ -167,7 +137,7 @@ public final class RequestDispatcher implements CommandBatch.Origin {
                 pending.close(false);
                 problem = unavailable.reason();
                 pending.markUnsent();
-                pause(pending, now);
+                pause(attempt, now);
             }
         });
     }
@@ -183,7 +153,7 @@ public final class RequestDispatcher implements CommandBatch.Origin {
         if (endpoints.areAllForeign()) {
             refuseAll(Outcome.Refusal.FOREIGN, reason(context.nanos()));
         }
-        endpoints.all().forEach(endpoint -> checkSilence(endpoint, context));
+        endpoints.all().forEach(endpoint -> silenceCheck.check(endpoint, context));
         inFlight.select(pending -> pending.isLost(context.nanos())).forEach(this::sendAgainInParts);
         slowQueryCheck.askIfDue(context.target(), context.nanos());
         sendPending(context);
@@ -191,10 +161,12 @@ public final class RequestDispatcher implements CommandBatch.Origin {
 
     /** Returns the time until the next {@link #tick}. */
     public Duration pollInterval(Context context) {
-        boolean soon = isPaused(context) || hasMoreToSend || settings.timeout().compareTo(SHORT_TIMEOUT) < 0;
+        boolean soon = isPaused(context)
+                || sender.hasMoreToSend()
+                || settings.timeout().compareTo(SHORT_TIMEOUT) < 0;
         Duration interval = endpoints.leader(context.nanos()).isEmpty()
                 ? pollInterval.withoutLeader()
-                : pollInterval.withLeader(soon ? 0 : untilProbe(context.nanos()));
+                : pollInterval.withLeader(soon ? 0 : silenceCheck.untilDue(context.nanos()));
         nextTick = context.nanos() + interval.toNanos();
         return interval;
     }
@@ -203,7 +175,7 @@ public final class RequestDispatcher implements CommandBatch.Origin {
     public boolean mustPollSooner(Context context) {
         return pollInterval.isLong()
                 && (isPaused(context)
-                        || hasMoreToSend
+                        || sender.hasMoreToSend()
                         || endpoints.leader(context.nanos()).isEmpty()
                         || isProbeDueEarlier(context));
     }
@@ -211,28 +183,11 @@ public final class RequestDispatcher implements CommandBatch.Origin {
     /** Returns whether a request was sent that needs a probe before the next {@link #tick}. */
     private boolean isProbeDueEarlier(Context context) {
         long left = nextTick - context.nanos();
-        return left > PROBE_AFTER && untilProbe(context.nanos()) < left;
+        return left > SilenceCheck.PROBE_AFTER && silenceCheck.untilDue(context.nanos()) < left;
     }
 
     private boolean isPaused(Context context) {
-        return context.nanos() < pausedUntil;
-    }
-
-    /** Returns the nanoseconds until the first silent server must be probed. */
-    private long untilProbe(long now) {
-        long soonest = Long.MAX_VALUE;
-        for (Endpoint endpoint : endpoints.all()) {
-            OptionalLong since = endpoint.isLocal() ? OptionalLong.empty() : unusedSince(endpoint);
-            if (since.isPresent()) {
-                soonest = Math.min(soonest, since.getAsLong() + PROBE_AFTER - now);
-            }
-        }
-        return soonest == Long.MAX_VALUE ? PROBE_AFTER : Math.min(soonest, KEEP_LINK_AFTER);
-    }
-
-    /** Returns the moment that is {@link #PROBE_AFTER} before the next message to this server is due. */
-    private OptionalLong unusedSince(Endpoint endpoint) {
-        return inFlight.silentSince(endpoint, KEEP_LINK_AFTER - PROBE_AFTER);
+        return throttle.isAnyPaused(context.nanos());
     }
 
     /** Ends all open requests. */
@@ -241,96 +196,15 @@ public final class RequestDispatcher implements CommandBatch.Origin {
             inFlight.remove(pending);
             pending.giveUp(reason);
         }
-        endUnsent(sendQueue.takeAll(), new Outcome.Unavailable<>(reason));
-    }
-
-    @Override
-    public void expired(ClientSession which) {
-        session = session.filter(current -> current != which);
-    }
-
-    @Override
-    public void sendAgain(List<Call> calls) {
-        sendQueue.putBack(calls);
-    }
-
-    @Override
-    public void release(long bytes) {
-        release.accept(bytes);
-    }
-
-    private void sendTo(Endpoint leader, Context context) {
-        List<PendingRequest> unsent = inFlight.select(pending -> !pending.isForAnyServer() && !pending.isWith(leader));
-        unsent.subList(0, Math.min(unsent.size(), MOST_AT_ONCE))
-                .forEach(pending -> inFlight.send(pending, leader, context.target(), context.nanos()));
-        hasMoreToSend = unsent.size() > MOST_AT_ONCE;
-        sendCommands(leader, context);
-        for (Call.Kind kind : Call.Kind.FOR_LEADER) {
-            if (kind != Call.Kind.COMMAND) {
-                sendQueries(kind, leader, context);
-            }
-        }
-    }
-
-    private void sendToAnyServer(Endpoint endpoint, Context context) {
-        inFlight.select(pending -> pending.isForAnyServer() && pending.isWaiting())
-                .forEach(pending -> inFlight.send(pending, endpoint, context.target(), context.nanos()));
-        Call.Kind.FOR_ANY_SERVER.forEach(kind -> sendQueries(kind, endpoint, context));
-    }
-
-    private void sendCommands(Endpoint leader, Context context) {
-        if (sendQueue.has(Call.Kind.COMMAND) && session.isEmpty() && !opening) {
-            opening = true;
-            long deadline = context.nanos() + settings.timeout().toNanos();
-            send(new SingleRequest<>(deadline, SingleRequest.openSession(), this::onSessionOpened), leader, context);
-        }
-        while (session.isPresent() && maySendCommands(session.get())) {
-            List<Call> calls = sendQueue.take(Call.Kind.COMMAND, session.get().remainingWindow());
-            send(CommandBatch.of(session.get(), calls, this), leader, context);
-        }
-    }
-
-    private boolean maySendCommands(ClientSession current) {
-        return sendQueue.has(Call.Kind.COMMAND)
-                && current.remainingWindow() > 0
-                && inFlight.count(CommandBatch.class::isInstance) < settings.maxInFlight();
-    }
-
-    /**
-     * Sends queries of one kind. Each kind has its own limit, so that queries that wait for a leader never delay those
-     * that need none.
-     */
-    private void sendQueries(Call.Kind kind, Endpoint endpoint, Context context) {
-        Predicate<PendingRequest> same = pending -> pending instanceof QueryBatch batch && batch.isOf(kind);
-        while (sendQueue.has(kind) && inFlight.count(same) < settings.maxInFlight()) {
-            send(new QueryBatch(sendQueue.take(kind, Integer.MAX_VALUE), release), endpoint, context);
-        }
-    }
-
-    private void send(PendingRequest pending, Endpoint endpoint, Context context) {
-        inFlight.accept(pending);
-        inFlight.send(pending, endpoint, context.target(), context.nanos());
-    }
-
-    /** Stores the new session. Unless it is refused, the waiting commands have their own deadlines. */
-    private void onSessionOpened(Outcome<Long> outcome) {
-        opening = false;
-        if (outcome instanceof Outcome.Done<Long> done) {
-            session = Optional.of(new ClientSession(done.value(), settings.window()));
-        } else if (outcome instanceof Outcome.Refused<Long> refused) {
-            while (sendQueue.has(Call.Kind.COMMAND)) {
-                endUnsent(
-                        sendQueue.take(Call.Kind.COMMAND, Integer.MAX_VALUE),
-                        new Outcome.Refused<>(refused.refusal(), refused.reason()));
-            }
-        }
+        sender.endUnsent(sendQueue.takeAll(), new Outcome.Unavailable<>(reason));
     }
 
     private void onAnswer(InFlightRequests.Attempt attempt, ClientReply reply, long now) {
         PendingRequest pending = attempt.pending();
         if (!(pending instanceof QueryAwaitingChange)) {
-            attempt.endpoint().tookNanos(now - attempt.sentAt());
+            attempt.endpoint().tookNanos(now - attempt.sentAt(), !pending.isQuery());
         }
+        throttle.onAnswered(pending.lane(), pending.commands(), now);
         pending.close(false);
         if (pending.answered(reply)) {
             inFlight.remove(pending);
@@ -353,10 +227,10 @@ public final class RequestDispatcher implements CommandBatch.Origin {
         }
         switch (reason) {
             case NOT_LEADER, LEADERSHIP_LOST -> onDenied(attempt, rejected.leader(), now);
-            case BUSY -> pause(pending, now);
+            case BUSY -> pause(attempt, now);
             case STORAGE_FULL -> {
                 endpoints.forgetLeader(endpoint);
-                pause(pending, now);
+                pause(attempt, now);
             }
             case FOREIGN -> {
                 endpoint.foreign(true);
@@ -388,8 +262,11 @@ public final class RequestDispatcher implements CommandBatch.Origin {
         }
     }
 
-    private void pause(PendingRequest pending, long now) {
-        pausedUntil = now + (BUSY_PAUSE << Math.min(pending.attempts() - 1, MOST_DOUBLINGS));
+    private void pause(InFlightRequests.Attempt refused, long now) {
+        PendingRequest pending = refused.pending();
+        if (throttle.isNew(pending.lane(), refused.sentAt())) {
+            throttle.onRefused(pending.lane(), inFlight.commandsWith(refused.endpoint()) + pending.commands(), now);
+        }
     }
 
     private void refuse(PendingRequest pending, Outcome.Refusal refusal, String reason) {
@@ -412,7 +289,7 @@ public final class RequestDispatcher implements CommandBatch.Origin {
      * message.
      */
     private void sendAgainInParts(PendingRequest pending) {
-        boolean maybeTooLarge = pending.isForAnyServer() || pending.attempts() > 1;
+        boolean maybeTooLarge = pending.isForAnyServer() || pending.unanswered() > 1;
         if (pending.isDividedByItsSender() && !pending.isLocal()) {
             refuse(pending, Outcome.Refusal.TOO_LARGE, "the replies may be too large for one message");
         } else if (!maybeTooLarge || pending.isLocal() || !replaceByParts(pending)) {
@@ -427,26 +304,6 @@ public final class RequestDispatcher implements CommandBatch.Origin {
             parts.forEach(inFlight::accept);
         }
         return !parts.isEmpty();
-    }
-
-    private void checkSilence(Endpoint endpoint, Context context) {
-        OptionalLong since = inFlight.silentSince(endpoint, PROBE_QUIET_AFTER - PROBE_AFTER);
-        if (since.isEmpty() || endpoint.isLocal()) {
-            return;
-        }
-        long silence = context.nanos() - since.getAsLong();
-        // The check also keeps the link in use, so it takes the place of a probe.
-        boolean checked = silence < PROBE_AFTER && lostQueryCheck.askIfDue(endpoint, context.target(), context.nanos());
-        if (silence >= Endpoint.SILENCE) {
-            endpoint.fellSilent();
-            endpoints.forgetLeader(endpoint);
-            inFlight.select(pending -> pending.isWith(endpoint)).forEach(PendingRequest::markUnsent);
-        } else if (silence >= PROBE_AFTER) {
-            boolean leads = endpoints.leader(context.nanos()).equals(Optional.of(endpoint));
-            (leads ? endpoints.all() : List.of(endpoint)).forEach(context::askWhoLeads);
-        } else if (!checked && context.nanos() - unusedSince(endpoint).orElseThrow() >= PROBE_AFTER) {
-            context.askWhoLeads(endpoint);
-        }
     }
 
     private void expire(long now) {
@@ -465,20 +322,13 @@ public final class RequestDispatcher implements CommandBatch.Origin {
                 pending.giveUp(reason);
             }
         }
-        endUnsent(unsent, Outcome.unsent(foreign, reason));
+        sender.endUnsent(unsent, Outcome.unsent(foreign, reason));
     }
 
     /** Refuses the requests because no server will serve this client, except those that may have been applied. */
     public void refuseAll(Outcome.Refusal refusal, String reason) {
         inFlight.select(pending -> !pending.mayBeApplied()).forEach(pending -> refuse(pending, refusal, reason));
-        endUnsent(sendQueue.takeAll(), new Outcome.Refused<>(refusal, reason));
-    }
-
-    private void endUnsent(List<Call> calls, Outcome<Applied> outcome) {
-        for (Call call : calls) {
-            release.accept(call.cost());
-            call.answer(outcome);
-        }
+        sender.endUnsent(sendQueue.takeAll(), new Outcome.Refused<>(refusal, reason));
     }
 
     private boolean wantsLeader() {

@@ -80,12 +80,18 @@ public final class SendQueue {
     /** Removes and returns the calls whose deadline has passed. */
     List<Call> takeExpired(long now) {
         List<Call> expired = new ArrayList<>();
-        for (Deque<Call> queue : waiting.values()) {
-            while (!queue.isEmpty() && queue.peekFirst().deadline() <= now) {
-                expired.add(queue.removeFirst());
-            }
-        }
+        waiting.keySet().forEach(kind -> expired.addAll(takeEndingBy(kind, now)));
         return expired;
+    }
+
+    /** Removes and returns the calls of one kind whose deadline is not after this time. */
+    List<Call> takeEndingBy(Call.Kind kind, long time) {
+        Deque<Call> queue = waiting.get(kind);
+        List<Call> ending = new ArrayList<>(0);
+        while (!queue.isEmpty() && queue.peekFirst().deadline() <= time) {
+            ending.add(queue.removeFirst());
+        }
+        return ending;
     }
 
     public List<Call> takeAll() {

@@ -22,6 +22,7 @@ import java.util.function.Function;
 public final class SingleRequest<T> extends PendingRequest {
     private final long bytes;
     private final Request message;
+    private final Lane lane;
     private final Function<ClientReply, Optional<Outcome<T>>> reading;
     private final Consumer<? super Outcome<T>> answer;
 
@@ -37,6 +38,7 @@ public final class SingleRequest<T> extends PendingRequest {
         super(deadline);
         this.bytes = spec.bytes();
         this.message = spec.message();
+        this.lane = Lane.of(message);
         this.reading = spec.reading();
         this.answer = answer;
     }
@@ -104,6 +106,11 @@ public final class SingleRequest<T> extends PendingRequest {
     @Override
     long allowance() {
         return 0;
+    }
+
+    @Override
+    Lane lane() {
+        return lane;
     }
 
     @Override

@@ -2,17 +2,18 @@ package io.balsa.client.link;
 
 import io.balsa.protocol.Request;
 import io.balsa.protocol.Target;
+import io.balsa.threads.Backoff;
 import java.time.Duration;
 
 /**
  * One server from the view of a client. While the server answers, the client sends it requests. While it does not, the
- * client only probes it at a low rate, because Artery closes and reopens a connection only when it is idle.
+ * client only probes it, less and less often.
  */
 public abstract class Endpoint {
     /** The timeout of a request that the client never gives up. */
     public static final long NO_TIMEOUT = Long.MAX_VALUE;
 
-    /** A server that has not answered a request for this long counts as silent. */
+    /** A server that has not answered a request for this long, beyond its {@link #patience}, counts as silent. */
     public static final long SILENCE = Duration.ofMillis(500).toNanos();
 
     /**
@@ -32,18 +33,18 @@ public abstract class Endpoint {
     /** After this time without a question the interval is short again. */
     private static final long RESET_AFTER = Duration.ofSeconds(1).toNanos();
 
-    /** Pauses between probes of a silent server. The last one is repeated. */
-    private static final long[] PROBE = {
-        Duration.ofMillis(100).toNanos(),
-        Duration.ofMillis(150).toNanos(),
-        Duration.ofMillis(450).toNanos(),
-        Duration.ofMillis(700).toNanos()
-    };
+    /** When the client has asked without a break for long, the interval is this part of that time. */
+    private static final int PARTS_OF_SEARCH = 8;
 
-    /**
-     * Shortest time between two restarts of the probe intervals. It is longer than all pauses together, so that the
-     * longest pause takes place.
-     */
+    private static final long LONGEST_ASK = Duration.ofSeconds(1).toNanos();
+
+    /** A delay beyond the interval that counts as a break. */
+    private static final long BREAK = Duration.ofMillis(400).toNanos();
+
+    /** Pauses between probes of a silent server. */
+    private static final Backoff PROBE = Backoff.ofMillis(125, 1000);
+
+    /** Shortest time between two restarts of those pauses. */
     private static final long RESTART_INTERVAL = Duration.ofSeconds(3).toNanos();
 
     private static final long LONGEST_ALLOWANCE = Duration.ofSeconds(1).toNanos();
@@ -58,7 +59,10 @@ public abstract class Endpoint {
     private long namedAt;
     private int unanswered;
     private int asked;
+    private long askingSince;
     private long allowance;
+    private long roundTrip;
+    private long probeTook;
 
     protected Endpoint(String address) {
         this.address = address;
@@ -97,13 +101,36 @@ public abstract class Endpoint {
         unanswered = 0;
     }
 
-    /** Records how long the server has taken to carry out a request. */
-    public void tookNanos(long nanos) {
+    /**
+     * Records how long the server has taken to carry out a request.
+     *
+     * @param logged whether the request went through the log. The time of a query may be its own work
+     */
+    public void tookNanos(long nanos, boolean logged) {
         allowance = Math.min(Math.max(2 * nanos, allowance / 2), LONGEST_ALLOWANCE);
+        probeTook = Math.min(probeTook, nanos);
+        if (logged) {
+            roundTrip = Math.max(nanos, roundTrip - roundTrip / 4);
+        }
+    }
+
+    /** Records how long the server has taken to answer a probe. */
+    public void probeTookNanos(long nanos) {
+        probeTook = nanos;
+    }
+
+    /** Returns the nanoseconds that the slowest of the recent commands has taken. */
+    public long roundTrip() {
+        return roundTrip;
+    }
+
+    /** Returns the nanoseconds for which a missing answer is no sign of a failure, because this server is slow. */
+    public long patience() {
+        return 2 * Math.max(roundTrip, probeTook);
     }
 
     /**
-     * Returns the nanoseconds after a request that do not count as silence: twice the time of its recent answers. If
+     * Returns by how many nanoseconds a probe is put off: twice the time of its recent answers, at most a second. If
      * many clients probed a server because it is busy, it would have no time left for their requests.
      */
     public long allowance() {
@@ -126,13 +153,14 @@ public abstract class Endpoint {
 
     /**
      * Records that another server has named this one as the leader, so it is probably running again. If it was silent,
-     * the client probes it at short intervals again. This happens only once in a while, because a dead connection is
-     * closed only when it is idle.
+     * the client probes it at short intervals again. This happens only once in a while, because the client may be
+     * the only one that cannot reach it.
      */
     void named(long now) {
         if (!answers(now) && (!named || now - namedAt >= RESTART_INTERVAL)) {
             named = true;
             namedAt = now;
+            askingSince = probedAt;
             unanswered = 0;
         }
     }
@@ -153,16 +181,19 @@ public abstract class Endpoint {
     /** Records that the server is probed. */
     void probed(long now) {
         asked = probed && now - probedAt < RESET_AFTER ? asked + 1 : 0;
+        askingSince = probed && now - probedAt < pause(now) + BREAK ? askingSince : now;
         probed = true;
         probedAt = now;
         unanswered++;
     }
 
     private long pause(long now) {
-        boolean responsive = answers(now) || unanswered == 0;
-        return responsive
-                ? ASK << Math.min(Math.max(asked - SHORT_INTERVALS, 0), MOST_DOUBLINGS)
-                : PROBE[Math.min(unanswered, PROBE.length) - 1];
+        if (!answers(now) && unanswered > 0) {
+            return PROBE.nanos(unanswered, probedAt);
+        }
+        long byCount = ASK << Math.min(Math.max(asked - SHORT_INTERVALS, 0), MOST_DOUBLINGS);
+        long byTime = Math.min((probedAt - askingSince) / PARTS_OF_SEARCH, LONGEST_ASK);
+        return Backoff.jittered(Math.max(byCount, byTime), probedAt);
     }
 
     @Override

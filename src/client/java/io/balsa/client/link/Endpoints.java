@@ -109,6 +109,14 @@ public final class Endpoints<E extends Endpoint> {
         }
     }
 
+    /** Records that a server follows this leader. The one that the client knows is outdated if its term is older. */
+    public void leaderFollowed(String address, long term) {
+        if (term > leaderTerm) {
+            leaderTerm = term;
+            leader = leader.filter(endpoint -> endpoint.address().equals(address));
+        }
+    }
+
     /** Records that the leader has carried out a request, and allows redirects again. */
     public void leadershipConfirmed() {
         redirects = 0;

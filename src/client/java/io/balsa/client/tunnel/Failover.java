@@ -5,6 +5,7 @@ import io.balsa.client.link.Endpoint;
 import io.balsa.config.HttpClientSettings;
 import io.balsa.protocol.Request;
 import io.balsa.protocol.Target;
+import io.balsa.protocol.reply.ClientReply;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -52,6 +53,8 @@ public final class Failover extends Endpoint {
     private boolean hasLeader;
     private boolean pinged;
     private long pingedAt;
+    private long pingTook;
+    private long committedAt = System.nanoTime();
     private long leaderlessSince;
     private long usableFrom;
 
@@ -107,7 +110,7 @@ public final class Failover extends Endpoint {
 
     @Override
     public boolean answers(long now) {
-        return current.isPresent() && silence(now) < patience() && (hasLeader || now - usableFrom >= 0);
+        return current.isPresent() && silence(now) < silenceLimit() && (hasLeader || now - usableFrom >= 0);
     }
 
     @Override
@@ -217,6 +220,9 @@ public final class Failover extends Endpoint {
     }
 
     private void onAnswer(Frame frame, long now) {
+        if (frame instanceof Frame.Replied replied && replied.reply() instanceof ClientReply.Submitted) {
+            committedAt = now;
+        }
         if (!(frame instanceof Frame.Failed failed) || failed.refusal().isPresent()) {
             changes = 0;
             failing = Optional.empty();
@@ -231,6 +237,7 @@ public final class Failover extends Endpoint {
     private void onState(Frame.State state, long now) {
         leaderlessSince = hasLeader ? now : leaderlessSince;
         hasLeader = state.hasLeader();
+        pingTook = pinged ? Math.min(now - pingedAt, DEAD_AFTER) : pingTook;
         pinged = false;
     }
 
@@ -243,7 +250,7 @@ public final class Failover extends Endpoint {
             return;
         }
         search.settle(socket, Optional.empty(), now);
-        boolean answers = current.isPresent() && silence(now) < patience();
+        boolean answers = current.isPresent() && silence(now) < silenceLimit();
         if (answers && !state.hasLeader()) {
             search.awaitElection(now);
             socket.close();
@@ -254,7 +261,7 @@ public final class Failover extends Endpoint {
         address = state.address();
         hasLeader = state.hasLeader();
         // A node without a leader may be cut off. The others get a moment before it is asked anything.
-        leaderlessSince = now - patience();
+        leaderlessSince = now - silenceLimit();
         usableFrom = endpoints > 1 ? now + SILENCE / 2 : now;
         use(Optional.of(socket));
     }
@@ -264,6 +271,7 @@ public final class Failover extends Endpoint {
         current = socket;
         pinged = false;
         pingedAt = System.nanoTime();
+        pingTook = 0;
         due.clear();
         failing = Optional.empty();
         onChange.run();
@@ -271,9 +279,14 @@ public final class Failover extends Endpoint {
 
     private boolean isInDoubt(long now) {
         return current.isEmpty()
-                || silence(now) >= patience()
-                || (!hasLeader && now - leaderlessSince >= patience())
-                || (hasLeader && Math.max(longestWait(now), failingFor(now)) >= STUCK_FACTOR * patience());
+                || silence(now) >= silenceLimit()
+                || (!hasLeader && now - leaderlessSince >= silenceLimit())
+                || (hasLeader && stuckFor(now) >= STUCK_FACTOR * silenceLimit() + patience());
+    }
+
+    /** A node that gets commands through is not stuck, however long others wait. Another node would be no quicker. */
+    private long stuckFor(long now) {
+        return Math.min(Math.max(longestWait(now), failingFor(now)), now - committedAt);
     }
 
     private boolean isPingDue(long now) {
@@ -304,8 +317,8 @@ public final class Failover extends Endpoint {
         return pinged ? Math.min(now - pingedAt, now - current.orElseThrow().heardAt()) : 0;
     }
 
-    private long patience() {
-        return SILENCE << Math.min(changes, MOST_DOUBLINGS);
+    private long silenceLimit() {
+        return (SILENCE << Math.min(changes, MOST_DOUBLINGS)) + 2 * pingTook;
     }
 
     @Override

@@ -17,7 +17,8 @@ public sealed interface Frame {
     /**
      * A request for the cluster; answered by {@link Replied} or {@link Failed}.
      *
-     * @param timeoutMillis how long the node may try, at most its own {@code raft.client.timeout}
+     * @param timeoutMillis how long the client waits. A node that cannot pass the request on gives up after its own
+     *     {@code raft.client.timeout}
      */
     record Relay(long id, long timeoutMillis, Request request) implements Frame {}
 

@@ -31,6 +31,9 @@ final class NodeSearch {
     private static final int MOST_ELECTION_DOUBLINGS = 3;
     private static final int MOST_AT_ONCE = 4;
 
+    /** The head start also doubles with so many attempts that were given up, because the nodes may be slow. */
+    private static final int MOST_GIVEN_UP = 1;
+
     private final HttpClientSettings settings;
     private final TunnelSocket.Listener listener;
     private final Deque<TunnelSocket> attempts = new ArrayDeque<>();
@@ -42,6 +45,7 @@ final class NodeSearch {
 
     private int next;
     private int tried;
+    private int givenUp;
     private long due = System.nanoTime();
 
     NodeSearch(HttpClientSettings settings, TunnelSocket.Listener listener) {
@@ -56,13 +60,14 @@ final class NodeSearch {
         }
         if (attempts.size() == MOST_AT_ONCE) {
             attempts.removeFirst().close();
+            givenUp = Math.min(givenUp + 1, MOST_GIVEN_UP);
         }
         List<HttpEndpoint> endpoints = settings.endpoints();
         HttpEndpoint endpoint = endpoints.get(Math.floorMod(first + next, endpoints.size()));
         TunnelSocket socket = new TunnelSocket(endpoint, settings.credentials(), listener, next / endpoints.size());
         next++;
         tried++;
-        due = now + (HEAD_START << attempts.size());
+        due = now + (HEAD_START << (attempts.size() + givenUp));
         attempts.add(socket);
         running.add(socket);
         socket.ended().thenRun(() -> running.remove(socket));
@@ -95,6 +100,7 @@ final class NodeSearch {
             attempts.clear();
             failures.clear();
             tried = 0;
+            givenUp = 0;
             due = now + SHORTEST_PAUSE;
         }
     }

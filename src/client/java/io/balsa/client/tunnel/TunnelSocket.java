@@ -27,7 +27,7 @@ import javax.net.ssl.SSLSocket;
 
 /** The client's end of one tunnel, with a thread that connects and reads, and one that writes. No method blocks. */
 public final class TunnelSocket {
-    private static final int CONNECT_TIMEOUT_MILLIS = 5000;
+    private static final int CONNECT_TIMEOUT_MILLIS = 15_000;
     private static final int BUFFER_BYTES = 64 * 1024;
     private static final int NONCE_BYTES = 16;
 

@@ -3,6 +3,7 @@ package io.balsa.client.link;
 import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.reply.AdminReply;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,6 +18,7 @@ import java.util.function.LongFunction;
  */
 public final class PendingAdminRequests {
     private final Map<Long, Open> open = new LinkedHashMap<>();
+    private final Map<Long, Attempt> attempts = new HashMap<>();
     private long requests;
 
     /**
@@ -31,8 +33,15 @@ public final class PendingAdminRequests {
             LongFunction<AdminRequest> question,
             Consumer<Optional<AdminReply>> answer) {}
 
-    /** A request and the time of its last attempt. */
-    private record Open(Inquiry inquiry, long askedAt) {}
+    /**
+     * A request and the time of its last attempt.
+     *
+     * @param isProbe whether each attempt has a number of its own, so that the client learns how long an answer takes
+     */
+    private record Open(Inquiry inquiry, long askedAt, boolean isProbe) {}
+
+    /** An attempt of the probe with this first number. */
+    private record Attempt(long probe, long sentAt) {}
 
     /**
      * @param numbers the number before the first request
@@ -51,19 +60,38 @@ public final class PendingAdminRequests {
 
     /** Sends a request at once if the server answers or may be probed; otherwise {@link #tick} sends it later. */
     public void ask(Inquiry inquiry, long now) {
-        ActorEndpoint endpoint = inquiry.endpoint();
+        begin(new Open(inquiry, now, false), now);
+    }
+
+    /** Does the same for a question that a server answers at once, and may answer many times. */
+    public void probe(Inquiry inquiry, long now) {
+        begin(new Open(inquiry, now, true), now);
+    }
+
+    private void begin(Open asked, long now) {
+        ActorEndpoint endpoint = asked.inquiry().endpoint();
         long request = ++requests;
-        boolean atOnce = endpoint.answers(now) || endpoint.mayBeProbed(now);
-        if (atOnce) {
-            endpoint.probe(inquiry.question().apply(request), now);
+        if (endpoint.answers(now) || endpoint.mayBeProbed(now)) {
+            send(request, request, asked, now);
         }
-        open.put(request, new Open(inquiry, now));
+        open.put(request, asked);
+    }
+
+    private void send(long request, long number, Open asked, long now) {
+        if (asked.isProbe()) {
+            attempts.put(number, new Attempt(request, now));
+        }
+        asked.inquiry().endpoint().probe(asked.inquiry().question().apply(number), now);
     }
 
     /** Passes an answer to its request, if that is still open. */
     public void answered(AdminReply reply, long now) {
-        Open asked = open.remove(reply.request());
+        Attempt attempt = attempts.remove(reply.request());
+        Open asked = open.remove(attempt == null ? reply.request() : attempt.probe());
         if (asked != null) {
+            if (attempt != null) {
+                asked.inquiry().endpoint().probeTookNanos(now - attempt.sentAt());
+            }
             asked.inquiry().endpoint().heard(now);
             asked.inquiry().answer().accept(Optional.of(reply));
         }
@@ -81,12 +109,14 @@ public final class PendingAdminRequests {
                 entry.setValue(askAgain(entry.getKey(), entry.getValue(), now));
             }
         }
+        attempts.values().removeIf(attempt -> !open.containsKey(attempt.probe()));
         late.forEach(inquiry -> inquiry.answer().accept(Optional.empty()));
     }
 
-    private static Open askAgain(long request, Open asked, long now) {
+    private Open askAgain(long request, Open asked, long now) {
         ActorEndpoint endpoint = asked.inquiry().endpoint();
-        boolean overdue = now - asked.askedAt() >= Endpoint.SILENCE + endpoint.allowance();
+        boolean overdue =
+                now - asked.askedAt() >= Endpoint.SILENCE + Math.max(endpoint.allowance(), endpoint.patience());
         if (overdue && endpoint.heardAt() < asked.askedAt()) {
             endpoint.fellSilent();
         }
@@ -94,7 +124,7 @@ public final class PendingAdminRequests {
         if (!again) {
             return asked;
         }
-        endpoint.probe(asked.inquiry().question().apply(request), now);
-        return new Open(asked.inquiry(), now);
+        send(request, asked.isProbe() ? ++requests : request, asked, now);
+        return new Open(asked.inquiry(), now, asked.isProbe());
     }
 }

@@ -41,16 +41,12 @@ final class QueryAwaitingChangeTest {
         assertThat(outcomes).extracting(RequestDispatcherTest::index).containsExactly(5L);
     }
 
-    /** Artery closes a link that is idle for 400 to 500 ms, and drops an answer that is sent at that moment. */
     @Test
-    void theLinkToTheLeaderStaysInUse() {
+    void aLeaderThatAnswersGetsOnlyTheCheckTwiceASecond() {
         for (int i = 0; i < 10; i++) {
             assertThat(dispatcherHarness.pace()).isEqualTo(250);
-            assertThat(dispatcherHarness.passes(Duration.ofMillis(249)).asked()).isEmpty();
-            assertThat(dispatcherHarness.checks()).isEmpty();
-            dispatcherHarness.passes(Duration.ofMillis(1));
-            assertThat(dispatcherHarness.checks()).hasSize(i % 2 == 0 ? 1 : 0);
-            assertThat(dispatcherHarness.asked()).isEqualTo(i % 2 == 0 ? List.of() : List.of(S1));
+            assertThat(dispatcherHarness.passes(Duration.ofMillis(500)).asked()).isEmpty();
+            assertThat(dispatcherHarness.checks()).hasSize(1);
             dispatcherHarness.answers(S1);
         }
     }
@@ -58,7 +54,7 @@ final class QueryAwaitingChangeTest {
     @Test
     void theOthersAreAskedWhenTheLeaderIsSilentForASecond() {
         dispatcherHarness.passes(Duration.ofMillis(980));
-        assertThat(dispatcherHarness.asked()).containsOnly(S1);
+        assertThat(dispatcherHarness.asked()).isEmpty();
 
         dispatcherHarness.passes(Duration.ofMillis(20));
         assertThat(dispatcherHarness.asked()).contains(S1, S2);

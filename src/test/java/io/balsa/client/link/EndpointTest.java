@@ -7,8 +7,8 @@ import io.balsa.protocol.Client;
 import io.balsa.protocol.Target;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 final class EndpointTest {
@@ -21,22 +21,30 @@ final class EndpointTest {
     void whoDoesNotLeadIsAskedLessAndLessOften() {
         List<Long> pauses = pauses(16);
 
-        assertThat(pauses.subList(0, 10)).containsOnly(20L);
-        assertThat(pauses.subList(10, 16)).containsExactly(20L, 40L, 80L, 160L, 160L, 160L);
+        assertThat(pauses.subList(0, 10)).allMatch(pause -> pause >= 10 && pause <= 20);
+        assertThat(pauses.subList(13, 16)).allMatch(pause -> pause >= 80 && pause <= 160);
+    }
+
+    @Test
+    void inALongSearchThePausesGrowToASecondAndDiffer() {
+        List<Long> last = pauses(80).subList(70, 80);
+
+        assertThat(last).allMatch(pause -> pause >= 500 && pause <= 1000);
+        assertThat(Set.copyOf(last)).hasSizeGreaterThan(5);
     }
 
     @Test
     void afterAWhileItIsAskedOftenAgain() {
-        pauses(16);
+        pauses(80);
         now += Duration.ofSeconds(2).toNanos();
 
-        assertThat(pauses(3)).isEqualTo(Collections.nCopies(3, 20L));
+        assertThat(pauses(3)).allMatch(pause -> pause <= 20);
     }
 
     /** The client then waits only for this server. */
     @Test
     void aSilentServerIsProbedAtOnceWhenAnotherNamesItAsTheLeader() {
-        assertThat(silence(3_000)).endsWith(700L, 700L);
+        assertThat(silence(3_000)).last().matches(pause -> pause >= 500 && pause <= 1000);
 
         now += Duration.ofMillis(200).toNanos();
         assertThat(endpoint.mayBeProbed(now)).isFalse();
@@ -44,7 +52,6 @@ final class EndpointTest {
         assertThat(endpoint.mayBeProbed(now)).isTrue();
     }
 
-    /** A dead connection that is probed all the time would never be closed. */
     @Test
     void howeverOftenItIsNamedItIsLeftInPeaceNowAndThen() {
         silence(2_000);
@@ -61,7 +68,7 @@ final class EndpointTest {
             }
         }
 
-        assertThat(pauses).filteredOn(pause -> pause == 700).hasSizeGreaterThanOrEqualTo(6);
+        assertThat(pauses).filteredOn(pause -> pause >= 500).hasSizeGreaterThanOrEqualTo(6);
         assertThat(pauses).hasSizeLessThan(50);
     }
 

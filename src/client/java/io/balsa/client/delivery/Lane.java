@@ -1,0 +1,30 @@
+package io.balsa.client.delivery;
+
+import io.balsa.protocol.Request;
+import io.balsa.protocol.Urgency;
+
+/** The kinds of requests that a busy server refuses for different reasons, so that each has a pause of its own. */
+enum Lane {
+    /** Renewals, releases, and the end of a session. */
+    URGENT,
+    OPEN_SESSION,
+    COMMAND,
+    /** Queries for the leader. */
+    QUERY,
+    /** Queries for any server. */
+    SHARED_QUERY,
+    /** Queries that wait for a change. */
+    WAITING_QUERY;
+
+    /** Returns the lane of a request that is no query. */
+    static Lane of(Request request) {
+        if (Urgency.isUrgent(request)) {
+            return URGENT;
+        }
+        return request instanceof Request.OpenSession ? OPEN_SESSION : COMMAND;
+    }
+
+    static Lane ofQuery(boolean forAnyServer) {
+        return forAnyServer ? SHARED_QUERY : QUERY;
+    }
+}

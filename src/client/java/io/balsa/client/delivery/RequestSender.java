@@ -1,0 +1,222 @@
+package io.balsa.client.delivery;
+
+import io.balsa.Applied;
+import io.balsa.client.delivery.RequestDispatcher.Context;
+import io.balsa.client.link.Endpoint;
+import io.balsa.config.ClientSettings;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.LongConsumer;
+import java.util.function.LongFunction;
+import java.util.function.Predicate;
+
+/**
+ * Decides what a client sends now, what waits, and what has waited too long to be worth sending. It opens the client's
+ * session, and puts the calls that have queued up into messages.
+ */
+final class RequestSender implements CommandBatch.Origin {
+    /** A request that waits for its turn is dropped when it has less time left than so many round trips take. */
+    private static final int ROUND_TRIPS_NEEDED = 3;
+
+    /** Artery drops messages when more than 1024 wait for a connection. Urgent requests get the other half. */
+    private static final int MOST_AT_ONCE = 500;
+
+    private final InFlightRequests inFlight;
+    private final SendQueue sendQueue;
+    private final Throttle throttle;
+    private final ClientSettings settings;
+    private final LongConsumer release;
+    private final LongFunction<String> reason;
+    private Optional<ClientSession> session = Optional.empty();
+    private boolean opening;
+    private boolean hasMoreToSend;
+
+    /**
+     * @param release receives the bytes of answered calls
+     * @param reason says why requests are not answered at a time
+     */
+    RequestSender(
+            InFlightRequests inFlight,
+            SendQueue sendQueue,
+            Throttle throttle,
+            ClientSettings settings,
+            LongConsumer release,
+            LongFunction<String> reason) {
+        this.inFlight = inFlight;
+        this.sendQueue = sendQueue;
+        this.throttle = throttle;
+        this.settings = settings;
+        this.release = release;
+        this.reason = reason;
+    }
+
+    /** Returns whether more requests were ready than may be sent at once. */
+    boolean hasMoreToSend() {
+        return hasMoreToSend;
+    }
+
+    OptionalLong releaseSession() {
+        OptionalLong left = session.map(ClientSession::id).map(OptionalLong::of).orElse(OptionalLong.empty());
+        session = Optional.empty();
+        return left;
+    }
+
+    @Override
+    public void expired(ClientSession which) {
+        session = session.filter(current -> current != which);
+    }
+
+    @Override
+    public void sendAgain(List<Call> calls) {
+        sendQueue.putBack(calls);
+    }
+
+    @Override
+    public void release(long bytes) {
+        release.accept(bytes);
+    }
+
+    void sendToLeader(Endpoint leader, Context context) {
+        List<PendingRequest> unsent = inFlight.select(pending -> !pending.isForAnyServer() && !pending.isWith(leader));
+        hasMoreToSend = false;
+        if (!unsent.isEmpty()) {
+            sendInOrder(unsent, leader, context);
+        }
+        if (sendQueue.has(Call.Kind.COMMAND)) {
+            sendCommands(leader, context);
+        }
+        sendQueries(Call.Kind.LINEARIZABLE_QUERY, leader, context);
+        sendQueries(Call.Kind.LEASE_QUERY, leader, context);
+    }
+
+    /** Sends the requests that the {@link Throttle} lets through. An urgent one waits for no other. */
+    private void sendInOrder(List<PendingRequest> unsent, Endpoint endpoint, Context context) {
+        long now = context.nanos();
+        long budget = throttle.budget() - inFlight.commandsWith(endpoint);
+        int sent = 0;
+        for (PendingRequest pending : unsent) {
+            Lane lane = pending.lane();
+            if (throttle.isPaused(lane, now) || (lane == Lane.COMMAND && budget <= 0)) {
+                dropIfTooLate(pending, endpoint, now);
+            } else if (sent >= MOST_AT_ONCE * (lane == Lane.URGENT ? 2 : 1)) {
+                hasMoreToSend = true;
+            } else if (!pending.isOver(now)) {
+                inFlight.send(pending, endpoint, context.target(), now);
+                budget -= lane == Lane.COMMAND ? pending.commands() : 0;
+                sent++;
+            }
+        }
+    }
+
+    void sendToAnyServer(Endpoint endpoint, Context context) {
+        List<PendingRequest> unsent = inFlight.select(pending -> pending.isForAnyServer() && pending.isWaiting());
+        if (!unsent.isEmpty()) {
+            sendInOrder(unsent, endpoint, context);
+        }
+        Call.Kind.FOR_ANY_SERVER.forEach(kind -> sendQueries(kind, endpoint, context));
+    }
+
+    private void sendCommands(Endpoint leader, Context context) {
+        if (session.isEmpty() && !opening) {
+            opening = true;
+            long deadline = context.nanos() + settings.timeout().toNanos();
+            send(new SingleRequest<>(deadline, SingleRequest.openSession(), this::onSessionOpened), leader, context);
+        }
+        dropEndingBy(context.nanos(), Call.Kind.COMMAND, context.nanos());
+        for (long room = roomForCommands(context); room > 0; room = roomForCommands(context)) {
+            send(
+                    CommandBatch.of(session.orElseThrow(), sendQueue.take(Call.Kind.COMMAND, room), this),
+                    leader,
+                    context);
+        }
+        if (session.isPresent()) {
+            dropTooLate(Call.Kind.COMMAND, leader.roundTrip(), context.nanos());
+        }
+    }
+
+    /** Returns how many of the queued commands may go into the next message. None overtakes a refused one. */
+    private long roomForCommands(Context context) {
+        if (session.isEmpty()
+                || !sendQueue.has(Call.Kind.COMMAND)
+                || throttle.isPaused(Lane.COMMAND, context.nanos())
+                || inFlight.count(CommandBatch.class::isInstance) >= settings.maxInFlight()) {
+            return 0;
+        }
+        long left = throttle.budget() - inFlight.sum(open -> open instanceof CommandBatch ? open.commands() : 0);
+        return Math.min(session.get().remainingWindow(), Math.min(left, throttle.budget() / 2));
+    }
+
+    /**
+     * Sends queries of one kind. Each kind has its own limit, so that queries that wait for a leader never delay those
+     * that need none.
+     */
+    private void sendQueries(Call.Kind kind, Endpoint endpoint, Context context) {
+        if (!sendQueue.has(kind)) {
+            return;
+        }
+        dropEndingBy(context.nanos(), kind, context.nanos());
+        boolean paused = throttle.isPaused(Lane.ofQuery(Call.Kind.FOR_ANY_SERVER.contains(kind)), context.nanos());
+        Predicate<PendingRequest> same = pending -> pending instanceof QueryBatch batch && batch.isOf(kind);
+        while (!paused && sendQueue.has(kind) && inFlight.count(same) < settings.maxInFlight()) {
+            send(new QueryBatch(sendQueue.take(kind, Integer.MAX_VALUE), release), endpoint, context);
+        }
+        dropTooLate(kind, endpoint.allowance() / 2, context.nanos());
+    }
+
+    /**
+     * Ends the calls that have to wait on, and would be answered too late. Otherwise a queue that is always full would
+     * send each call just before its deadline, and the server would work for no caller.
+     */
+    private void dropTooLate(Call.Kind kind, long roundTrip, long now) {
+        if (sendQueue.has(kind)) {
+            dropEndingBy(now + timeNeeded(roundTrip), kind, now);
+        }
+    }
+
+    private void dropEndingBy(long time, Call.Kind kind, long now) {
+        List<Call> late = sendQueue.takeEndingBy(kind, time);
+        if (!late.isEmpty()) {
+            endUnsent(late, new Outcome.Unavailable<>(reason.apply(now)));
+        }
+    }
+
+    private void dropIfTooLate(PendingRequest pending, Endpoint endpoint, long now) {
+        if (pending.lane() == Lane.COMMAND
+                && !pending.mayBeApplied()
+                && pending.awaitedUntil() - now < timeNeeded(endpoint.roundTrip())) {
+            inFlight.remove(pending);
+            pending.giveUp(reason.apply(now));
+        }
+    }
+
+    private long timeNeeded(long roundTrip) {
+        return Math.min(ROUND_TRIPS_NEEDED * roundTrip, settings.timeout().toNanos() / 2);
+    }
+
+    private void send(PendingRequest pending, Endpoint endpoint, Context context) {
+        inFlight.accept(pending);
+        inFlight.send(pending, endpoint, context.target(), context.nanos());
+    }
+
+    /** Stores the new session. Unless it is refused, the waiting commands have their own deadlines. */
+    private void onSessionOpened(Outcome<Long> outcome) {
+        opening = false;
+        if (outcome instanceof Outcome.Done<Long> done) {
+            session = Optional.of(new ClientSession(done.value(), settings.window()));
+        } else if (outcome instanceof Outcome.Refused<Long> refused) {
+            while (sendQueue.has(Call.Kind.COMMAND)) {
+                endUnsent(
+                        sendQueue.take(Call.Kind.COMMAND, Integer.MAX_VALUE),
+                        new Outcome.Refused<>(refused.refusal(), refused.reason()));
+            }
+        }
+    }
+
+    void endUnsent(List<Call> calls, Outcome<Applied> outcome) {
+        for (Call call : calls) {
+            release.accept(call.cost());
+            call.answer(outcome);
+        }
+    }
+}

@@ -1,0 +1,100 @@
+package io.balsa.client.delivery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.Applied;
+import io.balsa.config.ClientSettings;
+import io.balsa.model.MachineAddress;
+import io.balsa.protocol.ClientRequest;
+import io.balsa.protocol.reply.ClientReply.Reason;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A client whose leader is busy, or whose program asks for more than the cluster can do. */
+final class OverloadTest {
+    private static final String LEADER = DispatcherHarness.S1;
+    private static final Duration STEP = Duration.ofMillis(100);
+
+    private final DispatcherHarness client =
+            new DispatcherHarness(new ClientSettings(DispatcherHarness.TIMEOUT, 4, 1 << 30, 1 << 20, 1000, false));
+
+    @BeforeEach
+    void theClientHasASession() {
+        client.leads(LEADER).submit(1);
+        client.opensSession(LEADER, 7).applies(client.getsCommands(LEADER), 1);
+    }
+
+    @Test
+    void aBusyQueryHoldsUpNoCommand() {
+        client.call(Call.Kind.LINEARIZABLE_QUERY, 1);
+        client.rejects(client.gets(LEADER, ClientRequest.Query.class), Reason.BUSY);
+
+        client.submit(1);
+
+        assertThat(client.countFor(LEADER)).isEqualTo(1);
+        assertThat(client.next(LEADER).message()).isInstanceOf(ClientRequest.Submit.class);
+    }
+
+    @Test
+    void aBusyCommandHoldsUpNoRenewal() {
+        client.submit(1);
+        client.rejects(client.getsCommands(LEADER), Reason.BUSY);
+
+        client.run(SingleRequest.submit(8, 1, new byte[1]));
+        client.run(SingleRequest.submit(9, 1, MachineAddress.renewal()));
+
+        assertThat(client.countFor(LEADER)).isEqualTo(1);
+        assertThat(client.getsCommands(LEADER).session()).isEqualTo(9);
+    }
+
+    @Test
+    void aQueryThatAFollowerRefusesIsRepeatedOnlyAfterAPause() {
+        client.answers(DispatcherHarness.S2).call(Call.Kind.STALE_QUERY, 1);
+        client.rejects(client.gets(DispatcherHarness.S2, ClientRequest.Query.class), Reason.BUSY);
+
+        assertThat(client.countFor(DispatcherHarness.S2)).isZero();
+        assertThat(client.passes(Duration.ofMillis(20)).countFor(DispatcherHarness.S2))
+                .isEqualTo(1);
+    }
+
+    @Test
+    void afterARefusalHalfAsManyCommandsAreInFlight() {
+        List<ClientRequest.Submit> sent = new ArrayList<>();
+        for (int i = 0; i < 4; i++) {
+            client.submit(new int[50]);
+            sent.add(client.getsCommands(LEADER));
+        }
+        sent.forEach(submit -> client.rejects(submit, Reason.BUSY));
+
+        client.passes(Duration.ofMillis(20));
+
+        assertThat(client.countFor(LEADER)).isEqualTo(2);
+        assertThat(client.getsCommands(LEADER).firstSequence())
+                .isEqualTo(sent.get(0).firstSequence());
+    }
+
+    /** The leader does one command in a step, in the order of arrival. The program submits ten. */
+    @Test
+    void atTenTimesTheCapacityTheLeaderWorksOnlyForCallersThatWait() {
+        List<List<Outcome<Applied>>> outcomes = new ArrayList<>();
+        Deque<ClientRequest.Submit> atLeader = new ArrayDeque<>();
+        for (int step = 0; step < 200; step++) {
+            for (int i = 0; i < 10; i++) {
+                outcomes.add(client.submit(SendQueue.BATCH_BYTES));
+            }
+            while (client.countFor(LEADER) > 0) {
+                atLeader.add(client.getsCommands(LEADER));
+            }
+            client.passes(STEP).applies(atLeader.removeFirst(), step + 2);
+        }
+
+        List<Outcome<Applied>> all = outcomes.stream().flatMap(List::stream).toList();
+        assertThat(all.stream().filter(Outcome.Done.class::isInstance).count()).isEqualTo(200);
+        assertThat(all).noneMatch(Outcome.Unknown.class::isInstance);
+    }
+}
