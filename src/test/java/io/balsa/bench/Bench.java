@@ -22,6 +22,7 @@ import picocli.CommandLine.Command;
             Failovers.Handover.class,
             Banks.class,
             Recovery.class,
+            Starts.class,
             LargeStates.class,
             Idle.class
         },
