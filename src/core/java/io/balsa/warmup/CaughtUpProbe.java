@@ -11,7 +11,7 @@ import org.apache.pekko.actor.typed.javadsl.AskPattern;
 
 /**
  * Finds out when a server has time for the warm-up. After a restart with a long log it needs the processor to apply
- * that log, and clients wait for this.
+ * that log, and without a steady leader for elections. Clients wait for both.
  *
  * @param node actor system of the server
  */
@@ -22,18 +22,38 @@ record CaughtUpProbe(ActorSystem<?> node, Target target, ActorRef<RaftMessage> s
     /** Number of entries that may still have to be applied. There are always some while clients send commands. */
     private static final long MAX_LAG = 10_000;
 
-    /** Runs a function when the server has applied nearly all of its log. */
-    void await(Runnable then) {
-        AskPattern.<RaftMessage, AdminReply>ask(
-                        server, self -> new AdminRequest.GetStatus(target, 1, self), PAUSE, node.scheduler())
-                .whenCompleteAsync((reply, silence) -> decide(reply, then), node.executionContext());
+    /**
+     * Runs a function when, for this long without a break, the server has known one leader, has applied nearly all of
+     * its log, and has answered in time.
+     */
+    void await(Duration steady, Runnable then) {
+        ask(new Streak(0, 0), steady.dividedBy(PAUSE), then);
     }
 
-    private void decide(AdminReply reply, Runnable then) {
-        if (reply instanceof AdminReply.Status status && status.last().index() - status.applied() <= MAX_LAG) {
+    /** The number of good answers in a row, all in this term. */
+    private record Streak(long term, long answers) {
+        Streak after(AdminReply reply) {
+            if (reply instanceof AdminReply.Status status
+                    && status.leader().isPresent()
+                    && status.last().index() - status.applied() <= MAX_LAG) {
+                return new Streak(status.term(), status.term() == term ? answers + 1 : 1);
+            }
+            return new Streak(term, 0);
+        }
+    }
+
+    private void ask(Streak streak, long pauses, Runnable then) {
+        AskPattern.<RaftMessage, AdminReply>ask(
+                        server, self -> new AdminRequest.GetStatus(target, 1, self), PAUSE, node.scheduler())
+                .whenCompleteAsync(
+                        (reply, silence) -> decide(streak.after(reply), pauses, then), node.executionContext());
+    }
+
+    private void decide(Streak streak, long pauses, Runnable then) {
+        if (streak.answers() > pauses) {
             then.run();
         } else {
-            node.scheduler().scheduleOnce(PAUSE, () -> await(then), node.executionContext());
+            node.scheduler().scheduleOnce(PAUSE, () -> ask(streak, pauses, then), node.executionContext());
         }
     }
 }

@@ -33,10 +33,19 @@ import org.slf4j.LoggerFactory;
  * been a follower for days has never run the code of a candidate and a leader, and the cluster would have to wait when
  * it does. So some time after its start, a node runs a cluster of three servers in its own process. This cluster has
  * its own actor system, without network and files. It runs for about a second, and nothing of it remains.
+ *
+ * <p>This rehearsal must not take processor time that the real cluster needs. So it waits until that has had one leader
+ * for half a minute, and is left out if the process has no core to spare. The serializers cost little and come first.
  */
 public final class JvmWarmup {
-    /** Shortest time after the start. Before that the node is busy with finding its peers and a leader. */
-    private static final Duration EARLIEST = Duration.ofSeconds(2);
+    /** Time with one leader before the serializers are built. */
+    private static final Duration BEFORE_SERIALIZERS = Duration.ofSeconds(2);
+
+    /** Time with one leader before each attempt at the rehearsal. */
+    private static final Duration BEFORE_REHEARSAL = Duration.ofSeconds(30);
+
+    /** How often a node looks for a spare core before it gives the rehearsal up. */
+    private static final int ATTEMPTS = 3;
 
     /** Largest random delay after that, so that the nodes of one machine do not all warm up at the same time. */
     private static final Duration SPREAD = Duration.ofSeconds(4);
@@ -82,32 +91,52 @@ public final class JvmWarmup {
             Target target =
                     new Target(config.settings().clusterId(), config.settings().group());
             CaughtUpProbe caughtUpProbe = new CaughtUpProbe(node, target, server);
-            Duration turn = Duration.ofMillis(ThreadLocalRandom.current().nextLong(SPREAD.toMillis()));
             String binding = config.actorSystemConfig().getString("raft.serializer");
-            after(EARLIEST, node, () -> caughtUpProbe.await(() -> after(turn, node, () -> begin(node, binding))));
+            Step serializers = () -> {
+                SerializerWarmup.warmUp(Adapter.toClassic(node), binding);
+                scheduleRehearsal(caughtUpProbe, ATTEMPTS);
+            };
+            caughtUpProbe.await(BEFORE_SERIALIZERS, () -> begin(serializers));
         }
     }
 
-    private static void after(Duration delay, ActorSystem<?> node, Runnable then) {
-        node.scheduler().scheduleOnce(delay, then, node.executionContext());
+    private interface Step {
+        void run() throws InterruptedException, ExecutionException, TimeoutException, NotSerializableException;
+    }
+
+    private static void scheduleRehearsal(CaughtUpProbe probe, int attempts) {
+        if (attempts > 0 && !HAS_RUN.get()) {
+            Duration turn = Duration.ofMillis(ThreadLocalRandom.current().nextLong(SPREAD.toMillis()));
+            probe.await(BEFORE_REHEARSAL, () -> after(turn, probe.node(), () -> rehearse(probe, attempts)));
+        }
+    }
+
+    private static void rehearse(CaughtUpProbe probe, int attempts)
+            throws InterruptedException, ExecutionException, TimeoutException {
+        if (HAS_RUN.get() || !SpareCore.exists(System::nanoTime)) {
+            scheduleRehearsal(probe, attempts - 1);
+        } else if (HAS_RUN.compareAndSet(false, true)) {
+            run(probe.node().getWhenTerminated().toCompletableFuture(), LONGEST);
+        }
+    }
+
+    private static void after(Duration delay, ActorSystem<?> node, Step step) {
+        node.scheduler().scheduleOnce(delay, () -> begin(step), node.executionContext());
     }
 
     /**
-     * Starts the warm-up on a new thread, so that it takes none of the node's threads. It is a daemon thread and does
-     * not keep the process alive.
+     * Starts a step on a new thread, so that it takes none of the node's threads. It is a daemon thread and does not
+     * keep the process alive.
      */
-    private static void begin(ActorSystem<?> node, String binding) {
-        Thread thread = new Thread(() -> attempt(node, binding), "rehearsal");
+    private static void begin(Step step) {
+        Thread thread = new Thread(() -> attempt(step), "rehearsal");
         thread.setDaemon(true);
         thread.start();
     }
 
-    private static void attempt(ActorSystem<?> node, String binding) {
+    private static void attempt(Step step) {
         try {
-            SerializerWarmup.warmUp(Adapter.toClassic(node), binding);
-            if (HAS_RUN.compareAndSet(false, true)) {
-                run(node.getWhenTerminated().toCompletableFuture(), LONGEST);
-            }
+            step.run();
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException

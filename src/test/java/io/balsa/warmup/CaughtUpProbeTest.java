@@ -26,16 +26,12 @@ final class CaughtUpProbeTest {
     private static final Duration PAUSE = Duration.ofSeconds(1);
     private static final long COMMITTED = 1_000_000;
 
-    /** The applied index in each answer of the server. An empty one means that the server is too busy to answer. */
-    private static final List<OptionalLong> APPLIED = List.of(
-            OptionalLong.of(0),
-            OptionalLong.of(COMMITTED / 2),
-            OptionalLong.empty(),
-            OptionalLong.of(COMMITTED - 10),
-            OptionalLong.of(COMMITTED));
+    private static final Optional<String> LEADER = Optional.of("node-2");
+
+    /** What a server answers to a question. Without an applied index it is too busy to answer. */
+    private record State(OptionalLong applied, long term, Optional<String> leader) {}
 
     private final ActorTestKit kit = ActorTestKit.create(ManualTime.config().withFallback(ConfigFactory.load()));
-    private final AtomicInteger questions = new AtomicInteger();
 
     @AfterEach
     void close() {
@@ -44,26 +40,54 @@ final class CaughtUpProbeTest {
 
     @Test
     void aServerRehearsesWhenItHasNearlyCaughtUp() {
+        assertThat(questionsUntil(Duration.ZERO, applied(0), applied(COMMITTED / 2), busy(), applied(COMMITTED - 10)))
+                .isGreaterThanOrEqualTo(4);
+    }
+
+    @Test
+    void theSteadyTimeBeginsAgainWithoutALeaderInANewTermAndAfterSilence() {
+        State steady = applied(COMMITTED);
+        State leaderless = new State(steady.applied(), 1, Optional.empty());
+        State newTerm = new State(steady.applied(), 2, LEADER);
+        Duration time = PAUSE.multipliedBy(2);
+
+        assertThat(questionsUntil(time, steady, steady, leaderless, steady)).isGreaterThanOrEqualTo(6);
+        assertThat(questionsUntil(time, steady, steady, busy(), steady)).isGreaterThanOrEqualTo(6);
+        assertThat(questionsUntil(time, steady, steady, newTerm)).isGreaterThanOrEqualTo(5);
+    }
+
+    private static State applied(long index) {
+        return new State(OptionalLong.of(index), 1, LEADER);
+    }
+
+    private static State busy() {
+        return new State(OptionalLong.empty(), 1, LEADER);
+    }
+
+    /** Returns the number of questions before the wait has ended. The server stays in the last state. */
+    private int questionsUntil(Duration steady, State... states) {
+        AtomicInteger questions = new AtomicInteger();
         ActorRef<RaftMessage> server = kit.spawn(Behaviors.receive(RaftMessage.class)
-                .onMessage(AdminRequest.GetStatus.class, this::onQuestion)
+                .onMessage(
+                        AdminRequest.GetStatus.class,
+                        question -> answer(question, states[Math.min(questions.getAndIncrement(), states.length - 1)]))
                 .build());
         CompletableFuture<Integer> begun = new CompletableFuture<>();
         new CaughtUpProbe(kit.system(), new Target("test", "main"), server)
-                .await(() -> begun.complete(questions.get()));
+                .await(steady, () -> begun.complete(questions.get()));
 
-        for (int passed = 0; passed < 100 && !begun.isDone(); passed++) {
-            ManualTime.get(kit.system()).timePasses(PAUSE);
+        for (int passed = 0; passed < 1000 && !begun.isDone(); passed++) {
+            ManualTime.get(kit.system()).timePasses(PAUSE.dividedBy(4));
         }
-        assertThat(begun.getNow(0)).as("questions before it began").isGreaterThanOrEqualTo(4);
+        return begun.getNow(0);
     }
 
-    private Behavior<RaftMessage> onQuestion(AdminRequest.GetStatus question) {
-        APPLIED.get(Math.min(questions.getAndIncrement(), APPLIED.size() - 1))
-                .ifPresent(applied -> question.replyTo().tell(status(question.request(), applied)));
+    private static Behavior<RaftMessage> answer(AdminRequest.GetStatus question, State state) {
+        state.applied().ifPresent(applied -> question.replyTo().tell(status(question.request(), applied, state)));
         return Behaviors.same();
     }
 
-    private static AdminReply.Status status(long request, long applied) {
+    private static AdminReply.Status status(long request, long applied, State state) {
         EntryId last = new EntryId(COMMITTED, 1);
         return new AdminReply.Status(
                 request,
@@ -71,9 +95,9 @@ final class CaughtUpProbeTest {
                 "main",
                 "node-1",
                 "Follower",
-                1,
+                state.term(),
                 Optional.empty(),
-                Optional.empty(),
+                state.leader(),
                 true,
                 last,
                 last,
