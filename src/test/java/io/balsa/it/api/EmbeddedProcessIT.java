@@ -6,6 +6,7 @@ import io.balsa.cli.local.LocalCluster;
 import io.balsa.cli.local.NodeCommand;
 import io.balsa.cli.local.NodeProcess;
 import io.balsa.it.fixture.HangingProgram;
+import io.balsa.it.fixture.JavaPrograms;
 import io.balsa.it.fixture.Ports;
 import io.balsa.it.fixture.Shell;
 import io.balsa.it.fixture.Waiting;
@@ -21,8 +22,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 final class EmbeddedProcessIT {
     private static final String PROGRAM = "io.balsa.bench.InsideNode";
-    private static final String JAVA =
-            Path.of(System.getProperty("java.home"), "bin", "java").toString();
 
     @TempDir
     private Path folder;
@@ -47,13 +46,7 @@ final class EmbeddedProcessIT {
         int port = Ports.free();
         String settings = "raft { cluster-id = it, node-id = n, rehearsal = off, data-dir = \"" + folder
                 + "\", peers.n = \"pekko://raft@127.0.0.1:" + port + "/user/raft\" }";
-        Process process = new ProcessBuilder(
-                        JAVA,
-                        "-XX:TieredStopAtLevel=1",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        HangingProgram.class.getName(),
-                        settings)
+        Process process = new ProcessBuilder(JavaPrograms.command(HangingProgram.class, List.of(), settings))
                 .redirectErrorStream(true)
                 .redirectOutput(folder.resolve("log").toFile())
                 .start();
@@ -66,9 +59,8 @@ final class EmbeddedProcessIT {
         }
     }
 
-    private static NodeCommand program() {
+    private static NodeCommand program() throws ClassNotFoundException {
         String config = "-Dlogback.configurationFile=" + Shell.HOME.resolve("conf/logback.xml");
-        String classes = System.getProperty("java.class.path");
-        return new NodeCommand(List.of(JAVA, "-XX:TieredStopAtLevel=1", config, "-cp", classes, PROGRAM), "");
+        return new NodeCommand(JavaPrograms.command(Class.forName(PROGRAM), List.of(config)), "");
     }
 }

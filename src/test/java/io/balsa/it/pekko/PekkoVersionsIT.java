@@ -29,7 +29,6 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -160,10 +159,8 @@ final class PekkoVersionsIT {
         Path config = Files.writeString(
                 folder.resolve("shop.conf"), config(tls).root().render());
         Path log = Files.writeString(folder.resolve("logback.xml"), LOG);
-        List<String> line = new ArrayList<>(
-                JavaPrograms.command(main, List.of("-Dconfig.file=" + config, "-Dlogback.configurationFile=" + log)));
-        line.set(line.indexOf("-cp") + 1, classPath(version));
-        return line;
+        return JavaPrograms.on(
+                classPath(version), main, List.of("-Dconfig.file=" + config, "-Dlogback.configurationFile=" + log));
     }
 
     private Config config(boolean tls) throws IOException {
