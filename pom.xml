@@ -264,6 +264,8 @@
             <!-- Without serial: nothing is ever written by Java serialization; Pekko's own switch for it stays off. -->
             <arg>-Xlint:all,-serial</arg>
             <arg>-Werror</arg>
+            <!-- Without this, the JVM generates code for each + of strings at its first use, which slows every start. -->
+            <arg>-XDstringConcat=inline</arg>
             <arg>-XDcompilePolicy=simple</arg>
             <arg>--should-stop=ifError=FLOW</arg>
             <!--

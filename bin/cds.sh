@@ -4,12 +4,12 @@ usage() {
     cat <<'END'
 usage: bin/cds.sh [--if-missing]
 
-Starts a node and a client for some seconds, and saves what Java has learnt about their classes in lib/cds-…/, or in
+Starts three nodes and a client for some seconds, and saves what Java has learnt about their classes in lib/cds-…/, or in
 ~/.cache/balsa if lib cannot be written. From then on bin/node.sh and bin/client.sh use these files. They fit only this
 version of Java and these jars: after an update of either, run this again. The first start from a terminal also runs it, in
 the background. To turn this off, delete the files; with BALSA_ARCHIVE= in the environment they are neither used nor made.
 With --if-missing it does nothing when the files exist, or BALSA_ARCHIVE is set.
-Exit codes: 0 made, 2 usage or no Java, 6 no folder can be written, 70 the node or the client has failed, 130 interrupted.
+Exit codes: 0 made, 2 usage or no Java, 6 no folder can be written, 70 a node or the client has failed, 130 interrupted.
 After any code but 0 the old files are unchanged.
 END
 }
@@ -43,12 +43,12 @@ mkdir -p "$place" 2>/dev/null && [ -w "$place" ] ||
 
 # Java writes each archive into this folder, under a short name without spaces, because JAVA_OPTS is split at spaces.
 work=$(mktemp -d "${TMPDIR:-/tmp}/balsa-cds.XXXXXX")
-node=
+running=
 # Runs at every end: leaves no process and no unfinished file.
 clean() {
     code=$?
     trap '' HUP INT TERM
-    [ -z "$node" ] || kill -9 "$node" 2>/dev/null || true
+    [ -z "$running" ] || kill -9 $running 2>/dev/null || true
     rm -rf "$work" "$place/node.jsa.$$" "$place/client.jsa.$$"
     exit $code
 }
@@ -57,34 +57,41 @@ trap 'exit 130' HUP INT TERM
 cd "$work"
 
 failed() {
-    cat out >&2
+    cat ./*.out >&2
     fail 70 "$1" "its output is above"
 }
 # Runs a program without an existing archive, and lists the classes that it loads.
 train() {
-    BALSA_ARCHIVE='' JAVA_OPTS="-Xmx256m -XX:DumpLoadedClassList=$1.classes -Xlog:disable -Xlog:all=error:stderr"
+    BALSA_ARCHIVE='' JAVA_OPTS="-Xmx256m -XX:TieredStopAtLevel=1 -XX:DumpLoadedClassList=$1.classes -Xlog:disable -Xlog:all=error:stderr"
     export BALSA_ARCHIVE JAVA_OPTS
     shift
     exec "$@"
 }
 
-# Starts a cluster of one node, at a port that depends on the process id and the attempt, so that a free one is found.
+# Starts a cluster of three nodes, so that links between nodes and votes are in the archive. The ports depend on the
+# process id and the attempt, so that free ones are found.
 start() {
-    port=$((20000 + ($$ + $1 * 977) % 20000))
-    cat >node.conf <<END
-raft { cluster-id = cds, node-id = n, peers.n = "pekko://raft@127.0.0.1:$port/user/raft", data-dir = "data$1" }
-END
-    (train node "$home/bin/node.sh" node.conf) >out 2>&1 &
-    node=$!
+    port=$((20000 + ($$ * 3 + $1 * 977) % 11000))
+    peers=
+    for n in 0 1 2; do peers="$peers peers.n$n = \"pekko://raft@127.0.0.1:$((port + n))/user/raft\","; done
+    for n in 0 1 2; do
+        echo "raft { cluster-id = cds, node-id = n$n, $peers data-dir = data$1 }" >"n$n.conf"
+        : >"n$n.out"
+        (train "n$n" "$home/bin/node.sh" "n$n.conf") >"n$n.out" 2>&1 &
+        running="$running $!"
+    done
     waited=0
-    until grep -q ' is up: ' out; do
-        if ! kill -0 "$node" 2>/dev/null; then
+    until [ "$(cat n?.out | grep -c -e ' is up: ' -e ' serves HTTP ')" = 6 ]; do
+        for node in $running; do
+            kill -0 "$node" 2>/dev/null && continue
             ended=0
             wait "$node" || ended=$?
-            node=
+            kill -9 $running 2>/dev/null || true
+            wait
+            running=
             return 1
-        fi
-        [ "$waited" -lt 300 ] || failed "the node has not come up in five minutes"
+        done
+        [ "$waited" -lt 300 ] || failed "the nodes have not come up in five minutes"
         waited=$((waited + 1))
         sleep 1
     done
@@ -93,38 +100,49 @@ tries=0
 until start "$tries"; do
     tries=$((tries + 1))
     # Exit code 6: the address is in use.
-    [ "$tries" -lt 5 ] && [ "$ended" = 6 ] || failed "the node has not come up"
+    [ "$tries" -lt 5 ] && [ "$ended" = 6 ] || failed "a node has not come up"
 done
 printf '%s\n' 'put greeting hello' 'get greeting' status >verbs
 for way in "actor 127.0.0.1:$port" "http http://127.0.0.1:$((port + 1000))"; do
-    (train "${way% *}" "$home/bin/client.sh" --endpoints "${way#* }" --timeout 2m) <verbs >client.out 2>&1 || {
-        mv client.out out
+    (train "${way% *}" "$home/bin/client.sh" --endpoints "${way#* }" --timeout 2m) <verbs >client.out 2>&1 ||
         failed "the client has failed"
-    }
 done
-# Newer versions of Java number the classes of each list. Java 17 crashes when the joined list repeats lines.
-sed -e '/ source: /d' -e 's/ id: .*//' actor.classes http.classes |
-    cat -n | sort -s -u -k2 | sort -n | cut -f2- >client.classes
-# For the classes of HTTP. The archive works without them too.
+# For the classes of locks and of HTTP's routes. The archives work without them too.
+(train lock "$home/bin/client.sh" --endpoints "http://127.0.0.1:$((port + 1000))" --timeout 2m lock cds -- true) \
+    </dev/null >/dev/null 2>&1 || : >lock.classes
 "$java" -cp "$lib/*" io.balsa.launcher.HealthCheck "http://127.0.0.1:$((port + 1000))/api/v1/kv/greeting" >/dev/null 2>&1 || true
-# Waits until the node has warmed up, some seconds after its start. Only then has it used all classes that nodes use.
-sleep 10
-kill "$node"
-wait "$node" || failed "the node has not ended in order"
-node=
+# One after the other, so that a leader transfers its leadership.
+for node in $running; do
+    kill "$node"
+    wait "$node" || failed "a node has not ended in order"
+    running=${running#" $node"}
+done
+
+# Newer versions of Java number the classes of each list. Java 17 crashes when the joined list repeats lines.
+joined() {
+    sed -e '/ source: /d' -e 's/ id: .*//' "$@" | cat -n | sort -s -u -k2 | sort -n | cut -f2-
+}
+joined n?.classes >node.classes
+joined actor.classes http.classes lock.classes >client.classes
 
 # Unlike an archive that a program writes at its exit, this kind also has old class files and ready objects of the JDK.
+# It fits only the class path that its program has.
 dump() {
-    exec "$java" -Xshare:dump -XX:+UseG1GC -XX:SharedClassListFile="$1.classes" -XX:SharedArchiveFile="$1.jsa" -cp "$lib/*"
+    name=$1
+    shift
+    exec "$java" -Xshare:dump -XX:+UseG1GC -XX:SharedClassListFile="$name.classes" -XX:SharedArchiveFile="$name.jsa" "$@"
 }
-: >out
-(dump node) >>out 2>&1 &
-node=$!
-(dump client) >>out 2>&1 || failed "Java has not made client.jsa"
+rm ./*.out
+node_paths
+(dump node "-Xbootclasspath/a:$boot" -cp "$classpath") >node.out 2>&1 &
+running=$!
+(dump client -cp "$lib/*") >client.out 2>&1 || failed "Java has not made client.jsa"
 ended=0
-wait "$node" || ended=$?
-node=
+wait "$running" || ended=$?
+running=
 [ "$ended" = 0 ] || failed "Java has not made node.jsa"
+# For archives of other programs, which have another class path.
+joined node.classes client.classes >"$place/classes"
 for name in node client; do
     cp "$name.jsa" "$place/$name.jsa.$$"
 done

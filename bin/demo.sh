@@ -6,6 +6,10 @@ home=$(readlink -f "$0")
 home=${home%/bin/*}
 . "$home/bin/java.sh"
 
+# The demonstration is mostly a client. If there are no archives yet, it does not start to make them.
+new=false
+archive client
+
 folder=$(mktemp -d "${TMPDIR:-/tmp}/balsa-demo.XXXXXX")
 demo= keep=false
 case " $* " in *" --keep "*) keep=true ;; esac
@@ -28,8 +32,10 @@ trap clean EXIT
 trap 'exit 130' HUP INT TERM
 
 "$java" \
-    -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xshare:auto \
+    -XX:TieredStopAtLevel=1 -XX:C1MaxInlineSize=10 -XX:C1MaxInlineLevel=2 -XX:+UseSerialGC -Xshare:auto \
     -XX:+IgnoreUnrecognizedVMOptions --sun-misc-unsafe-memory-access=allow \
+    -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote \
+    ${archive:+"-XX:SharedArchiveFile=$archive"} ${archive:+"-Xlog:cds*=off"} \
     -Dlogback.configurationFile="$home/conf/logback-client.xml" \
     -cp "$lib/*" io.balsa.cli.local.Demo --home "$home" --folder "$folder" "$@" &
 # Runs in the background, because a shell that waits for a background process can be interrupted.

@@ -115,6 +115,20 @@ else
     built || build
 fi
 
+# Divides the jars of a node between boot, for -Xbootclasspath/a, and classpath. The JVM reads classes from the first by
+# itself and does not verify them, which saves a quarter of a node's start. RocksDB needs an ordinary class loader to find
+# its native library. An empty class path would be the current folder.
+node_paths() {
+    boot= classpath=
+    for jar in "$lib"/*.jar; do
+        case ${jar##*/} in
+            *rocksdb*) classpath=$classpath${classpath:+:}$jar ;;
+            *) boot=$boot${boot:+:}$jar ;;
+        esac
+    done
+    classpath=${classpath:-$lib/none}
+}
+
 # Finds the archives of bin/cds.sh for this Java and these jars: beside the jars, or in the user's cache if those cannot
 # be written. The key is a checksum, because Java compares only dates and sizes, and all builds of Balsa's own jar have
 # one date.
@@ -136,6 +150,16 @@ archive() {
     done
     archive=
     [ $new = false ] || [ ! -t 1 ] || [ ! -t 2 ] || [ -d "$beside" ] || [ -d "$cache" ] || learn
+}
+
+# stale_archive node|client: says so if there are archives only for another Java, other jars or another folder.
+stale_archive() {
+    [ -z "${BALSA_ARCHIVE+set}" ] && [ ! -d "$beside" ] && [ ! -d "$cache" ] || return 0
+    for other in "$lib"/cds-*/"$1.jsa"; do
+        [ -f "$other" ] || continue
+        echo "the class archive $other is for another Java or other jars, so this start is slower: run bin/cds.sh" >&2
+        return 0
+    done
 }
 
 # Creates the archives in the background with low priority, when the first program that is started from a terminal has

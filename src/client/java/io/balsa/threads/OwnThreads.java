@@ -32,7 +32,8 @@ public final class OwnThreads {
         return task -> {
             Thread thread = new Thread(null, task, name, 0, false);
             thread.setDaemon(true);
-            thread.setContextClassLoader(OwnThreads.class.getClassLoader());
+            ClassLoader own = OwnThreads.class.getClassLoader(); // null on the boot class path, as with bin/node.sh
+            thread.setContextClassLoader(own == null ? ClassLoader.getSystemClassLoader() : own);
             return thread;
         };
     }

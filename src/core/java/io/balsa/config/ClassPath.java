@@ -7,6 +7,7 @@ import io.balsa.InternalApi;
 import io.balsa.config.system.PekkoVersions;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Supplier;
 
 /**
@@ -38,7 +39,9 @@ public final class ClassPath {
      * the program too. Otherwise returns the loader of Balsa.
      */
     public static ClassLoader loader() {
-        ClassLoader own = ClassPath.class.getClassLoader();
+        // With bin/node.sh, Balsa is on the boot class path, whose loader is null.
+        ClassLoader own =
+                Objects.requireNonNullElse(ClassPath.class.getClassLoader(), ClassLoader.getSystemClassLoader());
         ClassLoader context = Thread.currentThread().getContextClassLoader();
         return context == null || context.equals(own) || !findsBalsa(context) ? own : context;
     }

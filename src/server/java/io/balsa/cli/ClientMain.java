@@ -123,6 +123,7 @@ public final class ClientMain implements Callable<Integer>, Console, BackupSourc
 
     public static void main(String... args) {
         NameCache.keepShort();
+        Preloading.checkArchive();
         if (!seemsHttp(args)) {
             Preloading.start();
             // Before any other thread logs: otherwise SLF4J holds its lines back and prints a warning on standard

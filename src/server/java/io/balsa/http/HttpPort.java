@@ -25,13 +25,13 @@ import org.apache.pekko.io.Tcp;
 import org.apache.pekko.io.TcpMessage;
 import org.apache.pekko.stream.Attributes;
 import org.apache.pekko.stream.TLSClosing;
+import org.apache.pekko.stream.TLSProtocol.SendBytes;
 import org.apache.pekko.stream.TLSProtocol.SessionBytes;
 import org.apache.pekko.stream.TLSProtocol.SslTlsInbound;
 import org.apache.pekko.stream.TLSProtocol.SslTlsOutbound;
 import org.apache.pekko.stream.javadsl.BidiFlow;
 import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.stream.javadsl.TLS;
-import org.apache.pekko.stream.javadsl.TLSPlacebo;
 import org.apache.pekko.util.ByteString;
 
 /**
@@ -105,8 +105,10 @@ final class HttpPort {
 
     private BidiFlow<SslTlsOutbound, ByteString, ByteString, SslTlsInbound, NotUsed> encryption() {
         if (!http.access().tls()) {
-            Flow<SessionBytes, SslTlsInbound, NotUsed> inbound = Flow.upcast(Flow.<SessionBytes>create());
-            return BidiFlow.fromFlows(Flow.<SslTlsOutbound>create(), inbound).atop(TLSPlacebo.getInstance());
+            // Pekko's TLSPlacebo does the same, but starts the JDK's TLS and reads its trust store for a dummy session.
+            return BidiFlow.fromFunctions(
+                    out -> out instanceof SendBytes sent ? sent.bytes() : ByteString.emptyByteString(),
+                    in -> new SessionBytes(null, in));
         }
         TlsSettings tls = TlsSettings.of(system.settings().config());
         Credentials credentials = new Credentials(tls, new RateLimitedLogger(HttpServer.class.getName()));

@@ -301,7 +301,9 @@ public final class HttpServer {
                         Map.entry("pekko.http.server.parsing.max-uri-length", limits.headerBytes()),
                         Map.entry("pekko.http.server.parsing.max-header-value-length", limits.headerBytes()),
                         Map.entry("pekko.http.server.parsing.max-header-count", limits.headers()),
-                        Map.entry("pekko.http.server.parsing.tls-session-info-header", "on"),
+                        Map.entry(
+                                "pekko.http.server.parsing.tls-session-info-header",
+                                config.http().access().tls()),
                         Map.entry("pekko.http.server.parsing.modeled-header-parsing", "off"),
                         Map.entry("pekko.http.server.parsing.illegal-header-warnings", "off"),
                         Map.entry("pekko.http.server.parsing.error-logging-verbosity", "off"),

@@ -86,6 +86,7 @@ public final class Main implements Callable<Integer> {
 
     public static void main(String... args) {
         Preloading.start();
+        Preloading.checkArchive();
         NameCache.keepShort();
         int code = isSingleFileName(args)
                 ? new NodeStarter(System.err::println).node(Path.of(args[0]))

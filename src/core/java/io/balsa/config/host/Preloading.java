@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
 import com.typesafe.config.ConfigFactory;
 import io.balsa.InternalApi;
+import io.balsa.config.ClassPath;
 import io.balsa.model.EntryId;
 import java.io.IOException;
 
@@ -24,10 +25,22 @@ public final class Preloading {
         }
     }
 
+    /**
+     * Prints one line if Java has refused the class archive that the script has given it. Java then has no archive at
+     * all, not even its own.
+     */
+    public static void checkArchive() {
+        String archive = System.getProperty("balsa.archive");
+        if (archive != null && !System.getProperty("java.vm.info", "").contains("sharing")) {
+            System.err.println("Java cannot use the class archive " + archive + ", so this start is slower: run"
+                    + " bin/cds.sh, or set BALSA_ARCHIVE= if a flag in JAVA_OPTS rules archives out");
+        }
+    }
+
     /** Must not log, because the log is not configured yet. */
     private static void load() {
         try {
-            ConfigFactory.defaultReferenceUnresolved(Preloading.class.getClassLoader()); // the library keeps it
+            ConfigFactory.defaultReferenceUnresolved(ClassPath.loader()); // the library keeps it
             ObjectMapper mapper = new CBORMapper();
             mapper.readValue(mapper.writeValueAsBytes(EntryId.NONE), EntryId.class);
         } catch (IOException | RuntimeException | LinkageError failed) {

@@ -9,6 +9,9 @@ import io.balsa.model.NodeId;
 import io.balsa.storage.FileDisk;
 import io.balsa.storage.Storage;
 import io.balsa.storage.StorageOptions;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -85,8 +88,16 @@ final class DemoIT {
     /** The nodes' configuration is in the folder that this test passed. */
     private List<ProcessHandle> nodesOfThisTest() {
         return ProcessHandle.allProcesses()
-                .filter(process ->
-                        process.info().commandLine().orElse("").contains(temporary.toString() + "/balsa-demo"))
+                .filter(process -> commandLine(process).contains(temporary.toString() + "/balsa-demo"))
                 .toList();
+    }
+
+    /** Java's own method returns only the first 4 KiB, and a node names all its jars before its configuration. */
+    private static String commandLine(ProcessHandle process) {
+        try {
+            return Files.readString(Path.of("/proc/" + process.pid() + "/cmdline"), StandardCharsets.ISO_8859_1);
+        } catch (IOException endedOrNotLinux) {
+            return process.info().commandLine().orElse("");
+        }
     }
 }

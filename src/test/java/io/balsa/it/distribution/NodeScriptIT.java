@@ -3,6 +3,7 @@ package io.balsa.it.distribution;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
+import io.balsa.it.fixture.JavaPrograms;
 import io.balsa.it.fixture.NodeProcesses;
 import io.balsa.it.fixture.Ports;
 import io.balsa.it.fixture.Shell;
@@ -93,6 +94,26 @@ final class NodeScriptIT {
         assertThat(elsewhere.code()).isZero();
         assertThat(elsewhere.text()).isEqualTo(here.text());
         assertThat(elsewhere.err()).isEmpty();
+    }
+
+    @Test
+    void aNodeUsesItsArchiveAndSaysInOneLineIfItCannot() throws Exception {
+        assumeThat(Shell.HOME.toString()).doesNotContain(" ");
+        Path loaded = folder.resolve("loaded");
+        Shell.Result used =
+                Shell.run(Map.of("JAVA_OPTS", "-Xlog:class+load:file=" + loaded), SCRIPT.toString(), "--version");
+        assertThat(used.err()).isEmpty();
+        assertThat(loaded).content().containsPattern("io\\.balsa\\.launcher\\.Main source: shared objects file");
+
+        Shell.Result refused = Shell.run(Shell.archiveOf("client"), SCRIPT.toString(), "--version");
+        assertThat(refused.text()).isEqualTo(used.text());
+        assertThat(refused.err().lines()).singleElement().asString().contains("cannot use", "client.jsa");
+
+        Path home = unpack(Files.createDirectory(folder.resolve("updated")));
+        Files.createFile(Files.createDirectory(home.resolve("lib/cds-1-2")).resolve("node.jsa"));
+        Shell.Result stale = Shell.run(home.resolve("bin/node.sh").toString(), "--version");
+        assertThat(stale.text()).isEqualTo(used.text());
+        assertThat(stale.err().lines()).singleElement().asString().contains("cds-1-2/node.jsa", "run bin/cds.sh");
     }
 
     /** The first start from a terminal prepares faster starts, even if the installation cannot be written. */
@@ -208,17 +229,9 @@ final class NodeScriptIT {
     @ParameterizedTest
     @EnumSource(FailingNode.Way.class)
     void aFailureEndsWith70(FailingNode.Way way) throws Exception {
-        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        String[] line = {
-            java,
-            "-XX:TieredStopAtLevel=1",
-            "-Dlogback.configurationFile=" + Shell.HOME.resolve("conf/logback.xml"),
-            "-cp",
-            System.getProperty("java.class.path"),
-            FailingNode.class.getName(),
-            conf(Ports.free()),
-            way.name()
-        };
+        List<String> log = List.of("-Dlogback.configurationFile=" + Shell.HOME.resolve("conf/logback.xml"));
+        String[] line = JavaPrograms.command(FailingNode.class, log, conf(Ports.free()), way.name())
+                .toArray(String[]::new);
 
         assertThat(exitOf(start("failing", line))).isEqualTo(70);
         assertThat(said("failing"))
