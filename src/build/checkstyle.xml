@@ -30,7 +30,14 @@
     <!-- Methods and constructors; a record's header is data and may be longer. -->
     <module name="ParameterNumber">
       <property name="max" value="6"/>
-      <property name="tokens" value="METHOD_DEF, CTOR_DEF"/>
+      <property name="tokens" value="METHOD_DEF"/>
+    </module>
+    <!-- A record that has grown keeps its released header as a constructor, so only those of classes count. -->
+    <module name="MatchXpath">
+      <property name="id" value="ConstructorParameters"/>
+      <property name="query" value="//CTOR_DEF[not(parent::OBJBLOCK/parent::RECORD_DEF)
+          and count(PARAMETERS/PARAMETER_DEF) &gt; 6]"/>
+      <message key="matchxpath.match" value="More than 6 parameters."/>
     </module>
     <!--
       One count over all kinds of blocks: a for inside an if inside a try is three deep. The built-in checks count each
