@@ -47,7 +47,7 @@
  * §8    clients              protocol.ClientRequest, client.RaftClient, machine.Sessions, role.Pending
  * §8    reads                role.read.LeaderReads, role.read.FollowerReads, role.read.LeaderLease (thesis §6.4)
  * thesis §3.10 transfer      protocol.TimeoutNow, role.LeadershipTransfer
- * thesis §6.2  check-quorum  role.Leader#onHeartbeat
+ * thesis §6.2  check-quorum  role.CheckQuorum
  * Figure 13 InstallSnapshot  protocol.InstallSnapshot; receiver: role.Follower, journal.SnapshotReceiver; sender:
  *                            role.Replication, role.SnapshotTransfer
  * </pre>
@@ -72,11 +72,12 @@
  *   what a server does with a message           role.Role for all roles; then role.Follower#rules, role.Leader#rules,
  *                                               and so on
  *   a vote is refused while a leader is heard   role.Role#disturbs, role.Role#onPreVote, role.read.VoterLease
- *   a leader steps down                         role.Leader#onHeartbeat (no majority), role.Role#adoptTerm (newer
+ *   a leader steps down                         role.CheckQuorum (no majority), role.Role#adoptTerm (newer
  *                                               term), role.Leader#reconfigure (removed), role.LeadershipTransfer (on
- *                                               request), role.StallDetector (slow disk or process)
+ *                                               request), role.StallDetector (slow disk)
  *   which entries a follower gets next          role.Replication, with a role.Progress for each follower
- *   a peer falls silent                         role.PeerLink
+ *   a peer falls silent                         role.PeerLink; transport.LinkWatch replaces its connections
+ *   timeouts grow on a slow machine             role.LinkDelay measures, role.ElectionTimeout follows
  *   a program changes members or the leader     client.Admin
  *   a learner joins and gets its vote           role.Reconfiguration; role.membership.CatchUp says when it has caught
  *                                               up, model.Configuration#isLearner who is one

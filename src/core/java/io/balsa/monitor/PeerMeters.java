@@ -28,7 +28,7 @@ final class PeerMeters {
         this.contact =
                 new PeerGauge("raft.peer.last.contact.seconds", "Seconds since the peer was last heard; -1 if never");
         this.voter = new PeerGauge("raft.peer.voter", "1 if the peer votes");
-        this.quiet = new PeerGauge("raft.peer.quiet", "1 if the peer is silent and is contacted at a low rate");
+        this.quiet = new PeerGauge("raft.peer.quiet", "1 if the peer is silent");
         this.next = new PeerGauge("raft.peer.next.index", "The next entry that a leader will send to the peer");
         this.match =
                 new PeerGauge("raft.peer.match.index", "The last entry on the peer's disk, as far as a leader knows");

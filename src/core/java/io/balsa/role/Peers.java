@@ -334,7 +334,7 @@ final class Peers {
             }
             recorder.reachabilityChanged(link.peer(), link.isReportedDown());
             if (link.isReportedDown()) {
-                log.warn("{}: {} is silent; trying it again at a low rate", self, link.peer());
+                log.warn("{}: {} is silent; it gets no entries until it is heard", self, link.peer());
             } else {
                 log.info("{}: {} is heard", self, link.peer());
             }

@@ -68,7 +68,7 @@ public sealed interface RaftEvent {
     /** The server was a candidate and did not become leader. The term may be a newer one, from another server. */
     record ElectionLost(NodeId node, long term, String reason) implements RaftEvent {}
 
-    /** The server has received no message of a peer for a while. It now sends to that peer only at a low rate. */
+    /** The server has received no message of a peer for a while. It now sends that peer no entries. */
     record PeerSilent(NodeId node, long term, NodeId peer) implements RaftEvent {}
 
     /** The server has received a message of a peer that was silent. */
