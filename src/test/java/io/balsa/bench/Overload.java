@@ -4,6 +4,7 @@ import io.balsa.cli.LoadResult;
 import io.balsa.cli.local.LocalCluster;
 import io.balsa.cli.local.LocalFailure;
 import io.balsa.cli.local.NodeProcess;
+import io.balsa.it.fixture.ProcessorLimit;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
@@ -82,7 +83,7 @@ final class Overload extends Measurement {
             ProgressDisplay.phase("warming up, %d s", warmup);
             peakRate(clients, Duration.ofSeconds(warmup));
             for (NodeProcess node : millicores > 0 ? cluster.nodes() : List.<NodeProcess>of()) {
-                limit.limit(node, millicores);
+                limit.limit(node.process(), millicores);
             }
             measure(cluster, clients, liveness, csvRow);
         } catch (InterruptedException e) {

@@ -5,13 +5,10 @@ import io.balsa.it.fixture.JavaPrograms;
 import io.balsa.it.fixture.LockingProgram;
 import io.balsa.it.fixture.NamedNodes;
 import io.balsa.it.fixture.NamespaceHosts;
-import io.balsa.it.fixture.NodeProcesses;
 import io.balsa.it.fixture.Shell;
 import io.balsa.it.fixture.Waiting;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -60,6 +57,7 @@ final class LockHoldersIT {
                 NamedNodes nodes = new NamedNodes(folder, new TreeMap<>(NODES), "");
                 JavaPrograms programs = new JavaPrograms(folder)) {
             startNodes(nodes, machines);
+            nodes.awaitAllUp();
             playAll(machines, programs, nodes);
         }
         long[] sorted = waits.stream().mapToLong(wait -> wait).sorted().toArray();
@@ -70,19 +68,15 @@ final class LockHoldersIT {
         new FencedStore(folder).assertOneWriterAtATime(ROUNDS + 1, pauses);
     }
 
-    /** The nodes elect a leader and keep it, although the programs leave them little of a busy machine. */
-    private void startNodes(NamedNodes nodes, NamespaceHosts machines) throws Exception {
-        Files.writeString(
-                folder.resolve("cluster.conf"), "raft." + NodeProcesses.STEADY_LEADER, StandardOpenOption.APPEND);
+    private void startNodes(NamedNodes nodes, NamespaceHosts machines) throws IOException {
         for (String node : NODES.keySet()) {
             nodes.start(node, machines.on(node));
         }
-        Waiting.await("a leader", () -> nodes.said().contains(" follows "));
     }
 
     private void playAll(NamespaceHosts machines, JavaPrograms programs, NamedNodes nodes) throws Exception {
         try {
-            startOneByOne(machines, programs);
+            startAll(machines, programs);
             for (int round = 0; round < ROUNDS; round++) {
                 play(Trouble.values()[round % Trouble.values().length], machines, programs);
             }
@@ -93,12 +87,9 @@ final class LockHoldersIT {
         }
     }
 
-    private void startOneByOne(NamespaceHosts machines, JavaPrograms programs) throws Exception {
-        start(HOLDERS.get(0), machines, programs);
-        new FencedStore(folder).awaitWrite();
-        for (int count = 1; count < HOLDERS.size(); count++) {
-            start(HOLDERS.get(count), machines, programs);
-            awaitWaiting(count, machines);
+    private void startAll(NamespaceHosts machines, JavaPrograms programs) throws IOException {
+        for (String holder : HOLDERS) {
+            start(holder, machines, programs);
         }
     }
 
