@@ -134,6 +134,9 @@ final class LastingRun {
     }
 
     private void workUnderFaults() {
+        if (!plan.coldStart() && plan.round().isZero()) {
+            progress.checkIdleLeaderStays();
+        }
         if (!progress.awaitSteadyLeader()) {
             counts.add("noneElectable", 1);
             return;

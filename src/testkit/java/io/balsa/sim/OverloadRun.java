@@ -12,8 +12,8 @@ import java.util.SplittableRandom;
 
 /**
  * The part of a {@link LastingRun} in which programs with the production client offer ten times the commands that the
- * state machines can apply, and then stop. The leader must stay, no kept session may be lost, and soon afterwards
- * commands must be as quick as before.
+ * state machines can apply, and then stop. The leader must stay and serve at half of that capacity or more, no kept
+ * session may be lost, and soon afterwards commands must be as quick as before.
  */
 final class OverloadRun {
     private static final ClientSettings SHIPPED = ClientSettings.of(ConfigFactory.empty());
@@ -58,6 +58,8 @@ final class OverloadRun {
         loading = false;
         counts.add("offered", offered);
         counts.add("servedUnderLoad", acknowledged);
+        long capacity = LOAD.dividedBy(LONGEST_APPLY.dividedBy(2));
+        progress.require(2 * acknowledged >= capacity, "Overload is served", acknowledged + " of " + capacity);
         cluster.runFor(RECOVERY);
         progress.require(progress.leads(term), "Overload changes no leader", "the leader of term " + term + " is gone");
         checkLatency();

@@ -5,6 +5,7 @@ import io.balsa.protocol.reply.Alarm;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
@@ -63,6 +64,20 @@ final class ProgressChecks {
             require(changes <= MOST_CHANGES_OF_LEADER, "A leader is kept", changes + " changes after a commit");
         } while (!servesFor(plan.tenure()));
         return true;
+    }
+
+    /**
+     * A leader that still reaches a majority is not deposed by a server that it no longer reaches (thesis §9.6). Only an
+     * idle cluster shows this: after the next entry the log of that server is too old to win.
+     */
+    void checkIdleLeaderStays() {
+        NodeId leader = cluster.leader();
+        long term = cluster.term(leader);
+        Set<NodeId> reached = cluster.clusterState().reachable(leader);
+        if (isSound(leader) && MembershipChecks.isMajority(cluster.members().seenBy(leader), reached::contains)) {
+            cluster.runFor(Duration.ofSeconds(3));
+            require(leads(term), "A leader with a majority is not deposed", leader + " has lost term " + term);
+        }
     }
 
     /** Runs until a command of this size is committed. */

@@ -28,6 +28,10 @@
  * state on disk   StoreRun adds machines on a SimEngine, StoreProgram uses them, and StoreFaults disturbs them
  * </pre>
  *
+ * <p>In a {@link LastingRun} the faults stay, and the cluster must work all the same. {@link LastingPlan} draws them
+ * and derives the time limits, {@link LastingFaultInjector} applies them, and {@link ProgressChecks} asks for a leader
+ * and for answers. {@link OverloadRun} offers more load than the cluster can take.
+ *
  * <p><b>What is checked.</b> A check that fails ends the run with a {@link Violation} that names the property.
  *
  * <pre>
@@ -75,7 +79,8 @@
  * <p><b>Caveats.</b> A thread simulates one cluster at a time, in its own actor system. A server must not start
  * threads, read the clock of the machine, or depend on the order of hash tables whose keys hash differently in each
  * JVM: the same seed would take another course. A seed also takes another course when the code changes, for example by
- * one more message or a new kind of fault. Of the work of a server only syncs and state machines take virtual time.
+ * one more message or a new kind of fault. Of the work of a server only syncs and state machines take virtual time,
+ * unless it has a {@link SimProcessor}.
  *
  * <p>Tests of a certain situation need no seed: they control a {@link Cluster} step by step, or send messages to a
  * {@link SingleServer}. The class {@code Incident} of the tests plays wrong replicas, poison commands, quotas and
