@@ -40,6 +40,8 @@ enum LastingFault {
     STAR,
     /** The other faults begin when the leader has just appended a joint configuration. */
     JOINT,
+    /** Under the other faults the servers find each other by discovery, and found the cluster with all their votes. */
+    FOUNDING,
     /** Under the other faults a new server must catch up from a snapshot and become a voter. */
     GROWTH,
     /** Under the other faults the leader must hand over. */

@@ -6,6 +6,7 @@ import static io.balsa.sim.LastingFault.DEAF;
 import static io.balsa.sim.LastingFault.DELAY;
 import static io.balsa.sim.LastingFault.DISTANT;
 import static io.balsa.sim.LastingFault.EXCESS_LOAD;
+import static io.balsa.sim.LastingFault.FOUNDING;
 import static io.balsa.sim.LastingFault.FROZEN;
 import static io.balsa.sim.LastingFault.GROWTH;
 import static io.balsa.sim.LastingFault.HAND_OVER;
@@ -22,6 +23,7 @@ import static io.balsa.sim.LastingFault.UNHEARD_BY_ONE;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -39,6 +41,9 @@ record LastingPlan(int voters, List<Fault> faults, boolean coldStart, boolean wa
     /** A run has one of these at most, so that a sound majority is left. */
     private static final List<LastingFault> OF_SOME_SERVERS =
             List.of(ONE_SLOW_DISK, DISTANT, DEAF, MUTE, FROZEN, SUSPENDED, UNHEARD_BY_ONE, BRIDGED, CHAIN, STAR);
+
+    /** With these not all servers hear each other, as the founders of a cluster must. */
+    private static final List<LastingFault> SILENCING = List.of(DEAF, MUTE, FROZEN, UNHEARD_BY_ONE, BRIDGED, CHAIN, STAR);
 
     /** The tasks on the way of a request and its answer, with those that wait before them. */
     private static final int TASKS_IN_A_ROUND = 40;
@@ -61,13 +66,14 @@ record LastingPlan(int voters, List<Fault> faults, boolean coldStart, boolean wa
         boolean needsLeader = kinds.contains(JOINT) || kinds.contains(SUSPENDED) || kinds.contains(EXCESS_LOAD);
         List<Fault> faults = new ArrayList<>();
         kinds.forEach(kind -> faults.add(new Fault(faults.size() + 1, kind, drawSize(kind, kinds, random))));
+        boolean coldStart = random.nextBoolean() && !needsLeader;
+        boolean watchedLong = random.nextInt(12) == 0;
+        boolean quickAgain = random.nextInt(6) == 0;
+        if (coldStart && Collections.disjoint(kinds, SILENCING) && random.nextInt(3) == 0) {
+            faults.add(new Fault(faults.size() + 1, FOUNDING, Duration.ZERO));
+        }
         faults.removeIf(fault -> without.contains(fault.number()));
-        return new LastingPlan(
-                five ? 5 : 3,
-                List.copyOf(faults),
-                random.nextBoolean() && !needsLeader,
-                random.nextInt(12) == 0,
-                random.nextInt(6) == 0);
+        return new LastingPlan(five ? 5 : 3, List.copyOf(faults), coldStart, watchedLong, quickAgain);
     }
 
     /** Under excess load disks are only so slow that the leader and the sessions are safe without the load. */

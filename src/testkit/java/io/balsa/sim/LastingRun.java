@@ -1,5 +1,7 @@
 package io.balsa.sim;
 
+import io.balsa.model.AddressPattern;
+import io.balsa.config.Discovery;
 import io.balsa.config.Settings;
 import io.balsa.coordination.CoordinationMachines;
 import io.balsa.lock.LockMachine;
@@ -35,6 +37,8 @@ final class LastingRun {
             Long.MAX_VALUE, 1, Long.MAX_VALUE, Long.MAX_VALUE, 0, 0, 2, 128, 4, Duration.ofSeconds(1), Long.MAX_VALUE);
     private static final Tuning TUNING =
             new Tuning(16 * 1024, 1 << 20, 60 * 1024, 8, 64 << 20, 50_000, 10_000, ON_REQUEST);
+
+    private static final AddressPattern ADDRESSES = new AddressPattern("pekko://sim@S{n}:7000/user/raft");
 
     private final LastingPlan plan;
     private final SimEnvironment environment;
@@ -83,6 +87,9 @@ final class LastingRun {
     }
 
     private void execute() {
+        if (plan.has(LastingFault.FOUNDING)) {
+            row.forEach(this::useDiscovery);
+        }
         cluster.boot();
         if (!plan.coldStart()) {
             warmUp();
@@ -99,6 +106,10 @@ final class LastingRun {
         }
         checkStates();
         count();
+    }
+
+    private void useDiscovery(NodeId id) {
+        cluster.server(id).discover(new Discovery(ADDRESSES, 1, plan.voters(), true), false);
     }
 
     private void warmUp() {
@@ -147,7 +158,7 @@ final class LastingRun {
             grow();
         }
         if (plan.has(LastingFault.HAND_OVER)) {
-            handOver();
+            progress.whileWriting(this::handOver);
         }
     }
 
@@ -156,10 +167,21 @@ final class LastingRun {
         progress.commit(TUNING.segmentBytes()); // so that the snapshot lets the leader drop a segment
         progress.awaitSteadyLeader();
         answerTo(operator.snapshot(cluster.server(cluster.leader())), "A snapshot is taken");
+        progress.whileWriting(plan.has(LastingFault.FOUNDING) ? this::letSpareJoin : this::addSpare);
+        progress.require(progress.commitsWithin(plan.answerLimit()), "Commands are answered", "not after a change");
+    }
+
+    private void letSpareJoin() {
+        cluster.server(spare).join(cluster.members().newest());
+        useDiscovery(spare);
+        cluster.restart(spare);
+        progress.await(() -> cluster.members().newest().isVoter(spare), plan.electionLimit(), "A server joins");
+    }
+
+    private void addSpare() {
         cluster.members().start(spare);
         change(Members.adding(Map.of(spare.name(), SimEnvironment.address(spare))));
         change(Members.promoting(spare.name()));
-        progress.require(progress.commitsWithin(plan.answerLimit()), "Commands are answered", "not after a change");
     }
 
     private void change(Members members) {

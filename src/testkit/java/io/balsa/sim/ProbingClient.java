@@ -2,7 +2,6 @@ package io.balsa.sim;
 
 import io.balsa.Consistency;
 import io.balsa.model.NodeId;
-import io.balsa.protocol.Client;
 import io.balsa.protocol.ClientRequest;
 import io.balsa.protocol.reply.ClientReply;
 import java.nio.charset.StandardCharsets;
@@ -11,7 +10,6 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
-import java.util.function.Function;
 
 /**
  * A client that finds out whether a certain server serves: it sends one request, and runs the cluster until the answer
@@ -31,22 +29,34 @@ final class ProbingClient {
                 "probe", cluster.environment(), cluster.ids(), reply -> replies.put(reply.request(), reply));
     }
 
-    /** Returns whether the server has acknowledged a command before {@code tooLate} held. */
+    /** Returns whether the server has acknowledged a command with so much padding before {@code tooLate} held. */
     boolean write(NodeId server, int padding, BooleanSupplier tooLate) {
-        String word = "probe-" + ++words;
-        history.recordInvocation(word);
-        byte[][] commands = {(word + " ".repeat(padding)).getBytes(StandardCharsets.UTF_8)};
-        long number = endpoint.nextRequest();
-        Optional<ClientReply.Submitted> reply = call(
-                        server,
-                        number,
-                        to -> new ClientRequest.Submit(ClientEndpoint.TARGET, number, to, 0, 0, 0, commands),
-                        tooLate)
+        String word = nextWord();
+        Optional<ClientReply.Submitted> reply = await(submit(server, word + " ".repeat(padding)), tooLate)
                 .filter(ClientReply.Submitted.class::isInstance)
                 .map(ClientReply.Submitted.class::cast)
                 .filter(submitted -> submitted.statuses()[0] == ClientReply.Status.DONE);
         reply.ifPresent(done -> history.recordAcknowledgement(word, done.indexes()[0]));
         return reply.isPresent();
+    }
+
+    void writeWithoutWaiting(NodeId server) {
+        submit(server, nextWord());
+    }
+
+    private String nextWord() {
+        String word = "probe-" + ++words;
+        history.recordInvocation(word);
+        return word;
+    }
+
+    private long submit(NodeId server, String command) {
+        byte[][] commands = {command.getBytes(StandardCharsets.UTF_8)};
+        long number = endpoint.nextRequest();
+        endpoint.send(
+                cluster.server(server),
+                to -> new ClientRequest.Submit(ClientEndpoint.TARGET, number, to, 0, 0, 0, commands));
+        return number;
     }
 
     /** Returns whether the server has answered a linearizable read before {@code tooLate} held. */
@@ -55,21 +65,16 @@ final class ProbingClient {
         byte[][] queries = {SimMachine.FINGERPRINT};
         long number = endpoint.nextRequest();
         long anyAge = ClientRequest.Query.ANY_AGE;
-        Optional<ClientReply.Queried> reply = call(
-                        server,
-                        number,
-                        to -> new ClientRequest.Query(
-                                ClientEndpoint.TARGET, number, to, Consistency.LINEARIZABLE, anyAge, queries),
-                        tooLate)
+        endpoint.send(cluster.server(server), to -> new ClientRequest.Query(
+                                ClientEndpoint.TARGET, number, to, Consistency.LINEARIZABLE, anyAge, queries));
+        Optional<ClientReply.Queried> reply = await(number, tooLate)
                 .filter(ClientReply.Queried.class::isInstance)
                 .map(ClientReply.Queried.class::cast);
         reply.ifPresent(queried -> history.endRead(start, Fingerprint.of(queried.answers()[0])));
         return reply.isPresent();
     }
 
-    private Optional<ClientReply> call(
-            NodeId server, long number, Function<Client, ClientRequest> request, BooleanSupplier tooLate) {
-        endpoint.send(cluster.server(server), request);
+    private Optional<ClientReply> await(long number, BooleanSupplier tooLate) {
         cluster.environment()
                 .runtime()
                 .runUntil(() -> replies.containsKey(number) || tooLate.getAsBoolean(), Duration.ofHours(1));

@@ -20,6 +20,7 @@ final class ProgressChecks {
     private final SimRuntime runtime;
     private final LastingPlan plan;
     private final ProbingClient client;
+    private Optional<SimRuntime.Timer> nextWrite = Optional.empty();
 
     ProgressChecks(Cluster cluster, LastingPlan plan, ClientHistory history) {
         this.cluster = cluster;
@@ -78,6 +79,18 @@ final class ProgressChecks {
             cluster.runFor(Duration.ofSeconds(3));
             require(leads(term), "A leader with a majority is not deposed", leader + " has lost term " + term);
         }
+    }
+
+    /** Runs a step of an operator while the leader gets five commands a second, so that followers always lack some. */
+    void whileWriting(Runnable step) {
+        writeSoon();
+        step.run();
+        nextWrite.ifPresent(SimRuntime.Timer::cancel);
+    }
+
+    private void writeSoon() {
+        newestLeader().ifPresent(client::writeWithoutWaiting);
+        nextWrite = Optional.of(runtime.after(Duration.ofMillis(200).toNanos(), this::writeSoon));
     }
 
     /** Runs until a command of this size is committed. */
