@@ -1,5 +1,6 @@
 package io.balsa.role;
 
+import io.balsa.model.NodeId;
 import io.balsa.protocol.AppendEntries;
 import io.balsa.protocol.InstallSnapshot;
 import io.balsa.protocol.Local;
@@ -96,6 +97,12 @@ final class PreCandidate extends Role {
         boolean granted = grantsVote(request);
         reply(request, granted);
         return granted ? Follower.inSameTerm(node, "vote given to " + request.from()) : this;
+    }
+
+    /** Of two servers that want to found the cluster at the same time, the one with the first name goes on. */
+    @Override
+    Behavior<RaftMessage> yieldToFounder(NodeId founder) {
+        return founder.compareTo(node.id()) < 0 ? Follower.inSameTerm(node, founder + " founds the cluster") : this;
     }
 
     private Behavior<RaftMessage> onElectionTimeout() {
