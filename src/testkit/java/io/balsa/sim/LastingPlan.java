@@ -43,7 +43,8 @@ record LastingPlan(int voters, List<Fault> faults, boolean coldStart, boolean wa
             List.of(ONE_SLOW_DISK, DISTANT, DEAF, MUTE, FROZEN, SUSPENDED, UNHEARD_BY_ONE, BRIDGED, CHAIN, STAR);
 
     /** With these not all servers hear each other, as the founders of a cluster must. */
-    private static final List<LastingFault> SILENCING = List.of(DEAF, MUTE, FROZEN, UNHEARD_BY_ONE, BRIDGED, CHAIN, STAR);
+    private static final List<LastingFault> SILENCING =
+            List.of(DEAF, MUTE, FROZEN, UNHEARD_BY_ONE, BRIDGED, CHAIN, STAR);
 
     /** The tasks on the way of a request and its answer, with those that wait before them. */
     private static final int TASKS_IN_A_ROUND = 40;

@@ -1,11 +1,11 @@
 package io.balsa.sim;
 
-import io.balsa.model.AddressPattern;
 import io.balsa.config.Discovery;
 import io.balsa.config.Settings;
 import io.balsa.coordination.CoordinationMachines;
 import io.balsa.lock.LockMachine;
 import io.balsa.machine.NamedMachines;
+import io.balsa.model.AddressPattern;
 import io.balsa.model.Configuration;
 import io.balsa.model.FormatLevel;
 import io.balsa.model.NodeId;

@@ -65,8 +65,10 @@ final class ProbingClient {
         byte[][] queries = {SimMachine.FINGERPRINT};
         long number = endpoint.nextRequest();
         long anyAge = ClientRequest.Query.ANY_AGE;
-        endpoint.send(cluster.server(server), to -> new ClientRequest.Query(
-                                ClientEndpoint.TARGET, number, to, Consistency.LINEARIZABLE, anyAge, queries));
+        endpoint.send(
+                cluster.server(server),
+                to -> new ClientRequest.Query(
+                        ClientEndpoint.TARGET, number, to, Consistency.LINEARIZABLE, anyAge, queries));
         Optional<ClientReply.Queried> reply = await(number, tooLate)
                 .filter(ClientReply.Queried.class::isInstance)
                 .map(ClientReply.Queried.class::cast);

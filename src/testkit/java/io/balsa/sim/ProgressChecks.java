@@ -68,7 +68,7 @@ final class ProgressChecks {
     }
 
     /**
-     * A leader that still reaches a majority is not deposed by a server that it no longer reaches (thesis §9.6). Only an
+     * A leader that reaches a majority is not deposed by a server that it no longer reaches (thesis §9.6). Only an
      * idle cluster shows this: after the next entry the log of that server is too old to win.
      */
     void checkIdleLeaderStays() {

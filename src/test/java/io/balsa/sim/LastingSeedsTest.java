@@ -1,0 +1,45 @@
+package io.balsa.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Some seeds with faults that last, and with excess load. {@code bin/sim.sh --profile lasting} runs more of them. */
+@Tag("slow")
+final class LastingSeedsTest {
+    private static final int SEEDS = 16;
+
+    /** After the first seeds, only those run that have a kind of fault that is still missing. */
+    @Test
+    void aSoundMajorityWorksUnderEachKindOfFault() {
+        EventCounts total = new EventCounts();
+        for (long seed = 1; seed <= 500; seed++) {
+            RunPlan plan = RunPlan.of(seed, FaultProfile.LASTING);
+            List<LastingPlan.Fault> faults = plan.lasting().orElseThrow().faults();
+            if (seed <= SEEDS
+                    || faults.stream().anyMatch(fault -> total.get(fault.kind().name()) == 0)) {
+                total.add(Seeds.run(plan).counts());
+            }
+        }
+
+        assertThat(Arrays.stream(LastingFault.values()).map(LastingFault::name))
+                .allSatisfy(name -> assertThat(total.get(name)).as(name).isPositive());
+        assertThat(List.of("coldStarts", "quickFailovers", "installed", "reads", "servedUnderLoad"))
+                .allSatisfy(name -> assertThat(total.get(name)).as(name).isPositive());
+        assertThat(total.get("noneElectable")).isZero();
+    }
+
+    /** Rival founders, a link that works one way, ticks that queue up under a quota, and a transfer with slow disks. */
+    @Test
+    void seedsThatHaveFoundABug() {
+        assertThat(LongStream.of(83, 112, 200, 252))
+                .allSatisfy(seed -> assertThat(Seeds.run(RunPlan.of(seed, FaultProfile.LASTING))
+                                .counts()
+                                .get("reads"))
+                        .isPositive());
+    }
+}
