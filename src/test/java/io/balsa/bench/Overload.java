@@ -39,6 +39,12 @@ final class Overload extends Measurement {
         HTTP
     }
 
+    /**
+     * @param offered commands per second that were really sent
+     * @param acknowledged answers per second while the load was offered
+     */
+    private record Flood(LoadResult result, double offered, double acknowledged, long endedAt) {}
+
     @Option(names = "--way", description = "How clients connect: ${COMPLETION-CANDIDATES}; default: actors.")
     private Way way = Way.ACTORS;
 
@@ -91,30 +97,38 @@ final class Overload extends Measurement {
         }
     }
 
+    /** The peak is measured again at the end, and the higher one counts: the JVMs may have become quicker. */
     private void measure(LocalCluster cluster, LockingClients clients, LivenessPoll liveness, CsvRow csvRow)
             throws IOException, LocalFailure, InterruptedException {
+        double firstPeak = measurePeak(clients);
+        clients.takeLocks();
+        write(described(row("overload-before")).put(lightLoad(firstPeak).run(clients::send)));
+        long term = cluster.awaitLeader(0).term();
+        int failures = liveness.failures();
+        Flood flood = overload(clients, firstPeak);
+        TimeUnit.NANOSECONDS.sleep(flood.endedAt() + RECOVERY.toNanos() - System.nanoTime());
+        write(described(row("overload-after")).put(lightLoad(firstPeak).run(clients::send)));
+        String harm = (cluster.awaitLeader(0).term() - term) + " new terms; " + clients.lostLocks() + " locks lost; "
+                + (liveness.failures() - failures) + " failures of /alive";
+        double peak = Math.max(firstPeak, measurePeak(clients));
+        String note = String.format(
+                Locale.ROOT,
+                "offered %.1f times the peak; acknowledged %.2f of it; %s",
+                flood.offered() / peak,
+                flood.acknowledged() / peak,
+                harm);
+        described(csvRow).put(flood.result()).put("ops_per_s", flood.acknowledged(), 0).put("note", note);
+    }
+
+    private double measurePeak(LockingClients clients) throws IOException, LocalFailure, InterruptedException {
         ProgressDisplay.phase("measuring the peak");
         double peak = peakRate(clients, Duration.ofSeconds(warmup).dividedBy(2));
         write(described(row("overload-peak")).put("ops_per_s", peak, 0));
-        clients.takeLocks();
-        write(described(row("overload-before")).put(lightLoad(peak).run(clients::send)));
-        long term = cluster.awaitLeader(0).term();
-        int failures = liveness.failures();
-        ProgressDisplay.phase("overload, %d s", seconds);
-        long end = overload(clients, peak, csvRow);
-        TimeUnit.NANOSECONDS.sleep(end + RECOVERY.toNanos() - System.nanoTime());
-        LoadResult after = lightLoad(peak).run(clients::send);
-        String note = String.format(
-                Locale.ROOT,
-                "since before: %d new terms; %d locks lost; %d failures of /alive",
-                cluster.awaitLeader(0).term() - term,
-                clients.lostLocks(),
-                liveness.failures() - failures);
-        write(described(row("overload-after")).put(after).put("note", note));
+        return peak;
     }
 
-    /** Counts only the answers that come while the load is offered. Returns when the last command was sent. */
-    private long overload(LockingClients clients, double peak, CsvRow csvRow) {
+    private Flood overload(LockingClients clients, double peak) {
+        ProgressDisplay.phase("overload, %d s", seconds);
         LongAdder acknowledged = new LongAdder();
         long[] lastSentAt = new long[1];
         long begin = System.nanoTime();
@@ -124,12 +138,8 @@ final class Overload extends Measurement {
             lastSentAt[0] = System.nanoTime();
             return clients.send(number).thenRun(() -> acknowledged.add(System.nanoTime() - end < 0 ? 1 : 0));
         });
-        double served = acknowledged.doubleValue() / seconds;
         double offered = 1e9 * rate * seconds / (lastSentAt[0] - begin);
-        String note = String.format(
-                Locale.ROOT, "offered %.1f times the peak; acknowledged %.2f of it", offered / peak, served / peak);
-        described(csvRow).put(result).put("ops_per_s", served, 0).put("note", note);
-        return lastSentAt[0];
+        return new Flood(result, offered, acknowledged.doubleValue() / seconds, lastSentAt[0]);
     }
 
     private static OpenLoop lightLoad(double peak) {
