@@ -28,6 +28,9 @@ final class Backlog {
     /** A copy of a smaller message costs less to append than to refuse and receive again. */
     private static final long LARGE = 1024;
 
+    /** The speed of the state machine is an average over about so many nanoseconds. */
+    private static final double MEMORY = 2e9;
+
     private static final int MOST_GAPS = 10_000;
 
     private final Deque<Accepted> uncommitted = new ArrayDeque<>();
@@ -39,6 +42,17 @@ final class Backlog {
 
     private long uncommittedBytes;
     private long reservedBytes;
+
+    /** The last entry that was accepted, the last that was seen to be applied, and when that was seen, ns. */
+    private long acceptedIndex;
+
+    private long appliedIndex;
+    private long appliedAt;
+
+    /** For how long the state machine has recently had a queue, ns, and how many entries it has applied. Both fade. */
+    private double busyNanos;
+
+    private double entriesApplied;
 
     /** Identifies the commands of a message. */
     private record Commands(long session, long firstSequence, int count) {
@@ -77,12 +91,31 @@ final class Backlog {
             reservedBytes -= first.inReserve() ? first.bytes() : 0;
             first.commands().ifPresent(large::remove);
         }
+        measureMachine(applied, now);
+    }
+
+    /** Only a machine that still has work from before the last look was busy for all the time since. */
+    private void measureMachine(long applied, long now) {
+        if (applied > appliedIndex) {
+            boolean busy = !unapplied.isEmpty() && unapplied.peekFirst().since() - appliedAt <= 0;
+            double kept = MEMORY / (MEMORY + Math.abs(now - appliedAt));
+            busyNanos = busyNanos * kept + (busy && appliedIndex > 0 ? now - appliedAt : 0);
+            entriesApplied = entriesApplied * kept + (appliedIndex > 0 ? applied - appliedIndex : 1);
+            appliedIndex = applied;
+            appliedAt = now;
+        }
+    }
+
+    /** The age of the queue alone would let a burst in whenever the queue has just run empty. */
+    private long waitForMachine(long now) {
+        long age = unapplied.isEmpty() ? 0 : now - unapplied.peekFirst().since();
+        return Math.max(age, (long) ((acceptedIndex - appliedIndex) * busyNanos / Math.max(1, entriesApplied)));
     }
 
     /** @param full whether the leader has reached {@code raft.max-pending} */
     Verdict judge(ClientRequest request, boolean full, long now) {
         long forCommit = waitForCommit(now);
-        long forMachine = unapplied.isEmpty() ? 0 : now - unapplied.peekFirst().since();
+        long forMachine = waitForMachine(now);
         boolean busy = full
                 || (uncommittedBytes > PIPELINE && forCommit > LONGEST_WAIT)
                 || forMachine > LONGEST_WAIT
@@ -102,6 +135,7 @@ final class Backlog {
         boolean inReserve = verdict == Verdict.ACCEPT_IN_RESERVE;
         Optional<Commands> commands = block.bytes() < LARGE ? Optional.empty() : Commands.of(request);
         commands.ifPresent(large::add);
+        acceptedIndex = block.last().index();
         uncommittedBytes += block.bytes();
         reservedBytes += inReserve ? block.bytes() : 0;
         uncommitted.addLast(

@@ -64,6 +64,23 @@ final class BacklogTest {
     }
 
     @Test
+    void aMachineThatWasSlowGetsNoBurstWhenItsQueueHasRunEmpty() {
+        for (int session = 1; session <= 11; session++) {
+            offer(submit(session, 1, new byte[1]));
+        }
+        for (int applied = 0; applied <= 11; applied++) {
+            pass(100);
+            backlog.advance(11, applied, now);
+        }
+
+        for (int session = 100; session < 200; session++) {
+            offer(submit(session, 1, new byte[1]));
+        }
+
+        assertThat(last - 11).as("commands of 100 ms that are taken at once").isBetween(5L, 10L);
+    }
+
+    @Test
     void aLargeMessageIsNotAppendedAgainUntilItIsApplied() {
         offer(submit(1, 1, new byte[2000]));
         assertThat(offer(submit(1, 1, new byte[2000]))).isEqualTo(Verdict.BUSY);
