@@ -98,15 +98,29 @@ final class LeadershipTransfer {
                 && target(request).filter(node.peers()::isSuspended).isPresent()) {
             request.replyTo().tell(suspended(request));
         } else if (pending.isEmpty()) {
+            targetSyncs = target(request)
+                    .or(replication::successor)
+                    .map(this::syncsOf)
+                    .orElse(Duration.ZERO);
             pending = Optional.of(new PendingTransfer(request, target(request), catchUp()));
             proceed();
         }
     }
 
-    /** The target has nearly all entries when a catch-up round takes at most half the shortest election timeout. */
+    /** The time that a target with a slow disk gets on top of the usual one. */
+    private Duration syncsOf(NodeId target) {
+        Duration sync = Collections.min(List.of(replication.syncTime(target), electionTimeout()));
+        return sync.multipliedBy(SYNCS_TO_TAKE_OVER);
+    }
+
+    /**
+     * The target has nearly all entries when a catch-up round takes at most half the shortest election timeout, apart
+     * from its syncs.
+     */
     private CatchUp catchUp() {
-        Duration enough = node.clock().electionTimeout().min().dividedBy(2);
-        CatchUp.Limits limits = new CatchUp.Limits(Integer.MAX_VALUE, enough, electionTimeout());
+        Duration enough = node.clock().electionTimeout().min().plus(targetSyncs).dividedBy(2);
+        Duration timeout = electionTimeout().plus(targetSyncs);
+        CatchUp.Limits limits = new CatchUp.Limits(Integer.MAX_VALUE, enough, timeout);
         return new CatchUp(limits, node.clock().now(), node.log().last().index());
     }
 
@@ -304,8 +318,7 @@ final class LeadershipTransfer {
     private void transferTo(NodeId target) {
         replication.lease().end();
         targetAsked = true;
-        targetSyncs = Collections.min(List.of(replication.syncTime(target), electionTimeout()))
-                .multipliedBy(SYNCS_TO_TAKE_OVER);
+        targetSyncs = syncsOf(target);
         targetAskedAt = node.clock().now();
         if (stallTransferSince.isPresent()) {
             stallTransferSince = OptionalLong.empty();
