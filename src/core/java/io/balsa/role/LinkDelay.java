@@ -87,6 +87,14 @@ final class LinkDelay {
         lastAt = now;
     }
 
+    /** Forgets the figures of a peer that is of a version without stamps again. Not at once: echoes have none. */
+    void onHelloWithoutStamp(long now) {
+        if (now - lastAt > timing.firstWord().toNanos()) {
+            last = Optional.empty();
+            delay = 0;
+        }
+    }
+
     /** A silence that no election timeout could bridge is an outage, and gives no sample. */
     private long lateness(Hello.Stamp before, long now) {
         long late = now - lastAt - nanos(before.next());

@@ -157,7 +157,7 @@ final class PeerAdmission {
             link.setFormats(hello.formats().orElse(Hello.Formats.FIRST));
             link.setReplica(hello.replica());
             link.setPriority(hello.priority());
-            hello.stamp().ifPresent(link::measure);
+            link.measure(hello.stamp());
             noteHeard(sender.from());
             node.joining().onHello(hello);
         }

@@ -114,8 +114,9 @@ final class PeerLink {
     }
 
     /** Measures the link with the stamp of a {@link Hello} that has just arrived. */
-    void measure(Hello.Stamp stamp) {
-        delay.onHello(stamp, clock.now());
+    void measure(Optional<Hello.Stamp> stamp) {
+        long now = clock.now();
+        stamp.ifPresentOrElse(times -> delay.onHello(times, now), () -> delay.onHelloWithoutStamp(now));
         Duration configured = clock.timing().quietAfter();
         Duration stretched = ElectionTimeout.forDelay(clock.timing(), delay()).min();
         quietAfter = configured.plus(stretched).minus(clock.timing().electionMin());

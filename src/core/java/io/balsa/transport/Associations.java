@@ -3,6 +3,8 @@ package io.balsa.transport;
 import io.balsa.config.system.SelfTest;
 import java.lang.reflect.Field;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.Address;
@@ -29,11 +31,16 @@ final class Associations {
     /** A stream that is still running may mark the association as used between the two steps of a removal. */
     private static final int ATTEMPTS = 10;
 
+    private static final int LOOKS_AFTER_REMOVAL = 30;
+
     private final ArteryTransport transport;
     private final AssociationRegistry registry;
     private final String systemName;
     private final boolean inCluster;
     private final boolean watchesAnyProcess;
+
+    /** The associations that were removed lately, and how often each is still looked at. */
+    private final Map<Association, Integer> removed = new HashMap<>();
 
     Associations(ExtendedActorSystem system) {
         RemoteActorRefProvider provider = (RemoteActorRefProvider) system.provider();
@@ -111,6 +118,19 @@ final class Associations {
                 registry.removeUnusedQuarantined(AGE_OF_FORGOTTEN);
             }
         }
+        if (!registry.allAssociations().contains(association)) {
+            removed.put(association, LOOKS_AFTER_REMOVAL);
+        }
+    }
+
+    /**
+     * Call it once a second. A control stream that another thread was starting during a removal makes the association
+     * look alive again, and references would keep using it.
+     */
+    void completeRemovals() {
+        removed.keySet().forEach(Association::removedAfterQuarantined);
+        removed.replaceAll((association, looks) -> looks - 1);
+        removed.values().removeIf(looks -> looks == 0);
     }
 
     private boolean isKnown(Association association, Optional<Long> uid) {

@@ -44,8 +44,8 @@ final class FrameReader {
             ByteBuffer.allocate(LENGTH + HEADER).order(ByteOrder.LITTLE_ENDIAN).limit(GREETING);
 
     private boolean greeted;
-    private boolean control;
-    private volatile OptionalLong controlOrigin = OptionalLong.empty();
+    private volatile boolean control;
+    private volatile OptionalLong origin = OptionalLong.empty();
     private int most;
     private int length;
     private int missing;
@@ -95,9 +95,14 @@ final class FrameReader {
         return unfinished;
     }
 
-    /** Returns the id of the sending process, if this is its control connection. Any thread may call it. */
-    OptionalLong controlOrigin() {
-        return controlOrigin;
+    /** Returns the id of the sending process, as the first frame says. Any thread may call it. */
+    OptionalLong origin() {
+        return origin;
+    }
+
+    /** Returns whether the connection carries handshakes. Any thread may call it. */
+    boolean isControl() {
+        return control;
     }
 
     /** Skips bytes of a frame. Returns whether the frame is complete. */
@@ -125,8 +130,8 @@ final class FrameReader {
             return false;
         }
         checkEnvelope();
-        if (control) {
-            controlOrigin = OptionalLong.of(head.getLong(LENGTH + EnvelopeBuffer.UidOffset()));
+        if (origin.isEmpty()) {
+            origin = OptionalLong.of(head.getLong(LENGTH + EnvelopeBuffer.UidOffset()));
         }
         missing = length - HEADER;
         head.clear().limit(LENGTH);

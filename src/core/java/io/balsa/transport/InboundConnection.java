@@ -38,9 +38,13 @@ final class InboundConnection {
         return from.getAddress();
     }
 
-    /** Returns the id of the other process, if this is its control connection. */
-    OptionalLong controlOrigin() {
-        return frames.controlOrigin();
+    /** Returns the id of the other process; empty before the first frame. */
+    OptionalLong origin() {
+        return frames.origin();
+    }
+
+    boolean isControl() {
+        return frames.isControl();
     }
 
     /** Returns when the last bytes arrived, in nanoseconds. */

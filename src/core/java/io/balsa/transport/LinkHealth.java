@@ -8,7 +8,7 @@ import java.util.OptionalLong;
  * process answers.
  *
  * <p>It counts ticks and not time, so a pause of this process counts against no other. A link that is unanswered for
- * some ticks is dialled again. When that turns out to have been needless, the next one is given twice as many.
+ * some ticks is dialled again. When that was needless, or has not helped, the next attempt gets twice as many.
  */
 final class LinkHealth {
     static final int FIRST_PATIENCE = 3;
@@ -31,6 +31,9 @@ final class LinkHealth {
     private int unanswered;
     private int unused;
     private long ticks;
+    private boolean answeredSinceConnected;
+
+    /** The tick at which connections that had worked were closed, until the next one is open. */
     private long redialledAt = Integer.MIN_VALUE;
 
     /** What to do with a link. */
@@ -47,15 +50,25 @@ final class LinkHealth {
     /** A connection to the process has been opened. */
     void connected() {
         if (ticks - redialledAt < AT_ONCE) {
-            patience = Math.min(2 * patience, MOST_PATIENCE);
+            growPatience(2 * patience);
         }
         redialledAt = Integer.MIN_VALUE;
+        answeredSinceConnected = false;
         unanswered = 0;
     }
 
     /** The connections to the process have been closed, as {@link Verdict#REDIAL} says. */
     void redialled() {
-        redialledAt = ticks;
+        if (answeredSinceConnected) {
+            redialledAt = ticks;
+        } else {
+            growPatience(2 * patience);
+        }
+    }
+
+    /** At most doubles it, because a long wait for an answer may have been an outage. */
+    private void growPatience(int wanted) {
+        patience = Math.max(patience, Math.min(wanted, Math.min(2 * patience, MOST_PATIENCE)));
     }
 
     /**
@@ -68,7 +81,8 @@ final class LinkHealth {
         usedAt = used;
         if (answered.isPresent() && !answered.equals(answeredAt)) {
             answeredAt = answered;
-            patience = Math.min(Math.max(patience, 2 * unanswered), MOST_PATIENCE);
+            answeredSinceConnected = true;
+            growPatience(2 * unanswered);
             unanswered = 0;
         } else if (answeredAt.isPresent() && used - answeredAt.getAsLong() > READING) {
             unanswered = Math.min(unanswered + 1, MOST_PATIENCE);

@@ -96,6 +96,7 @@ final class LinkWatch extends AbstractActorWithTimers {
     }
 
     private void onTick() {
+        associations.completeRemovals();
         Map<Long, InboundConnection> controls = port.controlConnections();
         Map<Association, Link> before = links;
         links = new HashMap<>();
@@ -116,6 +117,7 @@ final class LinkWatch extends AbstractActorWithTimers {
         } else if (verdict == LinkHealth.Verdict.PING && associations.mayForget(link.address)) {
             associations.ping(association);
         } else if (verdict == LinkHealth.Verdict.FORGET && associations.mayForget(link.address)) {
+            Associations.uid(association).ifPresent(port::closeAllOf);
             associations.forget(association);
         }
     }

@@ -9,6 +9,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.ToLongFunction;
@@ -155,10 +156,20 @@ final class PeerPort implements Extension {
     /** Returns the control connections by the ids of their processes; of several, the one that was heard last. */
     Map<Long, InboundConnection> controlConnections() {
         Map<Long, InboundConnection> controls = new HashMap<>();
-        connections.values().forEach(connection -> connection
-                .controlOrigin()
+        connections.values().stream().filter(InboundConnection::isControl).forEach(connection -> connection
+                .origin()
                 .ifPresent(uid -> controls.merge(uid, connection, (a, b) -> a.heard() - b.heard() > 0 ? a : b)));
         return controls;
+    }
+
+    /** Closes the connections of a process. Nothing else would, if its host has vanished. */
+    void closeAllOf(long uid) {
+        connections.values().stream()
+                .filter(connection -> connection.origin().equals(OptionalLong.of(uid)))
+                .forEach(connection -> {
+                    forget(connection.socket());
+                    connection.abort();
+                });
     }
 
     /** Names the {@link LinkWatch} of the actor system. */

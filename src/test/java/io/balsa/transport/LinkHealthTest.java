@@ -42,6 +42,32 @@ final class LinkHealthTest {
                 .containsExactly(3, 6, 12, 24, 48, 60, 60);
     }
 
+    /** With TLS a connection needs several round trips after it is open. */
+    @Test
+    void connectionsThatOpenSlowlyAndGetNoAnswerGetTwiceAsLongEachTime() {
+        answer();
+
+        assertThat(IntStream.range(0, 5).map(round -> {
+                    int ticks = ticksUntilRedial();
+                    health.redialled();
+                    IntStream.range(0, 5).forEach(tick -> use());
+                    health.connected();
+                    return ticks;
+                }))
+                .containsExactly(3, 3, 6, 12, 24);
+    }
+
+    @Test
+    void aPartitionCountsForLittleWhenTheOtherSideConnectsFirst() {
+        answer();
+        ticksUntilRedial();
+        health.redialled();
+        IntStream.range(0, 30).forEach(tick -> use());
+        answer();
+
+        assertThat(ticksUntilRedial()).isEqualTo(6);
+    }
+
     @Test
     void aPartitionDoesNotMakeTheNextOneLastLonger() {
         answer();
@@ -59,7 +85,7 @@ final class LinkHealthTest {
         answer();
         IntStream.range(0, 5).forEach(tick -> use());
         answer();
-        assertThat(ticksUntilRedial()).isEqualTo(10);
+        assertThat(ticksUntilRedial()).isEqualTo(6);
 
         IntStream.range(0, 200).forEach(tick -> answer());
 

@@ -130,6 +130,7 @@ final class LinkWatchTest {
                     .containsExactly(address(idle));
         });
 
+        assertThat(PeerPort.of(system).controlConnections()).containsOnlyKeys(uid(idle));
         toIdle.remote().tell("the first message", ActorRef.noSender());
         toIdle.receiver().fishForMessage(PATIENCE, "", "the first message"::equals);
     }
