@@ -73,8 +73,8 @@ final class Clock {
     void setDelay(long nanos) {
         delay = nanos;
         adapt();
-        if (timeout.min().compareTo(armedWith) > 0) {
-            extendElection();
+        if (!timeout.min().equals(armedWith)) {
+            rescaleElection();
         }
     }
 
@@ -95,8 +95,8 @@ final class Clock {
         timeout = ElectionTimeout.forDelay(timing, Math.max(delay, backoff));
     }
 
-    /** Stretches a running election timer as the timeout has grown, because a round under way may need that time. */
-    private void extendElection() {
+    /** Lets a running election timer follow the timeout: a round under way may need more time, or less by now. */
+    private void rescaleElection() {
         if (timers.isTimerActive(Tick.ELECTION)) {
             double factor = (double) timeout.min().toNanos() / (double) armedWith.toNanos();
             electionDue = armedAt + Math.round((double) (electionDue - armedAt) * factor);

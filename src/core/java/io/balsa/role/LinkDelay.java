@@ -19,6 +19,9 @@ final class LinkDelay {
     /** The delay halves within this many of the shortest election timeouts. */
     private static final int HALF_LIFE = 20;
 
+    /** The latest delay halves this many times in one half-life of the delay. */
+    private static final int QUICKER = 10;
+
     /** The delay grows at most by this factor in one hello interval, so that a single outage counts for little. */
     private static final int GROWTH = 4;
 
@@ -29,6 +32,7 @@ final class LinkDelay {
     private long firstAt;
     private OptionalLong echoedAt = OptionalLong.empty();
     private long delay;
+    private long latest;
     private long ceiling;
     private long ceilingSetAt;
 
@@ -40,6 +44,11 @@ final class LinkDelay {
     /** The delay in nanoseconds; 0 for a peer whose version sends no stamps. */
     long nanos() {
         return delay;
+    }
+
+    /** The same delay, but fading ten times as quickly: what the next few messages will probably need. */
+    long latestNanos() {
+        return latest;
     }
 
     /** Whether the peer's greetings show that it does not hear this server. The delay then lacks the round trips. */
@@ -78,6 +87,7 @@ final class LinkDelay {
         } else {
             firstAt = now;
             delay = 0;
+            latest = 0;
             setCeiling(now);
         }
         if (stamp.echo() != Hello.Stamp.NO_ECHO) {
@@ -115,6 +125,8 @@ final class LinkDelay {
                 (double) (now - lastAt) / (double) timing.electionMin().toNanos() / HALF_LIFE;
         long faded = Math.round((double) delay * StrictMath.pow(0.5, halvings));
         delay = Math.max(faded, Math.min(sample, ceiling));
+        long latestFaded = Math.round((double) latest * StrictMath.pow(0.5, halvings * QUICKER));
+        latest = Math.max(latestFaded, Math.min(sample, ceiling));
     }
 
     private void setCeiling(long now) {

@@ -103,6 +103,11 @@ final class PeerLink {
         return delay.nanos();
     }
 
+    /** See {@link LinkDelay#latestNanos}. */
+    long latestDelay() {
+        return delay.latestNanos();
+    }
+
     /** Whether the peer is heard, and hears this server as far as its greetings tell. */
     boolean worksBothWays() {
         return !isQuiet() && !delay.isOneWay();

@@ -22,6 +22,7 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import org.slf4j.Logger;
 
 /**
@@ -269,11 +270,14 @@ final class Peers {
     /**
      * Finds the delay with which this server reaches the quickest majority of the voters that it hears and that hear
      * it. While there is no such majority, the last figure stays.
+     *
+     * @param hasLeader without one, earlier slowness counts for less: no leadership needs protection from its return
      */
-    void measureMajority(Configuration configuration) {
+    void measureMajority(Configuration configuration, boolean hasLeader) {
+        ToLongFunction<PeerLink> delay = hasLeader ? PeerLink::delay : PeerLink::latestDelay;
         long negated = configuration.quorumReached(voter -> voter.equals(self)
                 ? 0
-                : knows(voter) && link(voter).worksBothWays() ? -delayTo(voter) : Long.MIN_VALUE);
+                : knows(voter) && link(voter).worksBothWays() ? -delay.applyAsLong(link(voter)) : Long.MIN_VALUE);
         majorityDelay = negated == Long.MIN_VALUE ? majorityDelay : -negated;
     }
 

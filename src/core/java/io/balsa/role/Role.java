@@ -464,7 +464,7 @@ abstract class Role extends AbstractBehavior<RaftMessage> {
     }
 
     private void adaptElectionTimeout() {
-        node.peers().measureMajority(node.configuration());
+        node.peers().measureMajority(node.configuration(), leader().isPresent() || hearsLeader());
         node.clock().setDelay(delay());
     }
 

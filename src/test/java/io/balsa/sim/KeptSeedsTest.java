@@ -25,6 +25,12 @@ final class KeptSeedsTest {
                 .isNotZero();
     }
 
+    /** Pauses and partitions have stretched the election timeouts, and the leader is lost just when they end. */
+    @Test
+    void withoutALeaderTimeoutsShrinkQuickly() {
+        assertThat(Seeds.run(RunPlan.of(26, FaultProfile.LEASES)).hash()).isNotZero();
+    }
+
     /** A bit is to change on a full disk, whose log must first begin anew after a snapshot. */
     @Test
     void aBitMayChangeOnAFullDisk() {
