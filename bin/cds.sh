@@ -134,7 +134,7 @@ dump() {
 }
 rm ./*.out
 node_paths
-(dump node "-Xbootclasspath/a:$boot" -cp "$classpath") >node.out 2>&1 &
+(dump node ${boot:+"-Xbootclasspath/a:$boot"} -cp "$classpath") >node.out 2>&1 &
 running=$!
 (dump client -cp "$lib/*") >client.out 2>&1 || failed "Java has not made client.jsa"
 ended=0

@@ -117,13 +117,26 @@ fi
 
 # Divides the jars of a node between boot, for -Xbootclasspath/a, and classpath. The JVM reads classes from the first by
 # itself and does not verify them, which saves a quarter of a node's start. RocksDB needs an ordinary class loader to find
-# its native library. An empty class path would be the current folder.
+# its native library. So may any jar that is not of the distribution, and then all are on the class path. An empty class
+# path would be the current folder.
 node_paths() {
     boot= classpath=
     for jar in "$lib"/*.jar; do
-        case ${jar##*/} in
-            *rocksdb*) classpath=$classpath${classpath:+:}$jar ;;
-            *) boot=$boot${boot:+:}$jar ;;
+        name=${jar##*/}
+        case ${name%%[-_][0-9]*} in
+            balsa-rocksdb | rocksdbjni) classpath=$classpath${classpath:+:}$jar ;;
+            balsa | balsa-core | HdrHistogram | agrona | asn-one | config | jline | jspecify | lz4-java | paranamer | \
+                jackson-annotations | jackson-core | jackson-databind | jackson-dataformat-cbor | jackson-datatype-jdk8 | \
+                jackson-datatype-jsr310 | jackson-module-parameter-names | jackson-module-scala | logback-classic | \
+                logback-core | micrometer-commons | micrometer-core | micrometer-observation | \
+                micrometer-registry-prometheus | parboiled | pekko-actor | pekko-actor-typed | pekko-http-core | \
+                pekko-parsing | pekko-pki | pekko-protobuf-v3 | pekko-remote | pekko-serialization-jackson | pekko-slf4j | \
+                pekko-stream | picocli | prometheus-metrics-* | reactive-streams | scala-library | slf4j-api | \
+                ssl-config-core) boot=$boot${boot:+:}$jar ;;
+            *)
+                boot= classpath="$lib/*"
+                return 0
+                ;;
         esac
     done
     classpath=${classpath:-$lib/none}

@@ -10,6 +10,10 @@ home=${home%/bin/*}
 archive node
 [ -n "$archive" ] || stale_archive node
 node_paths
+# An agent would leave the classes of the boot class path alone. The archive fits only that path.
+case "${JAVA_OPTS:-} ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-}" in
+    *-javaagent:*) [ -z "$boot" ] || boot= classpath="$lib/*" archive= ;;
+esac
 
 # Succeeds if a control group gives this process less than one core, as the CPU limit of a container does.
 has_less_than_a_core() {
@@ -62,4 +66,4 @@ exec "$java" \
     ${archive:+"-XX:SharedArchiveFile=$archive"} ${archive:+"-Xlog:cds*=off"} ${archive:+"-Dbalsa.archive=$archive"} \
     -Dbalsa.home="$home" -Dlogback.configurationFile="$home/conf/logback.xml" \
     ${JAVA_OPTS:-} \
-    "-Xbootclasspath/a:$boot" -cp "$classpath" io.balsa.launcher.Main "$@"
+    ${boot:+"-Xbootclasspath/a:$boot"} -cp "$classpath" io.balsa.launcher.Main "$@"

@@ -12,6 +12,7 @@ import io.balsa.launcher.FailingNode;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -114,6 +115,26 @@ final class NodeScriptIT {
         Shell.Result stale = Shell.run(home.resolve("bin/node.sh").toString(), "--version");
         assertThat(stale.text()).isEqualTo(used.text());
         assertThat(stale.err().lines()).singleElement().asString().contains("cds-1-2/node.jsa", "run bin/cds.sh");
+    }
+
+    /** Classes on the boot class path see neither JDBC nor the JDK's HTTP client, which an appender may need. */
+    @Test
+    void theJarsAreOnTheBootClassPathOnlyWhileAllAreOfTheDistribution() throws Exception {
+        Path home = unpack(Files.createDirectory(folder.resolve("extended")));
+        String script = home.resolve("bin/node.sh").toString();
+        Map<String, String> shown = Map.of("JAVA_OPTS", "-XshowSettings:properties");
+        assertThat(Shell.run(shown, script, "--version").err()).contains("rocksdbjni").doesNotContain("pekko-actor");
+
+        Files.copy(
+                jarOf(home, "jspecify"), home.resolve("lib/logback-jdbc-appender-1.0.jar"));
+
+        assertThat(Shell.run(shown, script, "--version").err()).contains("logback-jdbc-appender", "pekko-actor");
+    }
+
+    private static Path jarOf(Path home, String name) throws IOException {
+        try (DirectoryStream<Path> jars = Files.newDirectoryStream(home.resolve("lib"), name + "-*.jar")) {
+            return jars.iterator().next();
+        }
     }
 
     /** The first start from a terminal prepares faster starts, even if the installation cannot be written. */
