@@ -15,6 +15,7 @@ import io.balsa.show.Answer;
 import io.balsa.show.diagnosis.Finding.Kind;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -94,6 +95,6 @@ final class AlarmFindingsTest {
             asked.put(status.node(), address);
             results.put(address, new ProbeResult(address, Optional.of(status), Optional.empty(), Optional.empty()));
         }
-        return Diagnosis.of(asked, results, new Thresholds(1000, Duration.ofSeconds(1), Duration.ofSeconds(1)));
+        return Diagnosis.of(asked, results, Map.of(), new Thresholds(1000, Duration.ofSeconds(1), Duration.ofSeconds(1)));
     }
 }
