@@ -94,12 +94,12 @@ final class Backlog {
         measureMachine(applied, now);
     }
 
-    /** Only a machine that still has work from before the last look was busy for all the time since. */
+    /** The machine was certainly busy for as long as its oldest request has waited. */
     private void measureMachine(long applied, long now) {
         if (applied > appliedIndex) {
-            boolean busy = !unapplied.isEmpty() && unapplied.peekFirst().since() - appliedAt <= 0;
+            long waited = unapplied.isEmpty() ? 0 : now - unapplied.peekFirst().since();
             double kept = MEMORY / (MEMORY + Math.abs(now - appliedAt));
-            busyNanos = busyNanos * kept + (busy && appliedIndex > 0 ? now - appliedAt : 0);
+            busyNanos = busyNanos * kept + (appliedIndex > 0 ? Math.min(waited, now - appliedAt) : 0);
             entriesApplied = entriesApplied * kept + (appliedIndex > 0 ? applied - appliedIndex : 1);
             appliedIndex = applied;
             appliedAt = now;
