@@ -77,6 +77,12 @@ final class Overload extends Measurement {
         return List.of("raft.http.enabled = on");
     }
 
+    /** The flag that {@code bin/node.sh} chooses when it starts with less than a core. Here the limit comes later. */
+    @Override
+    String flags() {
+        return millicores > 0 && millicores < 1000 ? "-XX:TieredStopAtLevel=1" : "";
+    }
+
     @Override
     void measure(LocalCluster cluster, CsvRow csvRow) throws IOException, LocalFailure {
         List<String> actors = List.copyOf(cluster.addresses().values());

@@ -70,8 +70,8 @@ final class QueryBatch extends PendingRequest {
         return TOO_LARGE;
     }
 
-    boolean isOf(Call.Kind kind) {
-        return calls.get(0).kind() == kind;
+    Call.Kind kind() {
+        return calls.get(0).kind();
     }
 
     @Override

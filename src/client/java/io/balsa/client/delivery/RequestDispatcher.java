@@ -205,6 +205,7 @@ public final class RequestDispatcher {
             attempt.endpoint().tookNanos(now - attempt.sentAt(), !pending.isQuery());
         }
         throttle.onAnswered(pending.lane(), pending.commands(), now);
+        sender.onAnswered(pending, now);
         pending.close(false);
         if (pending.answered(reply)) {
             inFlight.remove(pending);

@@ -4,7 +4,9 @@ import io.balsa.Applied;
 import io.balsa.client.delivery.RequestDispatcher.Context;
 import io.balsa.client.link.Endpoint;
 import io.balsa.config.ClientSettings;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.LongConsumer;
@@ -19,6 +21,9 @@ final class RequestSender implements CommandBatch.Origin {
     /** A request that waits for its turn is dropped when it has less time left than so many round trips take. */
     private static final int ROUND_TRIPS_NEEDED = 3;
 
+    /** In a {@link StandingQueue} a call waits for at most this part of its timeout, or one round trip. */
+    private static final int PARTS_OF_TIMEOUT = 10;
+
     /** Artery drops messages when more than 1024 wait for a connection. Urgent requests get the other half. */
     private static final int MOST_AT_ONCE = 500;
 
@@ -28,6 +33,7 @@ final class RequestSender implements CommandBatch.Origin {
     private final ClientSettings settings;
     private final LongConsumer release;
     private final LongFunction<String> reason;
+    private final Map<Call.Kind, StandingQueue> queues = new EnumMap<>(Call.Kind.class);
     private Optional<ClientSession> session = Optional.empty();
     private boolean opening;
     private boolean hasMoreToSend;
@@ -49,11 +55,22 @@ final class RequestSender implements CommandBatch.Origin {
         this.settings = settings;
         this.release = release;
         this.reason = reason;
+        for (Call.Kind kind : Call.Kind.values()) {
+            queues.put(kind, new StandingQueue());
+        }
     }
 
     /** Returns whether more requests were ready than may be sent at once. */
     boolean hasMoreToSend() {
         return hasMoreToSend;
+    }
+
+    void onAnswered(PendingRequest pending, long now) {
+        if (pending instanceof CommandBatch) {
+            queues.get(Call.Kind.COMMAND).onAnswered(now);
+        } else if (pending instanceof QueryBatch batch) {
+            queues.get(batch.kind()).onAnswered(now);
+        }
     }
 
     OptionalLong releaseSession() {
@@ -157,7 +174,7 @@ final class RequestSender implements CommandBatch.Origin {
         }
         dropEndingBy(context.nanos(), kind, context.nanos());
         boolean paused = throttle.isPaused(Lane.ofQuery(Call.Kind.FOR_ANY_SERVER.contains(kind)), context.nanos());
-        Predicate<PendingRequest> same = pending -> pending instanceof QueryBatch batch && batch.isOf(kind);
+        Predicate<PendingRequest> same = pending -> pending instanceof QueryBatch batch && batch.kind() == kind;
         while (!paused && sendQueue.has(kind) && inFlight.count(same) < settings.maxInFlight()) {
             send(new QueryBatch(sendQueue.take(kind, Integer.MAX_VALUE), release), endpoint, context);
         }
@@ -170,13 +187,16 @@ final class RequestSender implements CommandBatch.Origin {
      */
     private void dropTooLate(Call.Kind kind, long roundTrip, long now) {
         if (sendQueue.has(kind)) {
-            dropEndingBy(now + timeNeeded(roundTrip), kind, now);
+            long timeout = settings.timeout().toNanos();
+            long longestWait = queues.get(kind).isStanding(now) ? Math.max(timeout / PARTS_OF_TIMEOUT, roundTrip) : timeout;
+            dropEndingBy(now + Math.max(timeout - longestWait, timeNeeded(roundTrip)), kind, now);
         }
     }
 
     private void dropEndingBy(long time, Call.Kind kind, long now) {
         List<Call> late = sendQueue.takeEndingBy(kind, time);
         if (!late.isEmpty()) {
+            queues.get(kind).onDropped(now);
             endUnsent(late, new Outcome.Unavailable<>(reason.apply(now)));
         }
     }

@@ -96,5 +96,7 @@ final class OverloadTest {
         List<Outcome<Applied>> all = outcomes.stream().flatMap(List::stream).toList();
         assertThat(all.stream().filter(Outcome.Done.class::isInstance).count()).isEqualTo(200);
         assertThat(all).noneMatch(Outcome.Unknown.class::isInstance);
+        long waiting = outcomes.stream().filter(List::isEmpty).count();
+        assertThat(waiting).as("the calls of a round trip and those in flight, not those of a timeout").isLessThan(150);
     }
 }
