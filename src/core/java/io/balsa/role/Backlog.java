@@ -7,8 +7,6 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -31,14 +29,10 @@ final class Backlog {
     /** The speed of the state machine is an average over about so many nanoseconds. */
     private static final double MEMORY = 2e9;
 
-    private static final int MOST_GAPS = 10_000;
-
     private final Deque<Accepted> uncommitted = new ArrayDeque<>();
     private final Deque<Accepted> unapplied = new ArrayDeque<>();
     private final Set<Commands> large = new HashSet<>();
-
-    /** For each session the lowest sequence that was refused and has not come again; the oldest gap first. */
-    private final Map<Long, Long> gaps = new LinkedHashMap<>();
+    private final Gaps gaps = new Gaps();
 
     private long uncommittedBytes;
     private long reservedBytes;
@@ -120,6 +114,9 @@ final class Backlog {
                 || (uncommittedBytes > PIPELINE && forCommit > LONGEST_WAIT)
                 || forMachine > LONGEST_WAIT
                 || forCommit + forMachine >= timeout(request);
+        if (request instanceof ClientRequest.Submit submit) {
+            gaps.arrived(submit, now);
+        }
         if (isUrgent(request)) {
             return !busy ? Verdict.ACCEPT : reservedBytes < Urgency.RESERVE ? Verdict.ACCEPT_IN_RESERVE : Verdict.BUSY;
         }
@@ -127,7 +124,7 @@ final class Backlog {
             return Verdict.BUSY; // the client will get the answer to the first copy
         }
         return request instanceof ClientRequest.Submit submit
-                ? inOrder(submit, busy)
+                ? inOrder(submit, busy, now)
                 : busy ? Verdict.BUSY : Verdict.ACCEPT;
     }
 
@@ -153,25 +150,12 @@ final class Backlog {
     }
 
     /** Refuses the commands that would overtake refused ones of their session, which the client will send again. */
-    private Verdict inOrder(ClientRequest.Submit submit, boolean busy) {
-        Long gap = gaps.isEmpty() ? null : gaps.get(submit.session());
-        if (gap != null && gap < submit.firstSequence() && isOpen(gap, submit)) {
+    private Verdict inOrder(ClientRequest.Submit submit, boolean busy, long now) {
+        if (busy || gaps.wouldOvertake(submit)) {
+            gaps.refused(submit, now);
             return Verdict.BUSY;
         }
-        if (busy && submit.session() != 0 && isOpen(submit.firstSequence(), submit)) {
-            gaps.put(submit.session(), submit.firstSequence());
-            if (gaps.size() > MOST_GAPS) {
-                gaps.remove(gaps.keySet().iterator().next());
-            }
-        } else if (gap != null && gap <= submit.firstSequence()) {
-            gaps.remove(submit.session());
-        }
-        return busy ? Verdict.BUSY : Verdict.ACCEPT;
-    }
-
-    /** Returns whether the client says that it still waits for this sequence, or for an earlier one. */
-    private static boolean isOpen(long sequence, ClientRequest.Submit submit) {
-        return submit.firstUnacknowledged() > 0 && submit.firstUnacknowledged() <= sequence;
+        return Verdict.ACCEPT;
     }
 
     private static boolean isUrgent(ClientRequest request) {

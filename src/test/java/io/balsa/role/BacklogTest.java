@@ -111,6 +111,56 @@ final class BacklogTest {
     }
 
     @Test
+    void norOneThatWasRefusedOnlyForTheOrder() {
+        refuse(1);
+        offer(submit(1, 2, new byte[1]));
+        offer(submit(1, 1, new byte[1]));
+
+        assertThat(offer(submit(1, 3, new byte[1]))).isEqualTo(Verdict.BUSY);
+        assertThat(offer(submit(1, 2, new byte[1]))).isEqualTo(Verdict.ACCEPT);
+        assertThat(offer(submit(1, 3, new byte[1]))).isEqualTo(Verdict.ACCEPT);
+    }
+
+    @Test
+    void aRenewalBetweenRefusedCommandsLeavesNoGap() {
+        refuse(1);
+        offer(submit(1, 2, MachineAddress.renewal()));
+        offer(submit(1, 3, new byte[1]));
+        offer(submit(1, 1, new byte[1]));
+
+        assertThat(offer(submit(1, 3, new byte[1]))).isEqualTo(Verdict.ACCEPT);
+    }
+
+    /** A message that a node passes on never says that the earlier command has ended since. */
+    @Test
+    void commandsDoNotWaitLongForOneThatDoesNotComeAgain() {
+        refuse(1);
+        pass(1500);
+        assertThat(offer(submit(1, 2, new byte[1]))).isEqualTo(Verdict.BUSY);
+        pass(600);
+
+        assertThat(offer(submit(1, 3, new byte[1]))).isEqualTo(Verdict.ACCEPT);
+    }
+
+    @Test
+    void theyWaitAsLongAsItDoesComeAgain() {
+        for (int i = 0; i < 5; i++) {
+            refuse(1);
+            pass(1500);
+        }
+
+        assertThat(offer(submit(1, 2, new byte[1]))).isEqualTo(Verdict.BUSY);
+    }
+
+    @Test
+    void aRenewalTellsThatARefusedCommandHasEnded() {
+        refuse(1);
+        offer(submit(1, 3, 2, MachineAddress.renewal()));
+
+        assertThat(offer(submit(1, 2, new byte[1]))).isEqualTo(Verdict.ACCEPT);
+    }
+
+    @Test
     void aFullLeaderTakesRenewalsAndReleasesButNoOtherCommandOfALock() {
         full = true;
         List<LockCommand> urgent = List.of(
@@ -146,6 +196,12 @@ final class BacklogTest {
             backlog.add(submit, verdict, Entries.of(List.of(entry)), now);
         }
         return verdict;
+    }
+
+    private void refuse(long sequence) {
+        full = true;
+        offer(submit(1, sequence, new byte[1]));
+        full = false;
     }
 
     private void pass(int millis) {
