@@ -24,7 +24,7 @@ final class QueriesAwaitingApply {
     /** A query on a reader takes its room only when it ends, so the room alone does not limit these. */
     private static final int RESUMED_AT_ONCE = 8;
 
-    /** When so many queries of a client wait for room, its next ones wait too. Their answers would only be dropped. */
+    /** While a client has no room and so many queries wait, its next ones wait too. Answers would only be dropped. */
     private static final int CROWD = 16;
 
     private final StateMachine machine;
@@ -124,8 +124,14 @@ final class QueriesAwaitingApply {
 
     /** Answers queries for whose large answers there is room again. */
     private void useRoom() {
-        for (int left = RESUMED_AT_ONCE; left > 0 && !waitingForRoom.isEmpty(); left--) {
-            waitingForRoom.take(inFlight::hasRoom).ifPresent(this::answerSomewhere);
+        int forReaders = 0;
+        while (forReaders < RESUMED_AT_ONCE && !waitingForRoom.isEmpty()) {
+            Optional<Applier.Query> next = waitingForRoom.take(inFlight::hasRoom);
+            if (next.isEmpty()) {
+                return;
+            }
+            forReaders += inBackground.isNeededFor(next.get().query()) ? 1 : 0;
+            answerSomewhere(next.get());
         }
     }
 
@@ -141,7 +147,7 @@ final class QueriesAwaitingApply {
             byte[] list = WaitingListReply.encode(requests);
             QueryAnswers.only(list, query, applied, limit).send(inFlight, log);
             open.answered(query);
-        } else if (waitingForRoom.countOf(query.client()) >= CROWD) {
+        } else if (waitingForRoom.countOf(query.client()) >= CROWD && !inFlight.hasRoom(query.client())) {
             waitingForRoom.add(asked, nanos.getAsLong());
         } else {
             answerSomewhere(asked);

@@ -54,6 +54,7 @@ final class ApplierHarness {
     final TestProbe<ClientReply> bulk;
     private final TestProbe<Applier.Hashed> hashed;
     final ManualTime time;
+    final Applier.Parts parts;
     final ActorRef<Applier.Command> applier;
 
     final AtomicLong clock = new AtomicLong();
@@ -87,7 +88,7 @@ final class ApplierHarness {
         SnapshotParts snapshots = new SnapshotParts(store, Optional.empty(), writer.getRef(), rare, files);
         Settings.Store onHeap = new Settings.Store(false, 1 << 20, 1 << 16, 0, 2, Duration.ZERO, Duration.ofMinutes(1));
         DiskParts disk = new DiskParts(new SimDisk(), Engine.Provider.onClassPath(), onHeap, 0, TIMEOUT);
-        this.applier = kit.spawn(Applier.create(new Applier.Parts(
+        this.parts = new Applier.Parts(
                 hosted,
                 reader.getRef(),
                 raft.getRef(),
@@ -97,7 +98,8 @@ final class ApplierHarness {
                 snapshots,
                 disk,
                 recovered,
-                clock::get)));
+                clock::get);
+        this.applier = kit.spawn(Applier.create(parts));
     }
 
     static ApplierHarness of(ActorTestKit kit) {
