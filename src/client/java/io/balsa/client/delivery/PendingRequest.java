@@ -48,6 +48,11 @@ public abstract class PendingRequest {
 
     abstract Lane lane();
 
+    /** Returns the session of a command that a caller has numbered itself, otherwise 0. */
+    long callersSession() {
+        return 0;
+    }
+
     /** Returns the number of commands in the message; 1 for another request. */
     int commands() {
         return 1;

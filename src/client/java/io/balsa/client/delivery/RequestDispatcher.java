@@ -202,9 +202,9 @@ public final class RequestDispatcher {
     private void onAnswer(InFlightRequests.Attempt attempt, ClientReply reply, long now) {
         PendingRequest pending = attempt.pending();
         if (!(pending instanceof QueryAwaitingChange)) {
-            attempt.endpoint().tookNanos(now - attempt.sentAt(), !pending.isQuery());
+            attempt.endpoint().tookNanos(now - attempt.sentAt(), !pending.isQuery(), now);
         }
-        throttle.onAnswered(pending.lane(), pending.commands(), now);
+        throttle.onAnswered(pending, now);
         sender.onAnswered(pending, now);
         pending.close(false);
         if (pending.answered(reply)) {
@@ -265,9 +265,8 @@ public final class RequestDispatcher {
 
     private void pause(InFlightRequests.Attempt refused, long now) {
         PendingRequest pending = refused.pending();
-        if (throttle.isNew(pending.lane(), refused.sentAt())) {
-            throttle.onRefused(pending.lane(), inFlight.commandsWith(refused.endpoint()) + pending.commands(), now);
-        }
+        throttle.onRefused(
+                pending, refused.sentAt(), () -> inFlight.commandsWith(refused.endpoint()) + pending.commands(), now);
     }
 
     private void refuse(PendingRequest pending, Outcome.Refusal refusal, String reason) {

@@ -114,7 +114,7 @@ final class RequestSender implements CommandBatch.Origin {
         int sent = 0;
         for (PendingRequest pending : unsent) {
             Lane lane = pending.lane();
-            if (throttle.isPaused(lane, now) || (lane == Lane.COMMAND && budget <= 0)) {
+            if (throttle.isPaused(pending, now) || (lane == Lane.COMMAND && budget <= 0)) {
                 dropIfTooLate(pending, endpoint, now);
             } else if (sent >= MOST_AT_ONCE * (lane == Lane.URGENT ? 2 : 1)) {
                 hasMoreToSend = true;

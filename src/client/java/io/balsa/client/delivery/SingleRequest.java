@@ -114,6 +114,11 @@ public final class SingleRequest<T> extends PendingRequest {
     }
 
     @Override
+    long callersSession() {
+        return message instanceof Request.Submit submit ? submit.session() : 0;
+    }
+
+    @Override
     long bytes() {
         return bytes;
     }

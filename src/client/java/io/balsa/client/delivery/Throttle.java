@@ -3,12 +3,18 @@ package io.balsa.client.delivery;
 import io.balsa.threads.Backoff;
 import java.time.Duration;
 import java.util.EnumMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.LongSupplier;
 
 /**
  * Slows a client down when a server refuses its requests as busy. The refused {@link Lane} pauses. For commands the
  * client also halves its budget: how many it has in flight, first attempts and repeats together. The budget grows again
  * with each answer.
+ *
+ * <p>A node sends the commands of all its clients on HTTP, and the reason for a refusal may concern only one of them.
+ * So a session that is refused again pauses by itself, and slows no other down.
  */
 final class Throttle {
     private static final Backoff PAUSE = Backoff.ofMillis(20, 640);
@@ -23,10 +29,20 @@ final class Throttle {
     private static final long CALM = Duration.ofSeconds(3).toNanos();
 
     private final Map<Lane, Pause> pauses = new EnumMap<>(Lane.class);
+
+    /** The callers that were refused in the last {@link #CALM}; the latest is the last. */
+    private final Map<Caller, Pause> callers = new LinkedHashMap<>();
+
     private long lastPauseEnds = Long.MIN_VALUE;
     private double budget = NO_BUDGET;
 
-    /** The latest pause of a lane. */
+    private record Caller(Lane lane, long session) {
+        Caller(PendingRequest request) {
+            this(request.lane(), request.callersSession());
+        }
+    }
+
+    /** The latest pause of a lane or a caller. */
     private static final class Pause {
         private long began = Long.MIN_VALUE;
         private long ends = Long.MIN_VALUE;
@@ -43,6 +59,15 @@ final class Throttle {
         return now < pauses.get(lane).ends;
     }
 
+    boolean isPaused(PendingRequest request, long now) {
+        Pause own = ownPause(request);
+        return isPaused(request.lane(), now) || (own != null && now < own.ends);
+    }
+
+    private Pause ownPause(PendingRequest request) {
+        return callers.isEmpty() ? null : callers.get(new Caller(request));
+    }
+
     boolean isAnyPaused(long now) {
         return now < lastPauseEnds;
     }
@@ -53,31 +78,54 @@ final class Throttle {
     }
 
     /**
-     * Records a refusal that {@link #isNew}.
+     * Records a refusal. Those of requests that were in flight together count once.
      *
      * @param commandsInFlight with those of the refused request
      */
-    void onRefused(Lane lane, long commandsInFlight, long now) {
-        Pause pause = pauses.get(lane);
+    void onRefused(PendingRequest request, long sentAt, LongSupplier commandsInFlight, long now) {
+        boolean again = request.callersSession() != 0 && pauseCaller(new Caller(request), sentAt, now);
+        Pause shared = pauses.get(request.lane());
+        if (!again && sentAt > shared.began) {
+            begin(shared, now);
+            if (request.lane() == Lane.COMMAND) {
+                budget = Math.max(SMALLEST_BUDGET, Math.min(budget, (double) commandsInFlight.getAsLong()) / 2);
+            }
+        }
+    }
+
+    /** Returns whether the caller had been refused before, and answers have not made up for that. */
+    private boolean pauseCaller(Caller caller, long sentAt, long now) {
+        Iterator<Pause> eldest = callers.values().iterator();
+        while (eldest.hasNext() && now - eldest.next().began > CALM) {
+            eldest.remove();
+        }
+        Pause own = callers.getOrDefault(caller, new Pause());
+        boolean again = own.refusals > 0;
+        if (sentAt > own.began) {
+            begin(own, now);
+            callers.remove(caller);
+            callers.put(caller, own);
+        }
+        return again;
+    }
+
+    private void begin(Pause pause, long now) {
         pause.refusals = Math.min(pause.refusals + 1, MOST_REFUSALS);
         pause.began = now;
         pause.ends = now + PAUSE.nanos(pause.refusals, now);
         lastPauseEnds = Math.max(lastPauseEnds, pause.ends);
-        if (lane == Lane.COMMAND) {
-            budget = Math.max(SMALLEST_BUDGET, Math.min(budget, (double) commandsInFlight) / 2);
+    }
+
+    void onAnswered(PendingRequest request, long now) {
+        Pause own = ownPause(request);
+        if (own != null) {
+            own.refusals = Math.max(0, own.refusals - 1);
         }
-    }
-
-    /** Returns whether the refusal of a request counts. Those that were in flight together count once. */
-    boolean isNew(Lane lane, long sentAt) {
-        return sentAt > pauses.get(lane).began;
-    }
-
-    void onAnswered(Lane lane, int commands, long now) {
+        Lane lane = request.lane();
         Pause pause = pauses.get(lane);
         pause.refusals = Math.max(0, pause.refusals - 1);
         if (lane == Lane.COMMAND && budget < NO_BUDGET) {
-            budget = Math.min(NO_BUDGET, budget + commands * (now - pause.began < CALM ? SLOW_GROWTH : 1));
+            budget = Math.min(NO_BUDGET, budget + request.commands() * (now - pause.began < CALM ? SLOW_GROWTH : 1));
         }
     }
 }

@@ -49,6 +49,9 @@ public abstract class Endpoint {
 
     private static final long LONGEST_ALLOWANCE = Duration.ofSeconds(1).toNanos();
 
+    /** After this time without a command, faster queries shorten the {@link #roundTrip}. */
+    private static final long ROUND_TRIP_KEPT = Duration.ofSeconds(5).toNanos();
+
     private final String address;
     private boolean answering;
     private boolean foreign;
@@ -62,6 +65,7 @@ public abstract class Endpoint {
     private long askingSince;
     private long allowance;
     private long roundTrip;
+    private long loggedAt;
     private long probeTook;
 
     protected Endpoint(String address) {
@@ -106,11 +110,14 @@ public abstract class Endpoint {
      *
      * @param logged whether the request went through the log. The time of a query may be its own work
      */
-    public void tookNanos(long nanos, boolean logged) {
+    public void tookNanos(long nanos, boolean logged, long now) {
         allowance = Math.min(Math.max(2 * nanos, allowance / 2), LONGEST_ALLOWANCE);
         probeTook = Math.min(probeTook, nanos);
         if (logged) {
             roundTrip = Math.max(nanos, roundTrip - roundTrip / 4);
+            loggedAt = now;
+        } else if (now - loggedAt > ROUND_TRIP_KEPT + roundTrip) {
+            roundTrip = Math.max(Math.min(nanos, roundTrip), roundTrip - roundTrip / 4);
         }
     }
 

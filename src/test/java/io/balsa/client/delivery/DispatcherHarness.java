@@ -9,6 +9,7 @@ import io.balsa.config.ClientSettings;
 import io.balsa.protocol.Client;
 import io.balsa.protocol.ClientRequest;
 import io.balsa.protocol.RaftMessage;
+import io.balsa.protocol.Request;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.WaitingList;
 import io.balsa.protocol.link.Link;
@@ -88,6 +89,10 @@ final class DispatcherHarness implements RequestDispatcher.Context {
         return dispatcher.pollInterval(this).toMillis();
     }
 
+    Duration patienceWith(String address) {
+        return Duration.ofNanos(endpoints.at(address).patience());
+    }
+
     boolean isInHurry() {
         return dispatcher.mustPollSooner(this);
     }
@@ -147,6 +152,14 @@ final class DispatcherHarness implements RequestDispatcher.Context {
         dispatcher.accept(new SingleRequest<>(nanos + TIMEOUT.toNanos(), spec, outcomes::add));
         dispatcher.sendPending(this);
         return outcomes;
+    }
+
+    /** Passes on a command of a client on HTTP. */
+    void relays(long session, long sequence) {
+        Request request = new Request.Submit(session, sequence, 1, new byte[1][1]);
+        long deadline = nanos + TIMEOUT.toNanos();
+        dispatcher.accept(new RelayedRequest(request, 1, deadline, deadline, () -> true, (outcome, doubt) -> {}));
+        dispatcher.sendPending(this);
     }
 
     /** Advances the time in steps of a tick. */

@@ -3,9 +3,11 @@ package io.balsa.client.delivery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.Applied;
+import io.balsa.Consistency;
 import io.balsa.config.ClientSettings;
 import io.balsa.model.MachineAddress;
 import io.balsa.protocol.ClientRequest;
+import io.balsa.protocol.reply.ClientReply;
 import io.balsa.protocol.reply.ClientReply.Reason;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -76,6 +78,44 @@ final class OverloadTest {
         assertThat(client.countFor(LEADER)).isEqualTo(2);
         assertThat(client.getsCommands(LEADER).firstSequence())
                 .isEqualTo(sent.get(0).firstSequence());
+    }
+
+    @Test
+    void aSessionThatIsRefusedAgainWaitsByItself() {
+        client.relays(8, 1);
+        client.rejects(client.getsCommands(LEADER), Reason.BUSY).passes(Duration.ofMillis(20));
+        client.rejects(client.getsCommands(LEADER), Reason.BUSY);
+
+        client.relays(8, 2);
+        client.relays(9, 1);
+
+        assertThat(client.countFor(LEADER)).isEqualTo(1);
+        assertThat(client.getsCommands(LEADER).session()).isEqualTo(9);
+        client.passes(Duration.ofMillis(40));
+        assertThat(client.getsCommands(LEADER).firstSequence()).isEqualTo(1);
+        assertThat(client.getsCommands(LEADER).firstSequence()).isEqualTo(2);
+    }
+
+    @Test
+    void aClientThatOnlyReadsForgetsThatCommandsWereSlow() {
+        client.submit(1);
+        ClientRequest.Submit slow = client.getsCommands(LEADER);
+        client.passes(Duration.ofMillis(400)).applies(slow, 2);
+        readQuickly(20);
+        assertThat(client.patienceWith(LEADER)).isEqualTo(Duration.ofMillis(800));
+
+        client.passes(Duration.ofSeconds(6));
+        readQuickly(20);
+
+        assertThat(client.patienceWith(LEADER)).isLessThan(Duration.ofMillis(10));
+    }
+
+    private void readQuickly(int count) {
+        for (int i = 0; i < count; i++) {
+            client.call(Call.Kind.LINEARIZABLE_QUERY, 1);
+            long request = client.gets(LEADER, ClientRequest.Query.class).request();
+            client.replies(new ClientReply.Queried(request, Consistency.LINEARIZABLE, 2, new byte[1][0]));
+        }
     }
 
     /** The leader does one command in a step, in the order of arrival. The program submits ten. */
