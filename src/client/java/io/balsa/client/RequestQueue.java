@@ -70,7 +70,8 @@ public final class RequestQueue {
         if (command.length > settings.maxCommandBytes() + Request.ROOM) {
             answer.accept(tooLarge(command.length));
         } else {
-            enqueue(new Call(Call.Kind.COMMAND, command, deadline(), answer));
+            Call.Kind kind = Urgency.isReleaseFor(command) ? Call.Kind.RELEASE : Call.Kind.COMMAND;
+            enqueue(new Call(kind, command, deadline(), answer));
         }
     }
 
@@ -222,7 +223,7 @@ public final class RequestQueue {
     }
 
     private void enqueue(Call call) {
-        if (!reserve(call.cost())) {
+        if (!reserve(call.cost(), call.kind() == Call.Kind.RELEASE ? Urgency.RESERVE : 0)) {
             call.answer(busy());
             return;
         }

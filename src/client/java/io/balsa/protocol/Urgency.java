@@ -17,9 +17,11 @@ public final class Urgency {
     /** A release of the longest name is smaller. */
     private static final int LARGEST = 4200;
 
+    private static final byte[] RELEASE_FOR = ofLocks(5);
+
     /** How a renewal begins, and {@code Release}, {@code Renew} and {@code ReleaseFor} of the lock machine. */
     private static final List<byte[]> BEGINNINGS =
-            List.of(MachineAddress.renewal(), ofLocks(2), ofLocks(4), ofLocks(5));
+            List.of(MachineAddress.renewal(), ofLocks(2), ofLocks(4), RELEASE_FOR);
 
     private Urgency() {}
 
@@ -40,6 +42,11 @@ public final class Urgency {
                 && commands[0].length <= LARGEST
                 && MachineAddress.isIn(commands[0])
                 && BEGINNINGS.stream().anyMatch(beginning -> beginsWith(commands[0], beginning));
+    }
+
+    /** Returns whether a command releases a lock for another session, so that it need not follow its sender's. */
+    public static boolean isReleaseFor(byte[] command) {
+        return command.length <= LARGEST && beginsWith(command, RELEASE_FOR);
     }
 
     private static boolean beginsWith(byte[] command, byte[] beginning) {

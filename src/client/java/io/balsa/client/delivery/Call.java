@@ -30,6 +30,8 @@ public final class Call {
     /** The kinds of calls. */
     public enum Kind {
         COMMAND,
+        /** A command that releases a lock for another session. It is urgent, and overtakes other commands. */
+        RELEASE,
         LINEARIZABLE_QUERY,
         /** A linearizable query that any server may answer. */
         SHARED_QUERY,
@@ -39,7 +41,7 @@ public final class Call {
         RECENT_QUERY;
 
         /** Kinds that only the leader answers. */
-        static final Set<Kind> FOR_LEADER = EnumSet.of(COMMAND, LINEARIZABLE_QUERY, LEASE_QUERY);
+        static final Set<Kind> FOR_LEADER = EnumSet.of(COMMAND, RELEASE, LINEARIZABLE_QUERY, LEASE_QUERY);
 
         /** Kinds that any server may answer. */
         static final Set<Kind> FOR_ANY_SERVER = EnumSet.complementOf(EnumSet.copyOf(FOR_LEADER));
@@ -66,7 +68,7 @@ public final class Call {
         this.answer = answer;
     }
 
-    Kind kind() {
+    public Kind kind() {
         return type.kind();
     }
 

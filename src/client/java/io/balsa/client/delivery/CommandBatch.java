@@ -54,7 +54,7 @@ final class CommandBatch extends PendingRequest {
 
     @Override
     Lane lane() {
-        return Lane.COMMAND;
+        return calls.get(0).kind() == Call.Kind.RELEASE ? Lane.URGENT : Lane.COMMAND;
     }
 
     @Override

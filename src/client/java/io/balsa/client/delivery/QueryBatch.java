@@ -120,7 +120,7 @@ final class QueryBatch extends PendingRequest {
             case LINEARIZABLE_QUERY, SHARED_QUERY -> Consistency.LINEARIZABLE;
             case LEASE_QUERY -> Consistency.LEASE;
             case STALE_QUERY, RECENT_QUERY -> Consistency.STALE;
-            case COMMAND -> throw new IllegalArgumentException("a command is no query");
+            case COMMAND, RELEASE -> throw new IllegalArgumentException("a command is no query");
         };
     }
 }

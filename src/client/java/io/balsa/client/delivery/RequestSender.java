@@ -100,6 +100,9 @@ final class RequestSender implements CommandBatch.Origin {
         if (!unsent.isEmpty()) {
             sendInOrder(unsent, leader, context);
         }
+        if (sendQueue.has(Call.Kind.RELEASE)) {
+            sendReleases(leader, context);
+        }
         if (sendQueue.has(Call.Kind.COMMAND)) {
             sendCommands(leader, context);
         }
@@ -134,12 +137,30 @@ final class RequestSender implements CommandBatch.Origin {
         Call.Kind.FOR_ANY_SERVER.forEach(kind -> sendQueries(kind, endpoint, context));
     }
 
-    private void sendCommands(Endpoint leader, Context context) {
+    private void openSessionIfNeeded(Endpoint leader, Context context) {
         if (session.isEmpty() && !opening) {
             opening = true;
             long deadline = context.nanos() + settings.timeout().toNanos();
             send(new SingleRequest<>(deadline, SingleRequest.openSession(), this::onSessionOpened), leader, context);
         }
+    }
+
+    /** Sends each in a message of its own, since only that is urgent for the leader. */
+    private void sendReleases(Endpoint leader, Context context) {
+        openSessionIfNeeded(leader, context);
+        dropEndingBy(context.nanos(), Call.Kind.RELEASE, context.nanos());
+        if (session.isEmpty() || throttle.isPaused(Lane.URGENT, context.nanos())) {
+            return;
+        }
+        long room = Math.min(
+                session.get().remainingWindow(), MOST_AT_ONCE - inFlight.count(open -> open.lane() == Lane.URGENT));
+        for (; room > 0 && sendQueue.has(Call.Kind.RELEASE); room--) {
+            send(CommandBatch.of(session.get(), sendQueue.take(Call.Kind.RELEASE, 1), this), leader, context);
+        }
+    }
+
+    private void sendCommands(Endpoint leader, Context context) {
+        openSessionIfNeeded(leader, context);
         dropEndingBy(context.nanos(), Call.Kind.COMMAND, context.nanos());
         for (long room = roomForCommands(context); room > 0; room = roomForCommands(context)) {
             send(
@@ -157,11 +178,15 @@ final class RequestSender implements CommandBatch.Origin {
         if (session.isEmpty()
                 || !sendQueue.has(Call.Kind.COMMAND)
                 || throttle.isPaused(Lane.COMMAND, context.nanos())
-                || inFlight.count(CommandBatch.class::isInstance) >= settings.maxInFlight()) {
+                || inFlight.count(RequestSender::isOrdinaryBatch) >= settings.maxInFlight()) {
             return 0;
         }
-        long left = throttle.budget() - inFlight.sum(open -> open instanceof CommandBatch ? open.commands() : 0);
+        long left = throttle.budget() - inFlight.sum(open -> isOrdinaryBatch(open) ? open.commands() : 0);
         return Math.min(session.get().remainingWindow(), Math.min(left, throttle.budget() / 2));
+    }
+
+    private static boolean isOrdinaryBatch(PendingRequest pending) {
+        return pending instanceof CommandBatch && pending.lane() == Lane.COMMAND;
     }
 
     /**
@@ -225,9 +250,9 @@ final class RequestSender implements CommandBatch.Origin {
         if (outcome instanceof Outcome.Done<Long> done) {
             session = Optional.of(new ClientSession(done.value(), settings.window()));
         } else if (outcome instanceof Outcome.Refused<Long> refused) {
-            while (sendQueue.has(Call.Kind.COMMAND)) {
+            for (Call.Kind kind : List.of(Call.Kind.RELEASE, Call.Kind.COMMAND)) {
                 endUnsent(
-                        sendQueue.take(Call.Kind.COMMAND, Integer.MAX_VALUE),
+                        sendQueue.takeEndingBy(kind, Long.MAX_VALUE),
                         new Outcome.Refused<>(refused.refusal(), refused.reason()));
             }
         }

@@ -2,6 +2,7 @@ package io.balsa.client.delivery;
 
 import io.balsa.Applied;
 import io.balsa.Consistency;
+import io.balsa.client.RequestQueue;
 import io.balsa.client.link.ActorEndpoint;
 import io.balsa.client.link.Endpoint;
 import io.balsa.client.link.Endpoints;
@@ -128,6 +129,14 @@ final class DispatcherHarness implements RequestDispatcher.Context {
         }
         dispatcher.sendPending(this);
         return outcomes;
+    }
+
+    /** Submits commands as a program does, through a queue that has room for one ordinary command. */
+    void enqueues(byte[]... commands) {
+        RequestQueue queue = new RequestQueue(new ClientSettings(TIMEOUT, 2, 1, 1 << 20, 100, false), () -> nanos);
+        Arrays.stream(commands).forEach(queue::submit);
+        queue.drainTo(dispatcher.sendQueue());
+        dispatcher.sendPending(this);
     }
 
     List<Outcome<Applied>> asks(Freshness... wanted) {

@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.Applied;
 import io.balsa.Consistency;
 import io.balsa.config.ClientSettings;
+import io.balsa.coordination.CoordinationMachines;
+import io.balsa.lock.LockCommand;
 import io.balsa.model.MachineAddress;
 import io.balsa.protocol.ClientRequest;
+import io.balsa.protocol.Urgency;
 import io.balsa.protocol.reply.ClientReply;
 import io.balsa.protocol.reply.ClientReply.Reason;
 import java.time.Duration;
@@ -52,6 +55,24 @@ final class OverloadTest {
 
         assertThat(client.countFor(LEADER)).isEqualTo(1);
         assertThat(client.getsCommands(LEADER).session()).isEqualTo(9);
+    }
+
+    /** This is how a node releases a lock for a client of the REST API. */
+    @Test
+    void aReleaseForAnotherSessionPassesTheQueueAndGoesAlone() {
+        client.submit(1);
+        client.rejects(client.getsCommands(LEADER), Reason.BUSY);
+        byte[] release =
+                MachineAddress.put(CoordinationMachines.LOCKS, new LockCommand.ReleaseFor("a", 9, 1, true).encode());
+
+        client.enqueues(new byte[1], release, release);
+
+        assertThat(client.countFor(LEADER)).isEqualTo(2);
+        for (int i = 0; i < 2; i++) {
+            ClientRequest.Submit sent = client.getsCommands(LEADER);
+            assertThat(Urgency.isUrgent(sent.commands())).isTrue();
+            assertThat(sent.session()).isEqualTo(7);
+        }
     }
 
     @Test
