@@ -34,18 +34,20 @@ import org.slf4j.LoggerFactory;
  * it does. So some time after its start, a node runs a cluster of three servers in its own process. This cluster has
  * its own actor system, without network and files. It runs for about a second, and nothing of it remains.
  *
- * <p>This rehearsal must not take processor time that the real cluster needs. So it waits until that has had one leader
- * for half a minute, and is left out if the process has no core to spare. The serializers cost little and come first.
+ * <p>This rehearsal must not take processor time that the real cluster needs. So it waits until that has a steady
+ * leader, and is put off while the process has no core to spare. The serializers cost little and come first.
  */
 public final class JvmWarmup {
     /** Time with one leader before the serializers are built. */
     private static final Duration BEFORE_SERIALIZERS = Duration.ofSeconds(2);
 
-    /** Time with one leader before each attempt at the rehearsal. */
-    private static final Duration BEFORE_REHEARSAL = Duration.ofSeconds(30);
+    /** Time with one leader before the first attempt at the rehearsal, and before each later one. */
+    private static final Duration BEFORE_REHEARSAL = Duration.ofSeconds(1);
+
+    private static final Duration BEFORE_RETRY = Duration.ofSeconds(30);
 
     /** How often a node looks for a spare core before it gives the rehearsal up. */
-    private static final int ATTEMPTS = 3;
+    private static final int ATTEMPTS = 4;
 
     /** Largest random delay after that, so that the nodes of one machine do not all warm up at the same time. */
     private static final Duration SPREAD = Duration.ofSeconds(4);
@@ -107,7 +109,8 @@ public final class JvmWarmup {
     private static void scheduleRehearsal(CaughtUpProbe probe, int attempts) {
         if (attempts > 0 && !HAS_RUN.get()) {
             Duration turn = Duration.ofMillis(ThreadLocalRandom.current().nextLong(SPREAD.toMillis()));
-            probe.await(BEFORE_REHEARSAL, () -> after(turn, probe.node(), () -> rehearse(probe, attempts)));
+            Duration steady = attempts == ATTEMPTS ? BEFORE_REHEARSAL : BEFORE_RETRY;
+            probe.await(steady, () -> after(turn, probe.node(), () -> rehearse(probe, attempts)));
         }
     }
 

@@ -83,7 +83,7 @@ final class EmbeddedLogIT {
     void logsEachImportantEventOnce() throws Exception {
         try (TestCluster cluster = logging.setting("raft.warmup", "on").start()) {
             cluster.nodes().get(2).stop();
-            // Longer than the warm-up of the serializers, and long enough for some ten attempts to connect to a peer.
+            // Longer than the warm-up, and long enough for some ten attempts to connect to a peer.
             Thread.sleep(Duration.ofSeconds(12).toMillis());
             cluster.nodes().forEach(TestNode::stop);
         }
@@ -92,7 +92,8 @@ final class EmbeddedLogIT {
         assertThat(said)
                 .extracting(ILoggingEvent::getFormattedMessage)
                 .anyMatch(line -> line.contains("→ Leader"))
-                .anyMatch(line -> line.contains("node-3 is silent"));
+                .anyMatch(line -> line.contains("node-3 is silent"))
+                .noneMatch(line -> line.startsWith("first ") || line.startsWith("second "));
         assertThat(said)
                 .as("a busy machine may hear a peer again for a moment; Pekko has nothing to warn of")
                 .filteredOn(line -> line.getLevel().isGreaterOrEqual(Level.WARN))
