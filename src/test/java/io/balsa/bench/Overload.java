@@ -123,7 +123,10 @@ final class Overload extends Measurement {
                 flood.offered() / peak,
                 flood.acknowledged() / peak,
                 harm);
-        described(csvRow).put(flood.result()).put("ops_per_s", flood.acknowledged(), 0).put("note", note);
+        described(csvRow)
+                .put(flood.result())
+                .put("ops_per_s", flood.acknowledged(), 0)
+                .put("note", note);
     }
 
     private double measurePeak(LockingClients clients) throws IOException, LocalFailure, InterruptedException {

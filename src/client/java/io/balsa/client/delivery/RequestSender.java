@@ -213,7 +213,8 @@ final class RequestSender implements CommandBatch.Origin {
     private void dropTooLate(Call.Kind kind, long roundTrip, long now) {
         if (sendQueue.has(kind)) {
             long timeout = settings.timeout().toNanos();
-            long longestWait = queues.get(kind).isStanding(now) ? Math.max(timeout / PARTS_OF_TIMEOUT, roundTrip) : timeout;
+            long longestWait =
+                    queues.get(kind).isStanding(now) ? Math.max(timeout / PARTS_OF_TIMEOUT, roundTrip) : timeout;
             dropEndingBy(now + Math.max(timeout - longestWait, timeNeeded(roundTrip)), kind, now);
         }
     }

@@ -158,6 +158,8 @@ final class OverloadTest {
         assertThat(all.stream().filter(Outcome.Done.class::isInstance).count()).isEqualTo(200);
         assertThat(all).noneMatch(Outcome.Unknown.class::isInstance);
         long waiting = outcomes.stream().filter(List::isEmpty).count();
-        assertThat(waiting).as("the calls of a round trip and those in flight, not those of a timeout").isLessThan(150);
+        assertThat(waiting)
+                .as("the calls of a round trip and those in flight, not those of a timeout")
+                .isLessThan(150);
     }
 }

@@ -123,10 +123,11 @@ final class NodeScriptIT {
         Path home = unpack(Files.createDirectory(folder.resolve("extended")));
         String script = home.resolve("bin/node.sh").toString();
         Map<String, String> shown = Map.of("JAVA_OPTS", "-XshowSettings:properties");
-        assertThat(Shell.run(shown, script, "--version").err()).contains("rocksdbjni").doesNotContain("pekko-actor");
+        assertThat(Shell.run(shown, script, "--version").err())
+                .contains("rocksdbjni")
+                .doesNotContain("pekko-actor");
 
-        Files.copy(
-                jarOf(home, "jspecify"), home.resolve("lib/logback-jdbc-appender-1.0.jar"));
+        Files.copy(jarOf(home, "jspecify"), home.resolve("lib/logback-jdbc-appender-1.0.jar"));
 
         assertThat(Shell.run(shown, script, "--version").err()).contains("logback-jdbc-appender", "pekko-actor");
     }

@@ -63,7 +63,8 @@ final class SmallMachineIT {
 
         boolean isServed() {
             try {
-                lock = lock.or(() -> Optional.of(shared.lock(name).acquire(Waiting.LIMIT).onLost(losses::add)));
+                lock = lock.or(() ->
+                        Optional.of(shared.lock(name).acquire(Waiting.LIMIT).onLost(losses::add)));
                 return shared.counter(name).increment() > 0;
             } catch (UnavailableException | OutcomeUnknownException notYet) {
                 return false;

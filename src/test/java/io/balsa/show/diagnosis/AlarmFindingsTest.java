@@ -95,6 +95,7 @@ final class AlarmFindingsTest {
             asked.put(status.node(), address);
             results.put(address, new ProbeResult(address, Optional.of(status), Optional.empty(), Optional.empty()));
         }
-        return Diagnosis.of(asked, results, Map.of(), new Thresholds(1000, Duration.ofSeconds(1), Duration.ofSeconds(1)));
+        return Diagnosis.of(
+                asked, results, Map.of(), new Thresholds(1000, Duration.ofSeconds(1), Duration.ofSeconds(1)));
     }
 }
