@@ -23,10 +23,12 @@ final class PeerLink {
     private final Link link;
     private final Clock clock;
     private final LinkDelay delay;
+    private final Duration betweenRefused;
     private final long openedAt;
     private Duration quietAfter;
     private long lastHeard = NEVER;
     private long lastProbe = NEVER;
+    private long lastToRefused = NEVER;
     private int probes;
     private boolean reportedDown;
     private boolean replaced;
@@ -41,6 +43,7 @@ final class PeerLink {
         this.clock = clock;
         this.delay = new LinkDelay(clock.timing(), clock.now());
         this.quietAfter = clock.timing().quietAfter();
+        this.betweenRefused = clock.timing().probe().multipliedBy(3);
         this.openedAt = clock.now();
     }
 
@@ -132,10 +135,17 @@ final class PeerLink {
         return lastHeard == NEVER ? -1 : clock.millisSince(lastHeard);
     }
 
-    /** Sends a small message. */
+    /**
+     * Sends a small message. A process that has taken the peer's place gets one only now and then: it is refused, and
+     * with regular heartbeats it would take itself for a working member.
+     */
     void tell(Function<Sender, RaftMessage> message) {
-        if (isSendingBlocked()) {
+        boolean refused = replaced && !isHeardRecently();
+        if (isSendingBlocked() || (refused && clock.isWithin(betweenRefused, lastToRefused))) {
             return;
+        }
+        if (refused) {
+            lastToRefused = clock.now();
         }
         if (isQuiet()) {
             link.probe(message.apply(self));
