@@ -10,6 +10,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -139,8 +141,7 @@ final class HttpOutageIT {
         nodes.stop(second);
         nodes.stop(third);
 
-        assertUnknown(increment(leader, once), "outcome-unknown", true);
-        assertUnknown(nodes.put(leader, "/api/v1/kv/k", "v"), "outcome-unknown", false);
+        assertBothAreUnknown(leader, once);
         Waiting.await("the leader gives up", () -> {
             Answer status = nodes.get(leader, "/api/v1/status");
             return status.json().get("leader").isNull();
@@ -151,6 +152,14 @@ final class HttpOutageIT {
         nodes.awaitReady(1, 2, 3);
         confirmed(() -> increment(third, once));
         assertThat(confirmed(() -> nodes.get(second, "/api/v1/kv/n")).text()).isEqualTo("1");
+    }
+
+    /** Sends both at once, because a leader refuses a command when an earlier one has waited for a whole timeout. */
+    private void assertBothAreUnknown(int leader, String once) throws Exception {
+        FutureTask<Answer> withoutKey = new FutureTask<>(() -> nodes.put(leader, "/api/v1/kv/k", "v"));
+        new Thread(withoutKey).start();
+        assertUnknown(increment(leader, once), "outcome-unknown", true);
+        assertUnknown(withoutKey.get(Waiting.LIMIT.toSeconds(), TimeUnit.SECONDS), "outcome-unknown", false);
     }
 
     /** Repeats a request while it times out, as a client does: one second may be too short right after a start. */
