@@ -25,6 +25,7 @@ stdin=false stdout=false pipe=false
 if [ -p /dev/stdout ] || [ -S /dev/stdout ]; then pipe=true; fi
 
 archive client
+[ -n "$archive" ] || [ ! -t 2 ] || stale_archive client # scripts keep their standard error for errors
 
 # Java cannot tell the caller's descriptors from its own.
 descriptors=$(
