@@ -110,18 +110,21 @@ final class Overload extends Measurement {
         clients.takeLocks();
         write(described(row("overload-before")).put(lightLoad(firstPeak).run(clients::send)));
         long term = cluster.awaitLeader(0).term();
+        long index = clients.send(0).toCompletableFuture().join().index();
         int failures = liveness.failures();
         Flood flood = overload(clients, firstPeak);
         TimeUnit.NANOSECONDS.sleep(flood.endedAt() + RECOVERY.toNanos() - System.nanoTime());
         write(described(row("overload-after")).put(lightLoad(firstPeak).run(clients::send)));
+        double entries = (double) (clients.send(0).toCompletableFuture().join().index() - index);
         String harm = (cluster.awaitLeader(0).term() - term) + " new terms; " + clients.lostLocks() + " locks lost; "
                 + (liveness.failures() - failures) + " failures of /alive";
         double peak = Math.max(firstPeak, measurePeak(clients));
         String note = String.format(
                 Locale.ROOT,
-                "offered %.1f times the peak; acknowledged %.2f of it; %s",
+                "offered %.1f times the peak; acknowledged %.2f of it; %.2f entries for each; %s",
                 flood.offered() / peak,
                 flood.acknowledged() / peak,
+                entries / flood.result().times().getTotalCount(),
                 harm);
         described(csvRow)
                 .put(flood.result())
