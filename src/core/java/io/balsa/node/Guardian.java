@@ -14,6 +14,7 @@ import io.balsa.role.RaftNode;
 import io.balsa.warmup.JvmWarmup;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.SplittableRandom;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -118,7 +119,11 @@ public final class Guardian extends AbstractBehavior<Guardian.Command> {
         getContext().spawn(AdmissionCheck.create(setup.config().settings(), server, setup.view()), "admission");
         getContext()
                 .spawn(
-                        ProcessorCheck.create(setup.config().settings().nodeId(), setup.view(), System::nanoTime),
+                        ProcessorCheck.create(
+                                setup.config().settings().nodeId(),
+                                setup.view(),
+                                System::nanoTime,
+                                new SplittableRandom()),
                         "processor");
         JvmWarmup.schedule(setup.config(), getContext().getSystem(), server);
         return this;

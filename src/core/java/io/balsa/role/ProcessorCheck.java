@@ -7,8 +7,8 @@ import io.balsa.model.NodeId;
 import io.balsa.protocol.reply.Alarm;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.LongSupplier;
+import java.util.random.RandomGenerator;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -33,6 +33,7 @@ public final class ProcessorCheck extends AbstractBehavior<ProcessorCheck.Tick> 
     private final NodeId node;
     private final Measures measures;
     private final LongSupplier nanos;
+    private final RandomGenerator random;
     private long due;
     private long quietUntil;
 
@@ -46,21 +47,23 @@ public final class ProcessorCheck extends AbstractBehavior<ProcessorCheck.Tick> 
             TimerScheduler<Tick> timers,
             NodeId node,
             Measures measures,
-            LongSupplier nanos) {
+            LongSupplier nanos,
+            RandomGenerator random) {
         super(context);
         context.setLoggerName(ProcessorCheck.class);
         this.timers = timers;
         this.node = node;
         this.measures = measures;
         this.nanos = nanos;
+        this.random = random;
         this.quietUntil = nanos.getAsLong();
         arm();
     }
 
     /** @param nanos the server's monotonic clock */
-    public static Behavior<Tick> create(NodeId node, NodeView view, LongSupplier nanos) {
-        return Behaviors.setup(context ->
-                Behaviors.withTimers(timers -> new ProcessorCheck(context, timers, node, view.measures(), nanos)));
+    public static Behavior<Tick> create(NodeId node, NodeView view, LongSupplier nanos, RandomGenerator random) {
+        return Behaviors.setup(context -> Behaviors.withTimers(
+                timers -> new ProcessorCheck(context, timers, node, view.measures(), nanos, random)));
     }
 
     @Override
@@ -97,7 +100,7 @@ public final class ProcessorCheck extends AbstractBehavior<ProcessorCheck.Tick> 
     }
 
     private void arm() {
-        long wait = ThreadLocalRandom.current().nextLong(SHORTEST.toNanos(), LONGEST.toNanos());
+        long wait = random.nextLong(SHORTEST.toNanos(), LONGEST.toNanos());
         due = nanos.getAsLong() + wait;
         timers.startSingleTimer(Tick.DUE, Duration.ofNanos(wait));
     }

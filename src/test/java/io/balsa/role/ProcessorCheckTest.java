@@ -6,6 +6,7 @@ import io.balsa.model.NodeId;
 import io.balsa.protocol.reply.Alarm;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.actor.testkit.typed.javadsl.BehaviorTestKit;
 import org.junit.jupiter.api.Test;
@@ -18,7 +19,7 @@ final class ProcessorCheckTest {
     private final AtomicLong clock = new AtomicLong();
     private final NodeView view = new NodeView();
     private final BehaviorTestKit<ProcessorCheck.Tick> check =
-            BehaviorTestKit.create(ProcessorCheck.create(NodeId.of("n1"), view, clock::get));
+            BehaviorTestKit.create(ProcessorCheck.create(NodeId.of("n1"), view, clock::get, new SplittableRandom(1)));
 
     @Test
     void aSinglePauseIsNoShortage() {
