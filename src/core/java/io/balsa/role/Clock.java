@@ -28,6 +28,7 @@ final class Clock {
     private ElectionTimeout timeout;
     private long delay;
     private int electionsInARow;
+    private boolean yielded;
     private long electionDue;
 
     /** When the election timer was started, and the shortest timeout at that moment. */
@@ -81,13 +82,22 @@ final class Clock {
     /** This server takes part in an election, as a candidate or a voter. */
     void countElection() {
         electionsInARow = Math.min(electionsInARow + 1, USUAL_ELECTIONS + MOST_DOUBLINGS);
+        yielded = false;
         adapt();
     }
 
     /** This server has been elected, or has found the leader. */
     void endElections() {
         electionsInARow = 0;
+        yielded = false;
         adapt();
+    }
+
+    /** Returns true for the first call since this server has voted or heard a leader. */
+    boolean yieldOnce() {
+        boolean first = !yielded;
+        yielded = true;
+        return first;
     }
 
     private void adapt() {

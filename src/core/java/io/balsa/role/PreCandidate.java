@@ -17,8 +17,8 @@ import org.apache.pekko.actor.typed.javadsl.ReceiveBuilder;
  * Asks the other voters whether it could win an election before it raises its term, so that a server that was cut off
  * does not depose a working leader when it returns (thesis §9.6).
  *
- * <p>Next role: {@link Candidate}, when a majority agrees; {@link Follower}, when it hears a leader, grants a vote to
- * another server, or can no longer found a cluster.
+ * <p>Next role: {@link Candidate}, when a majority agrees; {@link Follower}, when it hears a leader, grants a vote or
+ * yields to another server, or can no longer found a cluster.
  */
 final class PreCandidate extends Role {
     static final String NAME = "PreCandidate";
@@ -99,10 +99,15 @@ final class PreCandidate extends Role {
         return granted ? Follower.inSameTerm(node, "vote given to " + request.from()) : this;
     }
 
-    /** Of two servers that want to found the cluster at the same time, the one with the first name goes on. */
+    /**
+     * Of two servers that ask at the same time, the one with the first name goes on: both would split the vote. This
+     * server yields only once between two elections, because the other may be unable to win.
+     */
     @Override
-    Behavior<RaftMessage> yieldToFounder(NodeId founder) {
-        return founder.compareTo(node.id()) < 0 ? Follower.inSameTerm(node, founder + " founds the cluster") : this;
+    Behavior<RaftMessage> afterPreVoteFor(NodeId other) {
+        boolean yields = other.compareTo(node.id()) < 0
+                && (node.founding().isPending() || node.clock().yieldOnce());
+        return yields ? Follower.inSameTerm(node, other + " asks for pre-votes too, and goes first") : this;
     }
 
     private Behavior<RaftMessage> onElectionTimeout() {

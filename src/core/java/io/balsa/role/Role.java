@@ -284,12 +284,14 @@ abstract class Role extends AbstractBehavior<RaftMessage> {
                 && request.last().isAtLeastAsUpToDateAs(node.log().last());
         long term = granted ? request.term() : node.currentTerm();
         tell(request.from(), self -> new PreVote.Response(self, term, granted));
-        return granted && node.founding().isPending() ? yieldToFounder(request.from()) : this;
+        return granted ? afterPreVoteFor(request.from()) : this;
     }
 
-    /** This server has granted a pre-vote to found the cluster. That needs all votes, so any rival would spoil it. */
-    Behavior<RaftMessage> yieldToFounder(NodeId founder) {
-        node.clock().armElection();
+    /** This server has granted a pre-vote. To found a cluster takes all votes, so any rival would spoil it. */
+    Behavior<RaftMessage> afterPreVoteFor(NodeId other) {
+        if (node.founding().isPending()) {
+            node.clock().armElection();
+        }
         return this;
     }
 

@@ -9,6 +9,7 @@ import static io.balsa.sim.SingleServer.requestVote;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.model.EntryId;
+import io.balsa.model.NodeId;
 import io.balsa.protocol.PreVote;
 import io.balsa.protocol.RequestVote;
 import io.balsa.sim.Cluster;
@@ -72,6 +73,25 @@ final class Thesis9_6_PreVoteTest {
         assertThat(server.grants(preVote(S2, 1, EntryId.NONE))).isTrue();
         assertThat(server.grants(preVote(S3, 1, EntryId.NONE))).isTrue();
         assertThat(server.grants(requestVote(S3, 1, EntryId.NONE))).isTrue();
+    }
+
+    /** Two servers that ask at once would both become candidates, and "votes could be split" (§5.2). */
+    @Test
+    void aServerYieldsToARivalWithAnEarlierNameButOnlyOnce() {
+        NodeId earlier = NodeId.of("S0");
+        SingleServer server = SingleServer.among(earlier, S3).mayVote().until("PreCandidate");
+
+        assertThat(server.grants(preVote(S3, 1, EntryId.NONE))).isTrue();
+        server.expect().role("PreCandidate");
+
+        assertThat(server.grants(preVote(earlier, 1, EntryId.NONE))).isTrue();
+        server.hears(new PreVote.Response(SingleServer.from(S3), 1, true));
+        server.expect().role("Follower").term(0);
+
+        assertThat(server.until("PreCandidate").grants(preVote(earlier, 1, EntryId.NONE)))
+                .isTrue();
+        server.hears(new PreVote.Response(SingleServer.from(S3), 1, true));
+        server.expect().role("Candidate").term(1);
     }
 
     /** A pre-vote for another proposed term, or a late one, does not count. */

@@ -33,10 +33,10 @@ final class LastingSeedsTest {
         assertThat(total.get("noneElectable")).isZero();
     }
 
-    /** Rival founders, a link that works one way, ticks that queue up under a quota, and transfers with slow disks. */
+    /** Rival founders, a one-way link, ticks that queue up under a quota, split votes, transfers with slow disks. */
     @Test
     void seedsThatHaveFoundABug() {
-        assertThat(LongStream.of(83, 112, 200, 252, 1342))
+        assertThat(LongStream.of(83, 112, 200, 252, 888, 1342))
                 .allSatisfy(seed -> assertThat(Seeds.run(RunPlan.of(seed, FaultProfile.LASTING))
                                 .counts()
                                 .get("reads"))
