@@ -31,6 +31,8 @@
     <excludedGroups>jazzer,long</excludedGroups>
     <!-- Of each JVM that runs seeds; 0 runs only a few. See Seeds. -->
     <sim.seconds>0</sim.seconds>
+    <!-- The folder for what each class of tests costs, which src/test/costs.py prints. Empty: nothing is recorded. -->
+    <balsa.costs/>
     <coverage.minimum>0.60</coverage.minimum>
     <test.jvm>-Xmx1g -XX:+UseSerialGC -Djava.net.preferIPv4Stack=true</test.jvm>
     <!-- Without the better compiler, on which short tests would spend half of their time. -->
@@ -219,6 +221,7 @@
           <runOrder>reversealphabetical</runOrder>
           <systemPropertyVariables>
             <sim.seconds>${sim.seconds}</sim.seconds>
+            <balsa.costs>${balsa.costs}</balsa.costs>
             <junit.jupiter.execution.timeout.mode>${test.timeouts}</junit.jupiter.execution.timeout.mode>
           </systemPropertyVariables>
           <!-- These start real processes and need the distribution: see Failsafe below. -->
@@ -265,6 +268,7 @@
           <systemPropertyVariables>
             <!-- The folder under test, with bin, conf and lib. -->
             <balsa.distribution>${distribution}</balsa.distribution>
+            <balsa.costs>${balsa.costs}</balsa.costs>
             <junit.jupiter.execution.timeout.mode>${test.timeouts}</junit.jupiter.execution.timeout.mode>
             <!-- Ends a test that no interrupt ends; the simulator's need one thread for all. -->
             <junit.jupiter.execution.timeout.thread.mode.default>SEPARATE_THREAD</junit.jupiter.execution.timeout.thread.mode.default>
@@ -297,6 +301,7 @@
       <properties>
         <excludedGroups>jazzer</excludedGroups>
         <sim.seconds>60</sim.seconds>
+        <balsa.costs>${build.folder}/tests/costs</balsa.costs>
         <!-- So many seeds need the better compiler. It takes what has run ten times as often, and inlines less. -->
         <surefire.compiler>-XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000
           -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000
