@@ -18,12 +18,11 @@ import io.balsa.model.LogEntry;
 import io.balsa.model.NodeId;
 import io.balsa.model.Payload;
 import io.balsa.protocol.AppendEntries;
-import io.balsa.protocol.Hello;
+import io.balsa.protocol.Hellos;
 import io.balsa.protocol.PreVote;
 import io.balsa.protocol.RequestVote;
 import io.balsa.protocol.TimeoutNow;
 import java.util.List;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -70,17 +69,7 @@ final class ElectionTest {
 
     private void passWithPreferred(long millis) {
         for (long passed = 0; passed < millis; passed += 100) {
-            server.tell(new Hello(
-                    voiceOf(N3),
-                    0,
-                    false,
-                    "pekko://raft@127.0.0.1:7003/user/raft",
-                    5,
-                    0,
-                    Optional.empty(),
-                    Optional.empty(),
-                    Optional.empty(),
-                    Optional.empty()));
+            server.tell(Hellos.withPriority(voiceOf(N3), "pekko://raft@127.0.0.1:7003/user/raft", 5));
             server.pass(100);
         }
     }
@@ -125,17 +114,7 @@ final class ElectionTest {
     void aVoterThatMayNotLeadIsSkipped() {
         for (int i = 3; i <= 5; i++) {
             NodeId peer = NodeId.of("n" + i);
-            server.tell(new Hello(
-                    voiceOf(peer),
-                    0,
-                    false,
-                    "pekko://raft@127.0.0.1:700" + i + "/user/raft",
-                    0,
-                    0,
-                    Optional.empty(),
-                    Optional.empty(),
-                    Optional.empty(),
-                    Optional.empty()));
+            server.tell(Hellos.withPriority(voiceOf(peer), "pekko://raft@127.0.0.1:700" + i + "/user/raft", 0));
         }
         server.tell(heartbeat(N2, 1, EntryId.NONE));
         server.pass(SHORTEST_TIMEOUT + (LONGEST_TIMEOUT - SHORTEST_TIMEOUT) / 8 + 12);
@@ -154,17 +133,7 @@ final class ElectionTest {
     @Test
     void theOtherVotersHaveLongerElectionTimeouts() {
         for (int i = 0; i < 20; i++) {
-            server.tell(new Hello(
-                    voiceOf(N3),
-                    0,
-                    false,
-                    "pekko://raft@127.0.0.1:7003/user/raft",
-                    1,
-                    0,
-                    Optional.empty(),
-                    Optional.empty(),
-                    Optional.empty(),
-                    Optional.empty()));
+            server.tell(Hellos.from(voiceOf(N3), "pekko://raft@127.0.0.1:7003/user/raft"));
             hearRegularly(N2);
             server.pass(SHORTEST_TIMEOUT + (LONGEST_TIMEOUT - SHORTEST_TIMEOUT) / 4 - 10);
             assertThat(server.role()).isEqualTo(Follower.NAME);

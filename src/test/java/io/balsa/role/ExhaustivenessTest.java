@@ -12,7 +12,7 @@ import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.AppendEntries;
 import io.balsa.protocol.Client;
 import io.balsa.protocol.ClientRequest;
-import io.balsa.protocol.Hello;
+import io.balsa.protocol.Hellos;
 import io.balsa.protocol.InstallSnapshot;
 import io.balsa.protocol.Local;
 import io.balsa.protocol.PreVote;
@@ -133,17 +133,7 @@ final class ExhaustivenessTest {
 
     private List<RaftMessage> ofReplicas() {
         return List.of(
-                new Hello(
-                        voiceOf(N2),
-                        0,
-                        false,
-                        "pekko://raft@127.0.0.1:7999/user/raft",
-                        1,
-                        0,
-                        Optional.empty(),
-                        Optional.empty(),
-                        Optional.empty(),
-                        Optional.empty()),
+                Hellos.from(voiceOf(N2), "pekko://raft@127.0.0.1:7999/user/raft"),
                 new AdminRequest.Verify(TARGET, 1, operator.getRef()),
                 new AdminRequest.Skip(TARGET, 1, operator.getRef(), 9),
                 new AdminRequest.Refill(TARGET, 1, operator.getRef()),

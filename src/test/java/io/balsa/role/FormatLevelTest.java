@@ -15,6 +15,7 @@ import io.balsa.protocol.AppendEntries;
 import io.balsa.protocol.Client;
 import io.balsa.protocol.ClientRequest;
 import io.balsa.protocol.Hello;
+import io.balsa.protocol.Hellos;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.protocol.reply.AdminReply.Condition;
@@ -164,17 +165,7 @@ final class FormatLevelTest {
     @Test
     void anOlderVersionIsNotMadeAMember() {
         reachTheNewest();
-        server.tell(new Hello(
-                voiceOf(N4),
-                0,
-                false,
-                ADDRESS,
-                1,
-                0,
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty()));
+        server.tell(Hellos.from(voiceOf(N4), ADDRESS));
         server.tell(new AdminRequest.ChangeMembers(
                 TARGET, 1, operator.ref(), AdminRequest.Members.adding(Map.of("n4", ADDRESS))));
 

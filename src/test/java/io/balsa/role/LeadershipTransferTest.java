@@ -9,7 +9,7 @@ import io.balsa.model.EntryId;
 import io.balsa.model.NodeId;
 import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.AppendEntries;
-import io.balsa.protocol.Hello;
+import io.balsa.protocol.Hellos;
 import io.balsa.protocol.RequestVote;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.TimeoutNow;
@@ -151,17 +151,7 @@ final class LeadershipTransferTest {
 
     private void greetWithPriorityFive() {
         String address = "pekko://raft@127.0.0.1:7003/user/raft";
-        server.tell(new Hello(
-                voiceOf(N3),
-                0,
-                false,
-                address,
-                5,
-                0,
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty()));
+        server.tell(Hellos.withPriority(voiceOf(N3), address, 5));
     }
 
     private void transfer(long request, String to) {

@@ -11,11 +11,11 @@ import io.balsa.protocol.AppendEntries;
 import io.balsa.protocol.Client;
 import io.balsa.protocol.ClientRequest;
 import io.balsa.protocol.Hello;
+import io.balsa.protocol.Hellos;
 import io.balsa.protocol.RaftMessage;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.ClientReply;
 import java.util.List;
-import java.util.Optional;
 import org.apache.pekko.actor.testkit.typed.javadsl.LoggingTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.junit.jupiter.api.AfterEach;
@@ -69,17 +69,7 @@ final class LinkTest {
         submit();
         server.receivedWithHellos(N3);
 
-        server.tell(new Hello(
-                voiceOf(N3),
-                0,
-                false,
-                "pekko://raft@127.0.0.1:7999/user/raft",
-                1,
-                0,
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty()));
+        server.tell(Hellos.from(voiceOf(N3), "pekko://raft@127.0.0.1:7999/user/raft"));
         leadFor(100);
 
         assertThat(server.receivedWithHellos(N3))
@@ -102,17 +92,7 @@ final class LinkTest {
         expect(0, () -> {
             for (int tries = 0; tries < 4; tries++) {
                 leadFor(PROBE);
-                server.tell(new Hello(
-                        voiceOf(N3),
-                        0,
-                        false,
-                        "pekko://raft@127.0.0.1:7999/user/raft",
-                        1,
-                        0,
-                        Optional.empty(),
-                        Optional.empty(),
-                        Optional.empty(),
-                        Optional.empty()));
+                server.tell(Hellos.from(voiceOf(N3), "pekko://raft@127.0.0.1:7999/user/raft"));
             }
         });
     }

@@ -8,9 +8,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.model.Sender;
 import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.Hello;
+import io.balsa.protocol.Hellos;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.AdminReply;
-import java.util.Optional;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -45,17 +45,7 @@ final class OtherFolderTest {
     }
 
     private static Hello hello(Sender sender) {
-        return new Hello(
-                sender,
-                0,
-                false,
-                "pekko://raft@127.0.0.1:7999/user/raft",
-                1,
-                0,
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty());
+        return Hellos.from(sender, "pekko://raft@127.0.0.1:7999/user/raft");
     }
 
     private String refused() {

@@ -11,7 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.model.EntryId;
 import io.balsa.model.NodeId;
 import io.balsa.protocol.AppendEntries;
-import io.balsa.protocol.Hello;
+import io.balsa.protocol.Hellos;
 import io.balsa.protocol.RequestVote;
 import io.balsa.trace.RaftEvent;
 import java.time.Duration;
@@ -126,17 +126,7 @@ final class RaftEventsTest {
         follow(2100);
         assertThat(of(RaftEvent.PeerSilent.class)).containsExactly(new RaftEvent.PeerSilent(N1, 1, N3));
 
-        server.tell(new Hello(
-                voiceOf(N3),
-                0,
-                false,
-                "pekko://raft@127.0.0.1:7999/user/raft",
-                1,
-                0,
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty()));
+        server.tell(Hellos.from(voiceOf(N3), "pekko://raft@127.0.0.1:7999/user/raft"));
         follow(300);
         assertThat(of(RaftEvent.PeerHeard.class)).containsExactly(new RaftEvent.PeerHeard(N1, 1, N3));
     }

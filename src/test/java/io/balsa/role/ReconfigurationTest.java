@@ -15,7 +15,7 @@ import io.balsa.model.Sender;
 import io.balsa.protocol.AdminRequest.ChangeMembers;
 import io.balsa.protocol.AdminRequest.Members;
 import io.balsa.protocol.AppendEntries;
-import io.balsa.protocol.Hello;
+import io.balsa.protocol.Hellos;
 import io.balsa.protocol.InstallSnapshot;
 import io.balsa.protocol.Local;
 import io.balsa.protocol.RaftMessage;
@@ -308,17 +308,7 @@ final class ReconfigurationTest {
         assertThat(configuration(4).voters()).containsExactly(N1, N2);
         for (int i = 10; i < 30; i++) {
             String address = "pekko://raft@127.0.0.1:71" + i + "/user/raft";
-            server.tell(new Hello(
-                    voiceOf(NodeId.of("n" + i)),
-                    0,
-                    false,
-                    address,
-                    1,
-                    0,
-                    Optional.empty(),
-                    Optional.empty(),
-                    Optional.empty(),
-                    Optional.empty()));
+            server.tell(Hellos.from(voiceOf(NodeId.of("n" + i)), address));
         }
         server.pass(100);
         follow(N2, 4);
@@ -338,17 +328,7 @@ final class ReconfigurationTest {
         follow(N2, 2);
         tell(add(1, "n4", ADDRESS));
         server.status();
-        server.tell(new Hello(
-                voiceOf(N4),
-                0,
-                false,
-                ADDRESS,
-                1,
-                0,
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty()));
+        server.tell(Hellos.from(voiceOf(N4), ADDRESS));
     }
 
     private ChangeMembers add(long request, String name, String address) {
