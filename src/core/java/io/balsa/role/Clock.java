@@ -20,6 +20,9 @@ final class Clock {
 
     private static final int MOST_DOUBLINGS = 3;
 
+    /** The silence after a start doubles the timeout at most twice. */
+    private static final int MOST_SILENCES = USUAL_ELECTIONS + 2;
+
     private final TimerScheduler<RaftMessage> timers;
     private final LongSupplier nanos;
     private final LongSupplier wallMillis;
@@ -29,6 +32,11 @@ final class Clock {
     private long delay;
     private int electionsInARow;
     private boolean yielded;
+    private boolean hasKnownLeader;
+
+    /** The rounds of pre-votes that no server has answered, from the start until the first leader. */
+    private int silences;
+
     private long electionDue;
 
     /** When the election timer was started, and the shortest timeout at that moment. */
@@ -81,22 +89,34 @@ final class Clock {
 
     /** This server takes part in an election, as a candidate or a voter. */
     void countElection() {
-        electionsInARow = Math.min(electionsInARow + 1, USUAL_ELECTIONS + MOST_DOUBLINGS);
+        electionsInARow = Math.min(Math.max(electionsInARow + 1, silences), USUAL_ELECTIONS + MOST_DOUBLINGS);
         yielded = false;
         adapt();
+    }
+
+    /**
+     * No server has answered a round of pre-votes. Before the first leader no delay is measured yet, so this counts as
+     * a failed election. It does so only when an election begins: until then, the server asks as often as before.
+     */
+    void countSilence() {
+        silences = hasKnownLeader ? 0 : Math.min(silences + 1, MOST_SILENCES);
     }
 
     /** This server has been elected, or has found the leader. */
     void endElections() {
         electionsInARow = 0;
+        silences = 0;
+        hasKnownLeader = true;
         yielded = false;
         adapt();
     }
 
-    /** Returns true for the first call since this server has voted or heard a leader. */
+    /** A rival begins an election. Returns true for the first one since this server has voted or heard a leader. */
     boolean yieldOnce() {
         boolean first = !yielded;
         yielded = true;
+        electionsInARow = Math.max(electionsInARow, silences);
+        adapt();
         return first;
     }
 

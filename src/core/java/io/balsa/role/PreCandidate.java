@@ -114,6 +114,9 @@ final class PreCandidate extends Role {
         if (!node.founding().allowsCampaign()) {
             return Follower.inSameTerm(node, "the cluster cannot be founded now");
         }
+        if (votes.isUnanswered()) {
+            node.clock().countSilence();
+        }
         return ask(node, "no majority of pre-votes: " + votes);
     }
 }

@@ -28,6 +28,10 @@ final class Votes {
         }
     }
 
+    boolean isUnanswered() {
+        return granted.size() == 1 && refused.isEmpty();
+    }
+
     boolean isWon() {
         return isEnough(granted);
     }

@@ -94,6 +94,26 @@ final class Thesis9_6_PreVoteTest {
         server.expect().role("Candidate").term(1);
     }
 
+    /** "The broadcast time should be an order of magnitude less than the election timeout" (§5.6), also at first. */
+    @Test
+    void aServerWhoseFirstQuestionsFoundNoAnswerGivesItsElectionMoreTime() {
+        SingleServer server = SingleServer.among(S2, S3).runFor(Duration.ofSeconds(3));
+        server.hears(new PreVote.Response(SingleServer.from(S2), 1, true));
+
+        server.runFor(Duration.ofSeconds(1)).expect().role("Candidate").term(1);
+        server.runFor(Duration.ofMillis(1500)).expect().role("PreCandidate");
+    }
+
+    /** Once a server has known a leader it has measured its links, and a silence is an outage. */
+    @Test
+    void anOutageDoesNotLengthenTheNextElection() {
+        SingleServer server = SingleServer.among(S2, S3).hears(heartbeat(S2, 3)).runFor(Duration.ofSeconds(3));
+        server.hears(new PreVote.Response(SingleServer.from(S3), 4, true));
+        server.expect().role("Candidate");
+
+        server.runFor(Duration.ofMillis(601)).expect().role("PreCandidate");
+    }
+
     /** A pre-vote for another proposed term, or a late one, does not count. */
     @Test
     void onlyAnswersToTheCurrentProposalCount() {
