@@ -76,8 +76,15 @@ public final class KeptSession implements AutoCloseable {
     /** The attempts that have failed since the last answer. */
     private int failures;
 
-    /** A command and the future of its caller. */
-    private record Sent(byte[] command, CompletableFuture<Applied> future) {}
+    /** The refusal of the client since the last answer, as an addition to {@link #LATE}; usually empty. */
+    private String refusal = "";
+
+    /**
+     * A command and the future of its caller.
+     *
+     * @param insists whether it is repeated while the client is refused
+     */
+    private record Sent(byte[] command, CompletableFuture<Applied> future, boolean insists) {}
 
     /** The clock and the timers of a session. */
     @InternalApi
@@ -225,17 +232,24 @@ public final class KeptSession implements AutoCloseable {
      * Applies a command of this session exactly once. It is sent again until it is answered.
      *
      * @return fails with a {@link SessionLostException} when the session ends before that, with a {@link
-     *     RefusedException} when the command is too large, and with an {@link AnswerTooLargeException} when its reply
-     *     is. Fails with another {@link OutcomeUnknownException} when the cluster had no more memory for the replies of
-     *     this session ({@code raft.session.max-replies}), and cannot say whether it has applied the command
+     *     RefusedException} when it is certainly not applied, for example because it is too large, and with an {@link
+     *     AnswerTooLargeException} when its reply is. Fails with another {@link OutcomeUnknownException} when the
+     *     cluster had no more memory for the replies of this session ({@code raft.session.max-replies}), and cannot say
+     *     whether it has applied the command
      */
     public CompletionStage<Applied> submit(byte[] command) {
         Objects.requireNonNull(command, "command");
-        return connection.request(() -> submit(command, this::send));
+        return connection.request(() -> submit(command, false, this::send));
+    }
+
+    /** Submits a command that gives something back. It is repeated also while the client is refused. */
+    @InternalApi
+    public CompletionStage<Applied> giveBack(String machine, byte[] command) {
+        return submit(MachineAddress.put(machine, command), true, this::send);
     }
 
     /** Gives the command a sequence, and passes that to {@code sender}. */
-    private CompletionStage<Applied> submit(byte[] command, LongConsumer sender) {
+    private CompletionStage<Applied> submit(byte[] command, boolean insists, LongConsumer sender) {
         CompletableFuture<Applied> future = new CompletableFuture<>();
         long sequence;
         synchronized (this) {
@@ -244,7 +258,7 @@ public final class KeptSession implements AutoCloseable {
                 return future;
             }
             sequence = nextSequence++;
-            open.put(sequence, new Sent(command, future));
+            open.put(sequence, new Sent(command, future, insists));
         }
         sender.accept(sequence);
         return future;
@@ -273,13 +287,13 @@ public final class KeptSession implements AutoCloseable {
     /** Ends the session, and everything that it holds. The stage completes when the cluster has confirmed it. */
     @InternalApi
     public CompletionStage<Long> closeWithoutWaiting() {
-        OutcomeFuture<Long> closed = new OutcomeFuture<>();
-        if (end(CLOSED)) {
-            connection.transport().closeSession(id, closed);
-        } else {
-            closed.complete(id);
-        }
-        return closed;
+        return end(CLOSED) ? closeInCluster() : CompletableFuture.completedFuture(id);
+    }
+
+    /** Ends the session in the cluster after {@link #abandon}, which gives what it held to others. */
+    @InternalApi
+    public CompletionStage<Long> closeInCluster() {
+        return SessionClosing.begin(connection, id);
     }
 
     /**
@@ -325,8 +339,16 @@ public final class KeptSession implements AutoCloseable {
                 settle(sequence).completeExceptionally(new AnswerTooLargeException(index, unknown.reason()));
             }
         } else {
+            if (outcome instanceof Outcome.Unknown<Applied>) {
+                markDoubtful(sequence);
+            }
             sendAfterPause(sequence);
         }
+    }
+
+    /** A refusal of the client would say that the command was not applied, and now that may be untrue. */
+    private synchronized void markDoubtful(long sequence) {
+        open.computeIfPresent(sequence, (same, sent) -> new Sent(sent.command(), sent.future(), true));
     }
 
     private void sendAfterPause(long sequence) {
@@ -339,6 +361,10 @@ public final class KeptSession implements AutoCloseable {
     }
 
     private void onRefused(long sequence, Outcome.Refused<Applied> refused) {
+        if (refused.refusal().isOfClient() && outlasts(sequence, refused.reason())) {
+            sendAfterPause(sequence);
+            return;
+        }
         switch (refused.refusal()) {
             case SESSION_EXPIRED -> end("the cluster has ended it");
             case BEYOND_WINDOW -> sendAfterPause(sequence);
@@ -346,6 +372,12 @@ public final class KeptSession implements AutoCloseable {
             default ->
                 settle(sequence).completeExceptionally(new RefusedException(refused.refusal(), refused.reason()));
         }
+    }
+
+    /** Notes a refusal of the client, and returns whether the command is repeated all the same. */
+    private synchronized boolean outlasts(long sequence, String why) {
+        refusal = ": " + why;
+        return open.containsKey(sequence) && open.get(sequence).insists();
     }
 
     /** Removes a command that has a final answer. */
@@ -363,11 +395,16 @@ public final class KeptSession implements AutoCloseable {
             if (isAlive()) {
                 renewedAt = sentAt - renewedAt > 0 ? sentAt : renewedAt;
                 failures = 0;
+                refusal = "";
                 return true;
             }
         }
-        end(LATE);
+        end(late());
         return false;
+    }
+
+    private synchronized String late() {
+        return LATE + refusal;
     }
 
     private void scheduleRenewal() {
@@ -391,7 +428,7 @@ public final class KeptSession implements AutoCloseable {
             renewing |= due;
         }
         if (due) {
-            submit(MachineAddress.renewal(), this::sendRenewal).whenComplete((applied, failure) -> {
+            submit(MachineAddress.renewal(), true, this::sendRenewal).whenComplete((applied, failure) -> {
                 synchronized (this) {
                     renewing = false;
                 }
@@ -418,7 +455,7 @@ public final class KeptSession implements AutoCloseable {
             left = renewedAt + lifetime - timers.nanos();
         }
         if (left <= 0) {
-            end(LATE);
+            end(late());
         } else {
             after(TimeUnit.NANOSECONDS.toMillis(left) + 1, this::scheduleLoss);
         }

@@ -111,8 +111,9 @@ public final class LogSubscription implements AutoCloseable {
      *
      * @return fails with a {@link LogGapException} when a snapshot has replaced the next entry or the
      *     generation has changed, with a {@link
-     *     RefusedException} when the nodes belong to another cluster, and with an {@link UnavailableException} when no
-     *     node answers at the start, or the subscription or its client is closed. All later stages fail likewise
+     *     RefusedException} when the nodes belong to another cluster or refuse this client, and with an {@link
+     *     UnavailableException} when no node answers at the start, or the subscription or its client is closed. All
+     *     later stages fail likewise
      * @throws IllegalStateException when the stage of the last call is still waiting for entries
      */
     public CompletionStage<List<LogEntry>> next(Duration wait) {

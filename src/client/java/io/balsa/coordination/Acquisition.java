@@ -2,6 +2,7 @@ package io.balsa.coordination;
 
 import io.balsa.client.KeptSession;
 import io.balsa.client.OutcomeUnknownException;
+import io.balsa.client.RefusedException;
 import io.balsa.client.SessionLostException;
 import io.balsa.client.UnavailableException;
 import io.balsa.lock.LockQuery;
@@ -198,6 +199,8 @@ final class Acquisition {
         /** Completes when the command has ended, with whether it may have left a claim in the cluster. */
         private final CompletableFuture<Boolean> claimed = new CompletableFuture<>();
 
+        private volatile boolean queued;
+
         Attempt(OwnClaim claim) {
             this.claim = claim;
         }
@@ -259,6 +262,7 @@ final class Acquisition {
 
         /** The leader may answer a little earlier than it was asked to. */
         private void onWaiting(long askedAt) {
+            queued = true;
             taken = left().compareTo(LAST_ANSWER.plus(PAUSE)) <= 0;
             endIfTaken();
             askSoon(askedAt);
@@ -267,8 +271,7 @@ final class Acquisition {
         private void onFailure(RuntimeException failure) {
             if (failure instanceof SessionLostException) {
                 onLost(failure.getMessage());
-            } else if (failure instanceof UnavailableException
-                    && !context.session().isClosed()) {
+            } else if (mayPass(failure) && !context.session().isClosed()) {
                 problem = failure.getMessage();
                 afterFailure(this::askForGrant);
             } else if (failure instanceof UnavailableException || failure instanceof OutcomeUnknownException) {
@@ -276,6 +279,14 @@ final class Acquisition {
             } else {
                 result.completeExceptionally(failure);
             }
+        }
+
+        /** A waiter keeps its place while the client is refused. If that lasts, it loses its session and is told. */
+        private boolean mayPass(RuntimeException failure) {
+            return failure instanceof UnavailableException
+                    || (queued
+                            && failure instanceof RefusedException refused
+                            && refused.refusal().isOfClient());
         }
 
         private void askSoon(long askedAt) {

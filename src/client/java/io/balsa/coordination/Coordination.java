@@ -155,7 +155,7 @@ public final class Coordination implements AutoCloseable {
                 context.listeners().returned(), left.compareTo(SHORTEST_WAIT) < 0 ? SHORTEST_WAIT : left)) {
             context.listeners().interruptAll();
         }
-        last.ifPresent(session -> Waits.uninterruptibly(context.session().closeInCluster(session), CLUSTER_TIMEOUT));
+        last.ifPresent(session -> Waits.uninterruptibly(session.closeInCluster(), CLUSTER_TIMEOUT));
     }
 
     /** Does {@link #close} without blocking. */

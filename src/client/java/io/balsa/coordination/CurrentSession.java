@@ -9,7 +9,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
@@ -111,10 +110,5 @@ final class CurrentSession {
         return last.filter(opened -> !opened.isCompletedExceptionally())
                 .map(CompletableFuture::join)
                 .filter(session -> session.abandon(reason));
-    }
-
-    /** Closes an abandoned session in the cluster, which gives what it held to others. */
-    CompletionStage<Void> closeInCluster(KeptSession abandoned) {
-        return connection.closeSession(abandoned.id());
     }
 }

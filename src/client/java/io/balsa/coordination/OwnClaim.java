@@ -23,9 +23,8 @@ record OwnClaim(KeptSession session, Wanted wanted, long owner) {
      * claim has this owner.
      */
     CompletionStage<Applied> release() {
-        return session.machine(Context.LOCKS)
-                .submit(new LockCommand.Release(wanted.name(), owner).encode())
-                .exceptionallyCompose(failure -> failure.getCause() instanceof OutcomeUnknownException
+        return session.giveBack(Context.LOCKS, new LockCommand.Release(wanted.name(), owner).encode())
+                .exceptionallyCompose(failure -> Operation.unchecked(failure) instanceof OutcomeUnknownException
                         ? release()
                         : CompletableFuture.failedFuture(failure));
     }

@@ -223,6 +223,8 @@ public final class Registration implements AutoCloseable {
         KvCommand delete = new KvCommand.Transaction(
                 List.of(new KvCommand.Condition(put.key(), Optional.of(put.value()))),
                 List.of(new KvCommand.Delete(put.key())));
-        return session.isEmpty() ? CompletableFuture.completedFuture(null) : KeyClient.submit(session.get(), delete);
+        return session.isEmpty()
+                ? CompletableFuture.completedFuture(null)
+                : session.get().giveBack(Context.KEYS, delete.encode());
     }
 }

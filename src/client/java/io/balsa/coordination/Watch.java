@@ -26,7 +26,10 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
 
-/** A listener to changes, until the program closes this object or its {@link Coordination}. */
+/**
+ * A listener to changes, until the program closes this object or its {@link Coordination}. It goes on after an outage
+ * or a refusal, however long that lasts.
+ */
 public final class Watch implements AutoCloseable {
     private static final Log LOG = new Log(Watch.class);
     private static final Duration WAIT = Duration.ofSeconds(30);
@@ -70,6 +73,9 @@ public final class Watch implements AutoCloseable {
 
     /** The queries that have failed in a row. Only one is open at a time. */
     private int failures;
+
+    /** Whether the log has a line about one of those failures. */
+    private boolean logged;
 
     /**
      * The watched keys.
@@ -165,19 +171,27 @@ public final class Watch implements AutoCloseable {
             if (failure != null) {
                 throw Operation.unchecked(failure);
             }
+            boolean changed = deliver(answer);
             failures = 0;
-            if (deliver(answer)) {
+            logged = false;
+            if (changed) {
                 next();
             } else {
                 nextAfterPause(); // A leader with too many waiting queries answers at once.
             }
-        } catch (UnavailableException | OutcomeUnknownException again) {
-            failures = Math.min(failures + 1, Short.MAX_VALUE);
-            nextAfterPause();
-        } catch (RuntimeException lasting) {
-            LOG.error("the watch of {} has failed and gets no more changes", range.key(), lasting);
-            keys.context().remove(activity);
+        } catch (RuntimeException problem) {
+            onFailure(problem);
         }
+    }
+
+    private void onFailure(RuntimeException problem) {
+        boolean isOutage = problem instanceof UnavailableException || problem instanceof OutcomeUnknownException;
+        if (!isOutage && !logged) {
+            logged = true;
+            LOG.error("the watch of {} gets no changes, and keeps asking", range.key(), problem);
+        }
+        failures = Math.min(failures + 1, Short.MAX_VALUE);
+        nextAfterPause();
     }
 
     private void nextAfterPause() {

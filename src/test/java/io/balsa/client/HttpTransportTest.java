@@ -209,6 +209,20 @@ final class HttpTransportTest {
     }
 
     @Test
+    void aRefusalIsToldToASubscriberAndForgottenWhenItHasPassed() throws Exception {
+        LogSubscription log = client.subscribe(7);
+        Received first = node.next();
+        node.refuse("HTTP/1.1 403 Forbidden\r\n\r\n");
+
+        first.line().close();
+        assertThat(failureOf(log.next(LIMIT))).isInstanceOf(RefusedException.class);
+        node.refuse("");
+
+        client.subscribe(8);
+        assertThat(((Frame.Subscribe) node.next().frame()).from()).isEqualTo(8);
+    }
+
+    @Test
     void anotherClusterIsRefusedAtOnce() throws Exception {
         node.belongTo("other");
 

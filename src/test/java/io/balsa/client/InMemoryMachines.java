@@ -40,6 +40,8 @@ public final class InMemoryMachines {
     private final List<Waiting> waiting = new ArrayList<>();
     private final Semaphore asked = new Semaphore(0);
     private final Semaphore applied = new Semaphore(0);
+    private final Semaphore refused = new Semaphore(0);
+    private Optional<Outcome.Refusal> refusal = Optional.empty();
     private boolean letsNoneWait;
     private boolean losesNextAnswer;
     private int unansweredOpenings;
@@ -118,6 +120,25 @@ public final class InMemoryMachines {
         renewalFailure = failure;
     }
 
+    /** Refuses the waiting queries, and from now on all that belongs to kept sessions or waits. */
+    public synchronized void refuse(Outcome.Refusal why) {
+        refusal = Optional.of(why);
+        waiting.forEach(one -> refuse(one.request()));
+        waiting.clear();
+    }
+
+    /** Ends {@link #refuse(Outcome.Refusal)} when so many requests have been refused. */
+    public void serveAfterRefusals(int count) throws InterruptedException {
+        if (!refused.tryAcquire(count, 30, TimeUnit.SECONDS)) {
+            throw new AssertionError("fewer than " + count + " requests have come");
+        }
+        serve();
+    }
+
+    public synchronized void serve() {
+        refusal = Optional.empty();
+    }
+
     /** Returns how many renewals have arrived. */
     public synchronized int renewals() {
         return renewals;
@@ -139,7 +160,9 @@ public final class InMemoryMachines {
     }
 
     private synchronized void receive(RaftClient.Command message) {
-        if (message instanceof RaftClient.OpenKept open && unansweredOpenings > 0) {
+        if (refusal.isPresent()) {
+            refuse(message);
+        } else if (message instanceof RaftClient.OpenKept open && unansweredOpenings > 0) {
             unansweredOpenings--;
             open.answer().accept(new Outcome.Unknown<>("no server answers"));
         } else if (message instanceof RaftClient.OpenKept open) {
@@ -159,6 +182,23 @@ public final class InMemoryMachines {
             throw new IllegalArgumentException("this cluster does not know " + message);
         }
         answerWaiting();
+    }
+
+    private void refuse(RaftClient.Command message) {
+        if (message instanceof RaftClient.OpenKept open) {
+            open.answer().accept(refusal());
+        } else if (message instanceof RaftClient.SubmitKept submit) {
+            submit.answer().accept(refusal());
+        } else if (message instanceof RaftClient.Await request) {
+            request.answer().accept(refusal());
+        } else if (message instanceof RaftClient.CloseSession close) {
+            close.answer().accept(refusal());
+        }
+        refused.release();
+    }
+
+    private <T> Outcome<T> refusal() {
+        return new Outcome.Refused<>(refusal.orElseThrow(), "the test refuses it");
     }
 
     private void onSubmit(RaftClient.SubmitKept submit) {

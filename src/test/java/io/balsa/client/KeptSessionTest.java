@@ -180,6 +180,33 @@ final class KeptSessionTest {
     }
 
     @Test
+    void aCommandThatMayHaveBeenAppliedOutlastsARefusalOfTheClient() {
+        CompletionStage<Applied> applied = open(LONG).submit(bytes("a"));
+        RaftClient.SubmitKept first = submitted();
+        first.answer().accept(new Outcome.Unknown<>("it was sent"));
+
+        submitted(first).answer().accept(new Outcome.Refused<>(Outcome.Refusal.DENIED, "403"));
+
+        assertThat(applied.toCompletableFuture()).isNotDone();
+        submitted(first).answer().accept(new Outcome.Done<>(new Applied(9, bytes("done"))));
+        assertThat(applied.toCompletableFuture()).succeedsWithin(LIMIT);
+    }
+
+    @Test
+    void renewalsOutlastARefusalOfTheClient() {
+        ManualTimers timers = new ManualTimers();
+        KeptSession session = opened(KeptSession.open(connection, Duration.ofSeconds(1), timers), 1000);
+        timers.passMillis(334);
+        submitted().answer().accept(new Outcome.Refused<>(Outcome.Refusal.DENIED, "403"));
+
+        timers.passMillis(100);
+        submitted().answer().accept(new Outcome.Done<>(new Applied(1, MachineAddress.unknown())));
+        timers.passMillis(600);
+
+        assertThat(session.isAlive()).isTrue();
+    }
+
+    @Test
     void closingWaitsUntilTheClusterHasEndedIt() {
         KeptSession session = open(LONG);
         CompletableFuture<Void> closing = CompletableFuture.runAsync(session::close);

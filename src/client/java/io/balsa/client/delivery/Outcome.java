@@ -1,5 +1,6 @@
 package io.balsa.client.delivery;
 
+import io.balsa.InternalApi;
 import io.balsa.LowLevel;
 import io.balsa.protocol.reply.RefusedCommand;
 import io.balsa.protocol.reply.WithheldReply;
@@ -90,6 +91,15 @@ public sealed interface Outcome<T> {
         /** The command could make its session hold something, and too many sessions do. */
         SESSIONS_FULL,
         /** The nodes do not accept the token or certificate of this client, or its role may not do this. */
-        DENIED
+        DENIED;
+
+        /**
+         * Returns whether the client is refused, and not what it asks for. That may pass by itself, when a proxy gets
+         * other rules or a secret has been rotated at both ends.
+         */
+        @InternalApi
+        public boolean isOfClient() {
+            return this == DENIED || this == FOREIGN;
+        }
     }
 }
