@@ -45,13 +45,16 @@ public record HttpEndpoint(boolean secure, String host, int port, String prefix)
 
     private static HttpEndpoint of(URI uri, Matcher authority, String address) {
         boolean secure = uri.getScheme().equalsIgnoreCase("https");
-        int usual = secure ? 443 : 80;
-        int port = authority.group(2) == null ? usual : Integer.parseInt(authority.group(2));
+        int port = authority.group(2) == null ? usualPort(secure) : Integer.parseInt(authority.group(2));
         if (port < 1 || port > LARGEST_PORT) {
             throw malformed(address);
         }
         return new HttpEndpoint(
                 secure, authority.group(1), port, uri.getRawPath().replaceFirst("(/api/v1)?/*$", ""));
+    }
+
+    private static int usualPort(boolean secure) {
+        return secure ? 443 : 80;
     }
 
     private static IllegalArgumentException malformed(String address) {
@@ -63,6 +66,11 @@ public record HttpEndpoint(boolean secure, String host, int port, String prefix)
     /** Returns {@code host:port}. */
     public String authority() {
         return host + ":" + port;
+    }
+
+    /** Returns the header {@code Host}, without the usual port (RFC 6455 §4.1): gateways compare it as text. */
+    public String hostHeader() {
+        return port == usualPort(secure) ? host : authority();
     }
 
     @Override

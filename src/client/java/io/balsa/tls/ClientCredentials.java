@@ -44,6 +44,20 @@ public final class ClientCredentials {
         }
     }
 
+    /** What a client shows on one connection. Two are equal unless a file was read again between them. */
+    public record Shown(Optional<String> token, Optional<SSLContext> context) {
+        /** Returns the JVM's default without a key store and a trust store. */
+        public SSLSocketFactory sockets() {
+            return context.map(SSLContext::getSocketFactory)
+                    .orElseGet(() -> (SSLSocketFactory) SSLSocketFactory.getDefault());
+        }
+
+        @Override
+        public String toString() {
+            return "the credentials of a connection";
+        }
+    }
+
     /**
      * @param secure whether the client needs TLS
      * @throws UnusableFileException when one of the files cannot be used
@@ -70,10 +84,15 @@ public final class ClientCredentials {
                 .filter(text -> !text.isEmpty());
     }
 
-    /** Returns the JVM's default without a key store and a trust store. */
-    public SSLSocketFactory sockets() {
-        return context.map(files -> files.get().getSocketFactory())
-                .orElseGet(() -> (SSLSocketFactory) SSLSocketFactory.getDefault());
+    /** Returns what a new connection shows. */
+    public Shown current() {
+        return new Shown(token(), context.map(ReloadedFiles::get));
+    }
+
+    /** Has the files checked at their next use, because what they held has not been accepted. */
+    public void doubt() {
+        token.ifPresent(ReloadedFiles::checkNextTime);
+        context.ifPresent(ReloadedFiles::checkNextTime);
     }
 
     private static boolean isSet(Path file) {

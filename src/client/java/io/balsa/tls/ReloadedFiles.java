@@ -60,6 +60,11 @@ public final class ReloadedFiles<T> {
         return content;
     }
 
+    /** Lets the next {@link #get} check the files, however recent the last check is. */
+    synchronized void checkNextTime() {
+        checkedAt = System.nanoTime() - interval.toNanos();
+    }
+
     private void read(List<Object> state) {
         try {
             content = reader.apply(Optional.of(content));

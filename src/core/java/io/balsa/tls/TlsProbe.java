@@ -3,6 +3,7 @@ package io.balsa.tls;
 import io.balsa.model.PeerAddress;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.Proxy;
 import java.net.Socket;
 import java.net.SocketException;
 import java.nio.ByteBuffer;
@@ -120,7 +121,7 @@ public final class TlsProbe {
     }
 
     private Socket connect(PeerAddress server) throws IOException {
-        Socket connection = new Socket();
+        Socket connection = new Socket(Proxy.NO_PROXY);
         try {
             connection.connect(new InetSocketAddress(server.bareHost(), server.port()), timeoutMillis);
             connection.setSoTimeout(timeoutMillis);

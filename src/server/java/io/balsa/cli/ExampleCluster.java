@@ -9,6 +9,7 @@ import io.balsa.model.HostName;
 import io.balsa.model.PeerAddress;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.Proxy;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -121,7 +122,7 @@ public final class ExampleCluster {
     }
 
     private static boolean isOpen(PeerAddress node) {
-        try (Socket socket = new Socket()) {
+        try (Socket socket = new Socket(Proxy.NO_PROXY)) {
             socket.connect(new InetSocketAddress(node.host(), node.port()), CONNECT_TIMEOUT_MILLIS);
             return true;
         } catch (IOException refused) {

@@ -20,6 +20,7 @@ import io.balsa.threads.TimerThread;
 import io.balsa.tls.TlsProbe;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.Proxy;
 import java.net.Socket;
 import java.net.URI;
 import java.net.URL;
@@ -140,7 +141,7 @@ final class RemoteCluster implements Cluster {
         if (clusterAddresses.areHttp() && !clusterAddresses.addresses().containsValue(address)) {
             return false;
         }
-        try (Socket socket = new Socket()) {
+        try (Socket socket = new Socket(Proxy.NO_PROXY)) {
             socket.connect(portOf(address), Math.toIntExact(STEP_TIMEOUT.toMillis()));
             return true;
         } catch (IOException | IllegalArgumentException closed) {

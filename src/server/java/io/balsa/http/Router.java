@@ -207,7 +207,7 @@ final class Router {
         Optional<String> origin = request.getHeader("Origin").map(HttpHeader::value);
         String host = request.getHeader("Host").map(HttpHeader::value).orElse("");
         if (!isOwnHost.test(host)) {
-            String hint = "; add it to raft.http.peers if it is one";
+            String hint = "; add it to raft.http.peers if it is one, or let the proxy send Host: localhost";
             throw HttpProblem.of(ProblemType.FOREIGN_ORIGIN, "the host " + host + " is not the name of a node" + hint);
         }
         boolean own = origin.isEmpty() || origin.get().endsWith("://" + host);

@@ -4,7 +4,6 @@ import io.balsa.client.tunnel.Frame;
 import io.balsa.client.tunnel.WebSocket;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 import org.apache.pekko.util.ByteString;
 
 /**
@@ -54,12 +53,12 @@ final class TunnelOutbox {
     }
 
     void pong(byte[] payload) {
-        add(WebSocket.pong(payload, OptionalInt.empty()), isFull());
+        add(WebSocket.pong(payload, Optional.empty()), isFull());
     }
 
     /** Ends the WebSocket after what it has got so far. */
     synchronized void close() {
-        add(WebSocket.close(OptionalInt.empty()), false);
+        add(WebSocket.close(WebSocket.NORMAL_CLOSURE, Optional.empty()), false);
         closing = true;
     }
 
@@ -119,6 +118,6 @@ final class TunnelOutbox {
     }
 
     private static byte[] encode(Frame frame) {
-        return WebSocket.encode(List.of(frame), OptionalInt.empty());
+        return WebSocket.encode(List.of(frame), Optional.empty());
     }
 }

@@ -5,6 +5,7 @@ import io.balsa.config.NodeConfig;
 import io.balsa.role.NodeView;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
@@ -20,6 +21,7 @@ import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 /** The route that opens a {@link Tunnel} for the Java client. Each tunnel has the place of one waiting request. */
 final class TunnelRoutes {
     private static final String KEY = "Sec-WebSocket-Key";
+    private static final String VERSION = "Sec-WebSocket-Version";
     private static final String PROTOCOL = "Sec-WebSocket-Protocol";
 
     private final Shared shared;
@@ -73,6 +75,9 @@ final class TunnelRoutes {
     private CompletionStage<HttpResponse> open(RoutedRequest routed) {
         HttpRequest request = routed.request();
         requireHandshake(routed);
+        if (!lists(request, VERSION, WebSocket.VERSION) || !lists(request, PROTOCOL, WebSocket.PROTOCOL)) {
+            return CompletableFuture.completedFuture(otherVersion());
+        }
         Tunnel tunnel = new Tunnel(
                 shared,
                 new TunnelAccess(authenticator, audit, HttpRequest.create().addHeaders(request.getHeaders())));
@@ -103,13 +108,15 @@ final class TunnelRoutes {
                     "this is a WebSocket for the Java client; let each proxy between pass the headers"
                             + " Upgrade and Connection on");
         }
-        if (!lists(request, "Sec-WebSocket-Version", WebSocket.VERSION)
-                || !lists(request, PROTOCOL, WebSocket.PROTOCOL)) {
-            throw HttpProblem.of(
-                    ProblemType.BAD_REQUEST,
-                    "this node speaks " + WebSocket.PROTOCOL
-                            + " in version 13 of WebSocket; upgrade the node or the client");
-        }
+    }
+
+    /** The answer names the version of this node (RFC 6455 §4.4). */
+    private static HttpResponse otherVersion() {
+        HttpProblem problem = HttpProblem.of(
+                ProblemType.BAD_REQUEST,
+                "this node speaks " + WebSocket.PROTOCOL + " in version 13 of WebSocket; upgrade the node or the"
+                        + " client, or let each proxy between pass the headers Sec-WebSocket-* on");
+        return Responses.with(problem.toResponse(Optional.empty()), VERSION, WebSocket.VERSION);
     }
 
     private static boolean lists(HttpRequest request, String header, String word) {

@@ -153,6 +153,9 @@ final class TunnelStage extends GraphStage<BidiShape<SslTlsOutbound, SslTlsOutbo
         @Override
         public void onTimer(Object check) {
             if (!tunnel.check(CHECK_INTERVAL)) {
+                // The stage does not wait for a client that reads nothing.
+                tunnel.outbox().close();
+                write();
                 completeStage();
             }
         }

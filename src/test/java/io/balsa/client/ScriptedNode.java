@@ -15,7 +15,7 @@ import java.net.Socket;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
-import java.util.OptionalInt;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -117,7 +117,7 @@ final class ScriptedNode implements AutoCloseable {
         }
 
         synchronized void send(Frame frame) throws IOException {
-            socket.getOutputStream().write(WebSocket.encode(List.of(frame), OptionalInt.empty()));
+            socket.getOutputStream().write(WebSocket.encode(List.of(frame), Optional.empty()));
         }
 
         /** Sends a frame to a client that may just have left. */
@@ -158,6 +158,7 @@ final class ScriptedNode implements AutoCloseable {
                     .findFirst()
                     .orElse("");
             String upgrade = "HTTP/1.1 101 Switching Protocols\r\nSec-WebSocket-Protocol: balsa.1\r\n"
+                    + "Upgrade: websocket\r\nConnection: upgrade\r\n"
                     + "sec-websocket-accept: " + WebSocket.accept(key) + "\r\n\r\n";
             String answer = refusal;
             socket.getOutputStream().write((answer.isEmpty() ? upgrade : answer).getBytes(ISO_8859_1));
@@ -171,7 +172,9 @@ final class ScriptedNode implements AutoCloseable {
             SampleFrames reader = new SampleFrames(true, Integer.MAX_VALUE);
             byte[] buffer = new byte[65_536];
             for (int length = in.read(buffer); length > 0; length = in.read(buffer)) {
-                reader.read(Arrays.copyOf(buffer, length), length);
+                if (!reader.read(Arrays.copyOf(buffer, length), length) && !frozen) {
+                    return;
+                }
                 for (Frame frame : reader.frames()) {
                     take(frame);
                 }

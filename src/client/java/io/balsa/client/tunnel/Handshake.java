@@ -1,14 +1,15 @@
 package io.balsa.client.tunnel;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.balsa.client.delivery.Outcome.Refusal;
 import io.balsa.config.HttpEndpoint;
 import io.balsa.tls.ClientCredentials;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.net.ProtocolException;
 import java.net.SocketException;
 import java.util.Base64;
 import java.util.Optional;
@@ -17,12 +18,6 @@ import java.util.regex.Pattern;
 
 /** The HTTP request that opens a tunnel (RFC 6455 §4.1), and what its refusals mean. */
 final class Handshake {
-    private static final int LONGEST_HEAD = 64 * 1024;
-    private static final int LONGEST_BODY = 4096;
-    private static final String END = "\r\n\r\n";
-    private static final String START = "HTTP/1.";
-    private static final int STATUS_AT = "HTTP/1.1 ".length();
-
     private final HttpEndpoint endpoint;
     private final InputStream in;
 
@@ -38,10 +33,33 @@ final class Handshake {
      */
     void perform(OutputStream out, byte[] nonce, Optional<String> token) throws IOException {
         String key = Base64.getEncoder().encodeToString(nonce);
-        String request = String.join(
+        out.write(request(key, token).getBytes(ISO_8859_1));
+        out.flush();
+        HttpAnswer answer = readAnswer();
+        if (answer.status() != HttpAnswer.SWITCHING_PROTOCOLS) {
+            throw refusal(answer, token.isPresent());
+        }
+        if (!answer.header("Sec-WebSocket-Accept").equals(WebSocket.accept(key))
+                || !answer.header("Sec-WebSocket-Protocol").equals(WebSocket.PROTOCOL)) {
+            throw new ConnectFailure("it is no node of Balsa: another program accepts WebSockets there, or a proxy"
+                    + " drops the headers Sec-WebSocket-*");
+        }
+        if (!answer.lists("Upgrade", "websocket")
+                || !answer.lists("Connection", "upgrade")
+                || !answer.header("Sec-WebSocket-Extensions").isEmpty()) {
+            throw new ConnectFailure("a proxy has changed the node's answer; let it pass the headers Upgrade and"
+                    + " Connection on, and add no extension of WebSocket");
+        }
+    }
+
+    /** Firewalls refuse requests without {@code User-Agent} or {@code Accept}. */
+    private String request(String key, Optional<String> token) {
+        return String.join(
                 "\r\n",
                 "GET " + endpoint.prefix() + WebSocket.PATH + " HTTP/1.1",
-                "Host: " + endpoint.authority(),
+                "Host: " + endpoint.hostHeader(),
+                "User-Agent: balsa-client",
+                "Accept: */*",
                 "Connection: Upgrade",
                 "Upgrade: websocket",
                 "Sec-WebSocket-Version: " + WebSocket.VERSION,
@@ -49,74 +67,41 @@ final class Handshake {
                 "Sec-WebSocket-Key: " + key,
                 token.map(secret -> "Authorization: Bearer " + secret + "\r\n\r\n")
                         .orElse("\r\n"));
-        out.write(request.getBytes(ISO_8859_1));
-        out.flush();
-        String head = readHead();
-        String status = head.substring(STATUS_AT, STATUS_AT + 3);
-        if (!status.equals("101")) {
-            throw refusal(status, detail(head), token.isPresent());
-        }
-        if (!header(head, "Sec-WebSocket-Accept").equals(WebSocket.accept(key))
-                || !header(head, "Sec-WebSocket-Protocol").equals(WebSocket.PROTOCOL)) {
-            throw new ConnectFailure("it is no node of Balsa: another program accepts WebSockets there");
-        }
     }
 
-    private String readHead() throws IOException {
-        StringBuilder head = new StringBuilder();
-        while (head.length() < STATUS_AT + END.length() || head.indexOf(END, head.length() - END.length()) < 0) {
-            int next = readByte();
-            boolean fits = head.length() >= START.length() || next == START.charAt(head.length());
-            if (next < 0 || !fits || head.length() >= LONGEST_HEAD) {
-                throw new ConnectFailure("it gives no answer in HTTP; check that this is raft.http.port, by default the"
-                        + " port of raft.peers plus 1000"
-                        + (endpoint.secure() ? "" : ", and whether it needs https://"));
-            }
-            head.append((char) next);
-        }
-        return head.toString();
-    }
-
-    private int readByte() throws IOException {
+    private HttpAnswer readAnswer() throws IOException {
         try {
-            return in.read();
-        } catch (SocketException reset) {
-            return -1;
+            return HttpAnswer.read(in);
+        } catch (ProtocolException | EOFException | SocketException other) {
+            throw new ConnectFailure("it gives no answer in HTTP; check that this is raft.http.port, by default the"
+                    + " port of raft.peers plus 1000"
+                    + (endpoint.secure() ? "" : ", and whether it needs https://"));
         }
     }
 
-    private static String header(String head, String name) {
-        for (String line : head.lines().toList()) {
-            if (line.regionMatches(true, 0, name + ":", 0, name.length() + 1)) {
-                return line.substring(name.length() + 1).strip();
-            }
-        }
-        return "";
-    }
-
-    /** Returns the detail of a node's problem document, without control characters; empty if there is none. */
-    private String detail(String head) throws IOException {
-        String length = header(head, "Content-Length");
-        int bytes = length.matches("\\d{1,9}") ? Math.min(Integer.parseInt(length), LONGEST_BODY) : 0;
-        Matcher detail = Pattern.compile("\"detail\" ?: ?\"([^\"\\p{Cntrl}]*)\"")
-                .matcher(new String(in.readNBytes(bytes), UTF_8));
-        return detail.find() ? detail.group(1) : "";
-    }
-
-    private static ConnectFailure refusal(String status, String detail, boolean hasToken) {
-        String answer = "it answers " + status.replaceAll("\\D", "?");
-        String why = detail.isEmpty() ? answer : answer + ": " + detail;
-        Optional<Refusal> denied = Optional.of(Refusal.DENIED);
-        return switch (status) {
-            case "401" ->
-                new ConnectFailure(
+    private static ConnectFailure refusal(HttpAnswer answer, boolean hasToken) {
+        String begin = "it answers " + answer.status() + ": ";
+        String why =
+                switch (answer.status()) {
+                    case 301, 302, 303, 307, 308 ->
+                        "it redirects to " + answer.header("Location").replaceAll("[^!-~]", "?")
+                                + "; name that address instead, without " + WebSocket.PATH;
+                    case 401 ->
                         hasToken
-                                ? answer + ": the token is not known there; use one of its raft.http.token-file"
-                                : answer + ": " + ClientCredentials.ADVICE,
-                        denied);
-            case "403" -> new ConnectFailure(why, denied);
-            case "404" -> new ConnectFailure(answer + ": it is no node, or one that is too old for this client");
-            default -> new ConnectFailure(why);
-        };
+                                ? "the token is not known there; use one of its raft.http.token-file"
+                                : ClientCredentials.ADVICE;
+                    case 404 ->
+                        "it is no node or too old for this client, or a proxy has no route for this host and path";
+                    default -> detail(answer).orElse("check the rules of the proxy there, and that it reaches a node");
+                };
+        boolean denied = answer.status() == 401 || answer.status() == 403;
+        return new ConnectFailure(begin + why, denied ? Optional.of(Refusal.DENIED) : Optional.empty());
+    }
+
+    /** Returns the detail of a node's problem document, without control characters. */
+    private static Optional<String> detail(HttpAnswer answer) {
+        Matcher detail =
+                Pattern.compile("\"detail\" ?: ?\"(\\P{Cntrl}+?)(?<!\\\\)\"").matcher(answer.body());
+        return detail.find() ? Optional.of(detail.group(1).replace("\\\"", "\"")) : Optional.empty();
     }
 }

@@ -23,6 +23,9 @@ public final class TunnelReader {
     private int mask;
     private ByteBuffer control;
 
+    /** Whether a message has begun whose last fragment has not. */
+    private boolean inMessage;
+
     /** The fields of the current frame; null while its head is incomplete, or if it is skipped. */
     private ByteBuffer fields;
 
@@ -90,9 +93,19 @@ public final class TunnelReader {
         if (masked != ofClient || (fragmentHead.get(0) & RESERVED) != 0 || !isAllowed(opcode, fragmentLeft)) {
             throw new ProtocolException("the other end sends no binary WebSocket messages");
         }
+        checkOrder((fragmentHead.get(0) & WebSocket.FINAL) != 0);
         fragmentHead.clear().limit(SHORTEST_HEAD);
         control = opcode >= WebSocket.CLOSE ? ByteBuffer.allocate((int) fragmentLeft) : null;
         answerPing();
+    }
+
+    /** A control frame is never divided, and only such a one may stand between the fragments of a message (§5.4). */
+    private void checkOrder(boolean last) throws ProtocolException {
+        boolean isControl = opcode >= WebSocket.CLOSE;
+        if (isControl ? !last : inMessage != (opcode == WebSocket.CONTINUATION)) {
+            throw new ProtocolException("the other end sends the fragments of a WebSocket message out of order");
+        }
+        inMessage = isControl ? inMessage : !last;
     }
 
     private static boolean isAllowed(int opcode, long length) {

@@ -1,8 +1,13 @@
 package io.balsa.client.tunnel;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import io.balsa.client.delivery.Outcome.Refusal;
 import io.balsa.config.HttpEndpoint;
 import io.balsa.model.HostName;
 import io.balsa.threads.OwnThreads;
+import io.balsa.threads.TimerThread;
+import io.balsa.threads.Waits;
 import io.balsa.tls.ClientCredentials;
 import java.io.BufferedInputStream;
 import java.io.IOException;
@@ -10,20 +15,27 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ProtocolException;
+import java.net.Proxy;
 import java.net.Socket;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.OptionalInt;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.IntSupplier;
+import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
+import javax.net.ssl.SSLSocketFactory;
 
 /** The client's end of one tunnel, with a thread that connects and reads, and one that writes. No method blocks. */
 public final class TunnelSocket {
@@ -31,16 +43,23 @@ public final class TunnelSocket {
     private static final int BUFFER_BYTES = 64 * 1024;
     private static final int NONCE_BYTES = 16;
 
+    /** How long the closing handshake may take (RFC 6455 §7.1.1). */
+    private static final Duration LINGER = Duration.ofMillis(200);
+
     private final HttpEndpoint endpoint;
     private final ClientCredentials credentials;
     private final Listener listener;
     private final int turn;
-    private final Socket socket = new Socket();
+    private final Socket socket = new Socket(Proxy.NO_PROXY);
     private final Queue<Frame> outbox = new ConcurrentLinkedQueue<>();
     private final AtomicReference<byte[]> ping = new AtomicReference<>();
     private final AtomicBoolean signalled = new AtomicBoolean();
     private final AtomicBoolean called = new AtomicBoolean();
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
+    private final CompletableFuture<Void> allRead = new CompletableFuture<>();
+    private Future<?> linger = CompletableFuture.completedFuture(null);
+    private volatile short closeCode = WebSocket.NORMAL_CLOSURE;
+    private volatile boolean closing;
     private volatile Thread writer;
     private volatile long heardAt;
 
@@ -96,8 +115,21 @@ public final class TunnelSocket {
         signal();
     }
 
+    /** Drops the queued frames and sends Close. The socket is closed when the other end has answered, or is late. */
+    synchronized void close() {
+        if (writer == null) {
+            abort();
+        } else if (!closing) {
+            closing = true;
+            linger = TimerThread.after(LINGER, this::abort);
+            signal();
+        }
+    }
+
     /** Closes the socket beneath TLS, which could wait for a writer that is stuck. */
-    void close() {
+    private synchronized void abort() {
+        closing = true;
+        linger.cancel(false);
         try {
             socket.close();
         } catch (IOException unused) {
@@ -120,11 +152,18 @@ public final class TunnelSocket {
     private void run() {
         Throwable reason = new ConnectFailure("it has closed the connection");
         try {
-            read(connect());
+            ClientCredentials.Shown shown = credentials.current();
+            read(connect(shown), shown);
         } catch (IOException | RuntimeException | Error failure) {
             reason = failure;
         }
+        if (writer == null) {
+            credentials.doubt();
+        } else if (reason instanceof ProtocolException) {
+            closeCode = WebSocket.PROTOCOL_ERROR;
+        }
         close();
+        allRead.complete(null);
         try {
             listener.onEnd(this, reason);
         } finally {
@@ -135,19 +174,17 @@ public final class TunnelSocket {
         }
     }
 
-    private InputStream connect() throws IOException {
-        String host = HostName.bare(endpoint.host());
-        connectInTurn(InetAddress.getAllByName(host));
+    private InputStream connect(ClientCredentials.Shown shown) throws IOException {
+        connectInTurn(InetAddress.getAllByName(HostName.bare(endpoint.host())));
         socket.setTcpNoDelay(true);
         socket.setSoTimeout(CONNECT_TIMEOUT_MILLIS);
-        Socket line = endpoint.secure() ? encrypted(host) : socket;
+        Socket line = endpoint.secure() ? encrypted(shown.sockets()) : socket;
         InputStream in = new BufferedInputStream(line.getInputStream());
-        OutputStream out = line.getOutputStream();
         SecureRandom random = new SecureRandom();
         byte[] nonce = new byte[NONCE_BYTES];
         random.nextBytes(nonce);
-        new Handshake(endpoint, in).perform(out, nonce, credentials.token());
-        Thread thread = OwnThreads.named("balsa-tunnel-writer").newThread(() -> write(out, random));
+        new Handshake(endpoint, in).perform(line.getOutputStream(), nonce, shown.token());
+        Thread thread = OwnThreads.named("balsa-tunnel-writer").newThread(() -> write(line, random));
         writer = thread;
         thread.start();
         return in;
@@ -159,42 +196,54 @@ public final class TunnelSocket {
         socket.connect(new InetSocketAddress(address, endpoint.port()), CONNECT_TIMEOUT_MILLIS);
     }
 
-    private Socket encrypted(String host) throws IOException {
-        SSLSocket secure = (SSLSocket) credentials.sockets().createSocket(socket, host, endpoint.port(), true);
+    /** Gateways choose their certificate and route by the name, which the JDK sends only if it has a dot. */
+    private Socket encrypted(SSLSocketFactory sockets) throws IOException {
+        String host = HostName.bare(HostName.canonical(endpoint.host()));
+        SSLSocket secure = (SSLSocket) sockets.createSocket(socket, host, endpoint.port(), true);
         SSLParameters parameters = secure.getSSLParameters();
         parameters.setEndpointIdentificationAlgorithm("HTTPS");
+        parameters.setApplicationProtocols(new String[] {"http/1.1"});
+        if (!host.matches("[0-9.]+|.*:.*")) {
+            parameters.setServerNames(List.of(new SNIHostName(host.getBytes(US_ASCII))));
+        }
         secure.setSSLParameters(parameters);
         secure.startHandshake();
         return secure;
     }
 
-    private void read(InputStream in) throws IOException {
-        List<Frame> frames = new ArrayList<>();
-        TunnelReader reader = new TunnelReader(false, new Receiver(frames));
+    private void read(InputStream in, ClientCredentials.Shown shown) throws IOException {
+        Receiver receiver = new Receiver();
+        TunnelReader reader = new TunnelReader(false, receiver);
         byte[] buffer = new byte[BUFFER_BYTES];
         boolean open = true;
         boolean greeted = false;
         while (open) {
             int length = in.read(buffer);
             heardAt = System.nanoTime();
-            open = length >= 0 && reader.read(buffer, length);
-            if (!greeted && !frames.isEmpty()) {
+            open = length >= 0 && reader.read(buffer, length) && !(receiver.denied && isOutdated(shown));
+            receiver.denied = false;
+            if (!greeted && !receiver.frames.isEmpty()) {
                 greeted = true;
                 socket.setSoTimeout(0);
             }
-            if (!frames.isEmpty()) {
-                listener.onFrames(this, frames);
-                frames.clear();
+            if (!receiver.frames.isEmpty()) {
+                listener.onFrames(this, receiver.frames);
+                receiver.frames.clear();
             }
         }
     }
 
-    private final class Receiver implements TunnelReader.Receiver {
-        private final List<Frame> frames;
+    /** A tunnel keeps its role, so only another one can show a new token or certificate. */
+    private boolean isOutdated(ClientCredentials.Shown shown) {
+        credentials.doubt();
+        return !credentials.current().equals(shown);
+    }
 
-        Receiver(List<Frame> frames) {
-            this.frames = frames;
-        }
+    private final class Receiver implements TunnelReader.Receiver {
+        private final List<Frame> frames = new ArrayList<>();
+
+        /** Whether the node has refused the role of this client in one of the frames. */
+        private boolean denied;
 
         @Override
         public boolean admits(long id, int size, int kept) {
@@ -204,6 +253,7 @@ public final class TunnelSocket {
         @Override
         public void onFrame(Frame frame, int bytes) {
             frames.add(frame);
+            denied |= frame instanceof Frame.Failed failed && failed.refusal().equals(Optional.of(Refusal.DENIED));
         }
 
         @Override
@@ -213,21 +263,26 @@ public final class TunnelSocket {
         }
     }
 
-    private void write(OutputStream out, SecureRandom random) {
+    private void write(Socket line, SecureRandom random) {
+        Optional<IntSupplier> masks = Optional.of(random::nextInt);
         try {
-            while (!socket.isClosed()) {
-                writeQueued(out, random);
+            OutputStream out = line.getOutputStream();
+            while (!closing) {
+                writeQueued(out, masks);
             }
+            out.write(WebSocket.close(closeCode, masks));
+            Waits.uninterruptibly(allRead, LINGER);
+            line.close();
         } catch (IOException unused) {
             // The reader notices the closed socket, and reports it.
         } finally {
-            close();
+            abort();
             ended.complete(null);
         }
     }
 
     /** Without a signal it waits for one instead. */
-    private void writeQueued(OutputStream out, SecureRandom random) throws IOException {
+    private void writeQueued(OutputStream out, Optional<IntSupplier> masks) throws IOException {
         if (!signalled.getAndSet(false)) {
             LockSupport.park(this);
             return;
@@ -237,14 +292,14 @@ public final class TunnelSocket {
         }
         byte[] payload = ping.getAndSet(null);
         if (payload != null) {
-            out.write(WebSocket.pong(payload, OptionalInt.of(random.nextInt())));
+            out.write(WebSocket.pong(payload, masks));
         }
         List<Frame> frames = new ArrayList<>();
         for (Frame frame = outbox.poll(); frame != null; frame = outbox.poll()) {
             frames.add(frame);
         }
-        if (!frames.isEmpty()) {
-            out.write(WebSocket.encode(frames, OptionalInt.of(random.nextInt())));
+        if (!frames.isEmpty() && !closing) {
+            out.write(WebSocket.encode(frames, masks));
         }
     }
 }

@@ -8,7 +8,8 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
-import java.util.OptionalInt;
+import java.util.Optional;
+import java.util.function.IntSupplier;
 
 /**
  * What a tunnel sends of RFC 6455; {@link TunnelReader} reads it. The JDK's own client is no choice: in Java 17 its
@@ -28,6 +29,11 @@ public final class WebSocket {
     static final int CLOSE = 8;
     static final int PING = 9;
     static final int PONG = 10;
+
+    /** Codes of a Close (§7.4.1). */
+    public static final short NORMAL_CLOSURE = 1000;
+
+    static final short PROTOCOL_ERROR = 1002;
 
     static final int FINAL = 0x80;
     static final int MASKED = 0x80;
@@ -58,38 +64,42 @@ public final class WebSocket {
     /**
      * Returns frames as binary messages.
      *
-     * @param mask unpredictable for a client, and empty for a node (§5.3)
+     * @param masks gives a client an unpredictable mask for each message; empty for a node (§5.3)
      */
-    public static byte[] encode(List<Frame> frames, OptionalInt mask) {
+    public static byte[] encode(List<Frame> frames, Optional<IntSupplier> masks) {
         FieldWriter fields = new FieldWriter();
         frames.forEach(frame -> FrameCodec.write(frame, fields));
-        return messages(BINARY, fields.written().flip(), mask);
+        return messages(BINARY, fields.written().flip(), masks);
     }
 
     /** Returns the answer to a ping of the WebSocket itself, which proxies may send. */
-    public static byte[] pong(byte[] payload, OptionalInt mask) {
-        return messages(PONG, ByteBuffer.wrap(payload), mask);
+    public static byte[] pong(byte[] payload, Optional<IntSupplier> masks) {
+        return messages(PONG, ByteBuffer.wrap(payload), masks);
     }
 
     /** Returns the message that ends a WebSocket. */
-    public static byte[] close(OptionalInt mask) {
-        return messages(CLOSE, ByteBuffer.allocate(0), mask);
+    public static byte[] close(short code, Optional<IntSupplier> masks) {
+        return messages(CLOSE, ByteBuffer.allocate(Short.BYTES).putShort(0, code), masks);
     }
 
-    private static byte[] messages(int opcode, ByteBuffer payload, OptionalInt mask) {
+    private static byte[] messages(int opcode, ByteBuffer payload, Optional<IntSupplier> masks) {
         ByteBuffer out =
                 ByteBuffer.allocate(payload.remaining() + (payload.remaining() / LONGEST_MESSAGE + 1) * LONGEST_HEAD);
-        int masked = mask.isPresent() ? MASKED : 0;
+        int masked = masks.isPresent() ? MASKED : 0;
         do {
             int length = Math.min(payload.remaining(), LONGEST_MESSAGE);
             out.put((byte) (FINAL | opcode)).put((byte) (masked | Math.min(length, TWO_BYTES)));
             if (length >= TWO_BYTES) {
                 out.putShort((short) length);
             }
-            mask.ifPresent(out::putInt);
+            int mask = 0;
+            if (masks.isPresent()) {
+                mask = masks.get().getAsInt();
+                out.putInt(mask);
+            }
             int start = out.position();
             payload.get(out.array(), start, length);
-            applyMask(mask.orElse(0), out.array(), start, length);
+            applyMask(mask, out.array(), start, length);
             out.position(start + length);
         } while (payload.hasRemaining());
         return out.hasRemaining() ? Arrays.copyOf(out.array(), out.position()) : out.array();

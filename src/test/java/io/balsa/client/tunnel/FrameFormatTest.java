@@ -9,16 +9,17 @@ import io.balsa.protocol.reply.AdminReply;
 import java.net.ProtocolException;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.OptionalInt;
+import java.util.Optional;
 import java.util.Random;
+import java.util.function.IntSupplier;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class FrameFormatTest {
-    private static final OptionalInt MASK = OptionalInt.of(0x37fa213d);
-    private static final OptionalInt NO_MASK = OptionalInt.empty();
+    private static final Optional<IntSupplier> MASK = Optional.of(() -> 0x37fa213d);
+    private static final Optional<IntSupplier> NO_MASK = Optional.empty();
 
     private final SampleFrames node = new SampleFrames(true, 1 << 20);
     private final SampleFrames client = new SampleFrames(false, 1 << 20);
@@ -86,7 +87,8 @@ final class FrameFormatTest {
 
         assertThat(node.frames()).containsExactly(new Frame.Ping(0), new Frame.Ping(0));
         assertThat(node.pings()).hasSize(1);
-        assertThat(node.read(WebSocket.close(MASK), 1)).isFalse();
+        assertThat(node.read(WebSocket.close(WebSocket.NORMAL_CLOSURE, MASK), 1))
+                .isFalse();
     }
 
     @Test
@@ -102,6 +104,9 @@ final class FrameFormatTest {
                 "8200", // no mask
                 "8180 00000000", // text
                 "c280 00000000", // compressed
+                "0980 00000000", // a part of a ping
+                "8080 00000000", // the rest of no message
+                "0280 00000000 8280 00000000", // a message within a message
                 "89fe 0100 00000000", // a long ping
                 "82ff 8000000000000000 00000000", // a negative length
                 "828d 00000000 ffffffff 01 0000000000000000", // a negative length of a frame

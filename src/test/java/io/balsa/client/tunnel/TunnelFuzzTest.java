@@ -4,7 +4,7 @@ import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.balsa.fuzz.Mutations;
 import java.net.ProtocolException;
 import java.util.List;
-import java.util.OptionalInt;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -22,7 +22,7 @@ final class TunnelFuzzTest {
 
     static List<byte[]> seeds() {
         return SampleFrames.ofClient().stream()
-                .map(frame -> WebSocket.encode(List.of(frame), OptionalInt.of(0)))
+                .map(frame -> WebSocket.encode(List.of(frame), Optional.of(() -> 0)))
                 .toList();
     }
 

@@ -23,6 +23,8 @@ import io.balsa.model.Payload;
 import io.balsa.protocol.SessionList;
 import io.balsa.tls.CertificateAuthority;
 import java.io.ByteArrayOutputStream;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.WebSocket;
 import java.net.http.WebSocketHandshakeException;
@@ -125,9 +127,16 @@ final class TunnelIT {
         startWithTokens();
         Connection writer = as(WRITER);
         join(writer.submit(put(1)));
+        Listener listener = new Listener();
+        join(nodes.client()
+                .newWebSocketBuilder()
+                .subprotocols("balsa.1")
+                .header("Authorization", "Bearer " + WRITER)
+                .buildAsync(URI.create("ws://127.0.0.1:" + nodes.port(1) + "/api/v1/tunnel"), listener));
 
         Files.writeString(folder.resolve("tokens"), "admin alice " + ADMIN + "\n");
 
+        assertThat(join(listener.status)).isEqualTo(WebSocket.NORMAL_CLOSURE);
         Waiting.await("the tunnel ends", () -> tunnels() == 0);
         assertThat(refusalOf(writer.submit(put(1)))).isEqualTo(Refusal.DENIED);
     }
@@ -242,9 +251,33 @@ final class TunnelIT {
         assertThat(nodes.get(1, "/api/v1/tunnel").text()).contains("Upgrade and Connection");
     }
 
+    @Test
+    void anotherVersionOfWebSocketIsToldThatOfTheNode() throws Exception {
+        start();
+        String request = """
+                GET /api/v1/tunnel HTTP/1.1\r
+                Host: localhost\r
+                Upgrade: websocket\r
+                Connection: close\r
+                Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r
+                Sec-WebSocket-Version: 8\r
+                \r
+                """;
+
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), nodes.port(1))) {
+            socket.setSoTimeout((int) Waiting.LIMIT.toMillis());
+            socket.getOutputStream().write(request.getBytes(UTF_8));
+
+            assertThat(new String(socket.getInputStream().readAllBytes(), UTF_8))
+                    .startsWith("HTTP/1.1 400")
+                    .contains("Sec-WebSocket-Version: 13");
+        }
+    }
+
     private static final class Listener implements WebSocket.Listener {
         private final ByteArrayOutputStream received = new ByteArrayOutputStream();
         private final CompletableFuture<Byte> pong = new CompletableFuture<>();
+        private final CompletableFuture<Integer> status = new CompletableFuture<>();
         private final CompletableFuture<String> closed = new CompletableFuture<>();
 
         @Override
@@ -262,7 +295,8 @@ final class TunnelIT {
         }
 
         @Override
-        public CompletionStage<?> onClose(WebSocket socket, int status, String reason) {
+        public CompletionStage<?> onClose(WebSocket socket, int code, String reason) {
+            status.complete(code);
             closed.complete(received.toString(UTF_8));
             return closed;
         }
