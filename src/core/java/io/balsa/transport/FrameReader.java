@@ -38,6 +38,11 @@ final class FrameReader {
      */
     private static final int FROM_TABLE = 0xff00;
 
+    /** The number of Artery's own serializer, and the letter that it writes as the class of a handshake request. */
+    private static final int OF_ARTERY = 17;
+
+    private static final byte HANDSHAKE_REQUEST = 'd';
+
     private final int ordinary;
     private final int large;
     private final ByteBuffer head =
@@ -46,6 +51,11 @@ final class FrameReader {
     private boolean greeted;
     private volatile boolean control;
     private volatile OptionalLong origin = OptionalLong.empty();
+    private volatile int requestsInARow;
+
+    /** The position in the envelope of the letter for its class, if it is a message of Artery itself; else -1. */
+    private int letterAt;
+
     private int most;
     private int length;
     private int missing;
@@ -105,9 +115,18 @@ final class FrameReader {
         return control;
     }
 
+    /** Returns how many handshake requests a control connection has had in a row. Any thread may call it. */
+    int requestsInARow() {
+        return requestsInARow;
+    }
+
     /** Skips bytes of a frame. Returns whether the frame is complete. */
     private boolean skip(ByteBuffer bytes) {
         int step = Math.min(missing, bytes.remaining());
+        int ahead = letterAt - (length - missing);
+        if (ahead >= 0 && ahead < step) {
+            countRequest(bytes.get(bytes.position() + ahead) == HANDSHAKE_REQUEST);
+        }
         bytes.position(bytes.position() + step);
         missing -= step;
         return missing == 0;
@@ -133,9 +152,24 @@ final class FrameReader {
         if (origin.isEmpty()) {
             origin = OptionalLong.of(head.getLong(LENGTH + EnvelopeBuffer.UidOffset()));
         }
+        findLetter();
         missing = length - HEADER;
         head.clear().limit(LENGTH);
         return missing == 0;
+    }
+
+    private void findLetter() {
+        int tag = head.getInt(LENGTH + EnvelopeBuffer.ClassManifestTagOffset());
+        boolean own = control && head.getInt(LENGTH + EnvelopeBuffer.SerializerOffset()) == OF_ARTERY && tag >= HEADER;
+        letterAt = own ? tag + Short.BYTES : -1;
+        if (control && !own) {
+            countRequest(false);
+        }
+    }
+
+    private void countRequest(boolean isRequest) {
+        int before = requestsInARow;
+        requestsInARow = isRequest ? before + 1 : 0;
     }
 
     private void greet(int stream) {

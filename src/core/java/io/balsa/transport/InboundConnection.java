@@ -47,6 +47,11 @@ final class InboundConnection {
         return frames.isControl();
     }
 
+    /** Returns whether the process repeats its handshake request, and sends nothing else: no response reaches it. */
+    boolean onlyAsks() {
+        return frames.requestsInARow() > 1;
+    }
+
     /** Returns when the last bytes arrived, in nanoseconds. */
     long heard() {
         return heard;

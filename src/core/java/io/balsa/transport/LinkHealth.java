@@ -16,6 +16,9 @@ final class LinkHealth {
     static final int PING_EVERY = 40;
     static final int FORGET_AFTER = 150;
 
+    /** Artery itself gives up a handshake after as many seconds. */
+    static final int LONGEST_HANDSHAKE = 20;
+
     /** The patience falls by one in this many ticks. */
     private static final int CALM = 10;
 
@@ -29,6 +32,7 @@ final class LinkHealth {
     private long usedAt;
     private int patience = FIRST_PATIENCE;
     private int unanswered;
+    private int askedInVain;
     private int unused;
     private long ticks;
     private boolean answeredSinceConnected;
@@ -55,6 +59,7 @@ final class LinkHealth {
         redialledAt = Integer.MIN_VALUE;
         answeredSinceConnected = false;
         unanswered = 0;
+        askedInVain = 0;
     }
 
     /** The connections to the process have been closed, as {@link Verdict#REDIAL} says. */
@@ -66,6 +71,11 @@ final class LinkHealth {
         }
     }
 
+    /** Returns whether answers are overdue, even if the patience is not used up. */
+    boolean isUnanswered() {
+        return unanswered >= FIRST_PATIENCE;
+    }
+
     /** At most doubles it, because a long wait for an answer may have been an outage. */
     private void growPatience(int wanted) {
         patience = Math.max(patience, Math.min(wanted, Math.min(2 * patience, MOST_PATIENCE)));
@@ -74,14 +84,17 @@ final class LinkHealth {
     /**
      * @param used see {@link Associations#usedAt}
      * @param answered when bytes last arrived on the process's control connection, ns; empty if none is open
+     * @param onlyAsks see {@link InboundConnection#onlyAsks}; such bytes show that the process lives, but not that the
+     *     connections lead to it
      */
-    Verdict tick(long used, OptionalLong answered) {
+    Verdict tick(long used, OptionalLong answered, boolean onlyAsks) {
         ticks++;
         unused = used == usedAt ? unused + 1 : 0;
         usedAt = used;
         if (answered.isPresent() && !answered.equals(answeredAt)) {
             answeredAt = answered;
             answeredSinceConnected = true;
+            askedInVain = onlyAsks ? askedInVain + 1 : 0;
             growPatience(2 * unanswered);
             unanswered = 0;
         } else if (answeredAt.isPresent() && used - answeredAt.getAsLong() > READING) {
@@ -99,6 +112,6 @@ final class LinkHealth {
         } else if (unused > 0 && unused % PING_EVERY == 0) {
             return Verdict.PING;
         }
-        return unanswered >= patience ? Verdict.REDIAL : Verdict.KEEP;
+        return unanswered >= patience || askedInVain >= LONGEST_HANDSHAKE ? Verdict.REDIAL : Verdict.KEEP;
     }
 }

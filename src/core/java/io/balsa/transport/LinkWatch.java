@@ -5,10 +5,12 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import org.apache.pekko.actor.AbstractActorWithTimers;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.Address;
@@ -22,19 +24,25 @@ import org.apache.pekko.remote.artery.QuarantinedEvent;
 
 /**
  * Looks after the links of an actor system once a second. It replaces connections that get no answers, because TCP
- * itself retries ever more rarely after a partition. It removes what Artery keeps for a process that has died. And it
- * lifts a quarantine, which would otherwise last until one of the two processes is restarted.
+ * itself retries ever more rarely after a partition, and those to an address that their name has lost. It removes what
+ * Artery keeps for a process that has died. And it lifts a quarantine, which would otherwise last until one of the two
+ * processes is restarted.
  *
  * <p>It runs on the threads of the transport, so it is late whenever the reading of answers is.
  */
 final class LinkWatch extends AbstractActorWithTimers {
     static final String NAME = "balsa-link-watch";
 
+    /** Host names are checked once in this many ticks. */
+    private static final int CHECK_NAMES_EVERY = 3;
+
     private final PeerPort port;
     private final Associations associations;
     private final Map<ActorRef, InetSocketAddress> sockets = new HashMap<>();
     private final RateLimitedLogger quarantines = new RateLimitedLogger(LinkWatch.class.getName());
+    private final NameCheck names = new NameCheck(getContext().getSystem(), getSelf());
     private Map<Association, Link> links = new HashMap<>();
+    private long ticks;
 
     enum Timer {
         TICK
@@ -53,10 +61,14 @@ final class LinkWatch extends AbstractActorWithTimers {
             this.address = address;
         }
 
+        String host() {
+            return address.getHost().orElse("");
+        }
+
         /** A socket knows the name that was dialled only with Pekko's default resolver, so the address counts too. */
         boolean endsAt(InetSocketAddress to) {
             return address.getPort().orElse(0) == to.getPort()
-                    && (to.getHostString().equalsIgnoreCase(address.getHost().orElse(""))
+                    && (to.getHostString().equalsIgnoreCase(host())
                             || answersFrom.filter(to.getAddress()::equals).isPresent());
         }
     }
@@ -85,6 +97,7 @@ final class LinkWatch extends AbstractActorWithTimers {
         return receiveBuilder()
                 .matchEquals(Timer.TICK, tick -> onTick())
                 .match(Dialled.class, this::onDialled)
+                .match(NameCheck.LookedUp.class, result -> names.end(result).forEach(this::close))
                 .match(Terminated.class, closed -> sockets.remove(closed.actor()))
                 .match(QuarantinedEvent.class, event -> onQuarantine(event.uniqueAddress()))
                 .build();
@@ -100,10 +113,17 @@ final class LinkWatch extends AbstractActorWithTimers {
         Map<Long, InboundConnection> controls = port.controlConnections();
         Map<Association, Link> before = links;
         links = new HashMap<>();
+        Set<NameCheck.Host> confirmed = new HashSet<>();
         for (Association association : associations.all()) {
             Link link = before.computeIfAbsent(association, fresh -> new Link(fresh.remoteAddress()));
             links.put(association, link);
-            judge(association, link, Associations.uid(association).map(controls::get));
+            Optional<InboundConnection> control = Associations.uid(association).map(controls::get);
+            judge(association, link, control);
+            control.filter(open -> !link.health.isUnanswered())
+                    .ifPresent(open -> confirmed.add(new NameCheck.Host(link.host(), open.source())));
+        }
+        if (++ticks % CHECK_NAMES_EVERY == 0) {
+            names.begin(sockets, confirmed);
         }
     }
 
@@ -111,7 +131,8 @@ final class LinkWatch extends AbstractActorWithTimers {
         control.ifPresent(open -> link.answersFrom = Optional.of(open.source()));
         OptionalLong answered =
                 control.map(open -> OptionalLong.of(open.heard())).orElse(OptionalLong.empty());
-        LinkHealth.Verdict verdict = link.health.tick(Associations.usedAt(association), answered);
+        boolean onlyAsks = control.filter(InboundConnection::onlyAsks).isPresent();
+        LinkHealth.Verdict verdict = link.health.tick(Associations.usedAt(association), answered, onlyAsks);
         if (verdict == LinkHealth.Verdict.REDIAL) {
             redial(link);
         } else if (verdict == LinkHealth.Verdict.PING && associations.mayForget(link.address)) {
@@ -127,9 +148,14 @@ final class LinkWatch extends AbstractActorWithTimers {
                 .filter(socket -> link.endsAt(sockets.get(socket)))
                 .toList();
         for (ActorRef socket : unanswered) {
-            sockets.remove(socket);
-            socket.tell(TcpMessage.abort(), ActorRef.noSender());
+            close(socket);
             link.health.redialled();
+        }
+    }
+
+    private void close(ActorRef socket) {
+        if (sockets.remove(socket) != null) {
+            socket.tell(TcpMessage.abort(), ActorRef.noSender());
         }
     }
 

@@ -11,7 +11,7 @@
  * messages of Artery.
  *
  * <p>{@code LinkWatch} replaces dead connections, forgets dead processes and lifts quarantines. {@code LinkHealth}
- * decides when, and {@code Associations} reaches into Artery for it.
+ * and {@code NameCheck} decide when, and {@code Associations} reaches into Artery for it.
  *
  * <p>Begin with {@code PeerPort} for the limits, and {@code FrameReader} for the format.
  */

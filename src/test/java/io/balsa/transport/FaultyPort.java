@@ -18,7 +18,9 @@ final class FaultyPort implements AutoCloseable {
     private final ServerSocket relay = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     private final int behind = Ports.free();
     private final AtomicInteger outages = new AtomicInteger();
+    private final AtomicInteger misdirected = new AtomicInteger();
     private final Duration firstRead;
+    private volatile boolean misdirects;
 
     /** @param firstRead the age at which a connection is first read; one that is reset before loses its bytes */
     FaultyPort(Duration firstRead) throws IOException {
@@ -36,6 +38,16 @@ final class FaultyPort implements AutoCloseable {
         outages.incrementAndGet();
     }
 
+    /** Decides whether connections that are opened from now on deliver nothing, as if another process had them. */
+    void misdirect(boolean astray) {
+        misdirects = astray;
+    }
+
+    /** Returns how many connections were misdirected. */
+    int misdirected() {
+        return misdirected.get();
+    }
+
     private void accept() {
         try {
             while (true) {
@@ -48,7 +60,7 @@ final class FaultyPort implements AutoCloseable {
     }
 
     private void forward(Socket from) {
-        int before = outages.get();
+        int before = misdirects ? -misdirected.incrementAndGet() : outages.get();
         try (from;
                 Socket to = new Socket(InetAddress.getLoopbackAddress(), behind)) {
             to.getOutputStream().write(firstBytes(from));

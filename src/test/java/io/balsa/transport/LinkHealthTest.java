@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.transport.LinkHealth.Verdict;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.OptionalLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -15,6 +17,7 @@ final class LinkHealthTest {
     private final LinkHealth health = new LinkHealth();
     private long now;
     private long used;
+    private boolean onlyAsks;
     private OptionalLong answered = OptionalLong.empty();
 
     @Test
@@ -93,6 +96,20 @@ final class LinkHealthTest {
     }
 
     @Test
+    void aProcessThatOnlyAsksForAHandshakeIsDialledAgainWhenArteryWouldGiveUp() {
+        onlyAsks = true;
+        List<Verdict> verdicts = new ArrayList<>();
+        for (int tick = 0; tick < LinkHealth.LONGEST_HANDSHAKE; tick++) {
+            answered = OptionalLong.of(now + SECOND);
+            verdicts.add(use());
+        }
+
+        assertThat(verdicts).containsOnlyOnce(Verdict.REDIAL).endsWith(Verdict.REDIAL);
+        health.connected();
+        assertThat(use()).isEqualTo(Verdict.KEEP);
+    }
+
+    @Test
     void anUnusedLinkIsPingedAndThenForgotten() {
         answer();
 
@@ -121,6 +138,6 @@ final class LinkHealthTest {
 
     private Verdict tick() {
         now += SECOND;
-        return health.tick(used, answered);
+        return health.tick(used, answered, onlyAsks);
     }
 }

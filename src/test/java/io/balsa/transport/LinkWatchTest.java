@@ -6,6 +6,7 @@ import static io.balsa.transport.ArteryFrames.join;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
+import io.balsa.it.fixture.Ports;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -19,6 +20,12 @@ import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Identify;
+import org.apache.pekko.io.Dns;
+import org.apache.pekko.io.SimpleDnsCache;
+import org.apache.pekko.io.dns.ARecord;
+import org.apache.pekko.io.dns.CachePolicy;
+import org.apache.pekko.io.dns.DnsProtocol;
+import org.apache.pekko.io.dns.ResourceRecord;
 import org.apache.pekko.remote.AddressUidExtension;
 import org.apache.pekko.remote.artery.Association;
 import org.apache.pekko.remote.artery.QuarantinedEvent;
@@ -26,6 +33,10 @@ import org.apache.pekko.testkit.javadsl.TestKit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import scala.Tuple2;
+import scala.jdk.javaapi.CollectionConverters;
 
 /** Two actor systems with the shipped settings of Artery. Each sends to a reference, as nodes and clients do. */
 @Tag("slow")
@@ -82,6 +93,58 @@ final class LinkWatchTest {
 
             way.awaitDelivery();
         }
+    }
+
+    /** The other process keeps asking for a handshake, because the responses do not reach it. */
+    @Test
+    void misdirectedConnectionsAreReplacedAlthoughTheProcessIsHeard() throws IOException {
+        try (FaultyPort port = new FaultyPort(Duration.ZERO)) {
+            port.misdirect(true);
+            String eager = "pekko.remote.artery.advanced { handshake-retry-interval = 20 ms, handshake-timeout = 1 h }";
+            ActorSystem system = start("");
+            Way in = Way.between(start(port.settings() + "\n" + eager), system);
+            in.remote().tell("waits", ActorRef.noSender());
+            in.receiver()
+                    .awaitAssert(PATIENCE, () -> assertThat(port.misdirected()).isPositive());
+
+            port.misdirect(false);
+
+            in.receiver().awaitAssert(PATIENCE, Duration.ofMillis(20), () -> {
+                tick(system);
+                return in.receiver().expectMsg(Duration.ofMillis(100), "waits");
+            });
+        }
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX) // all of 127.0.0.0/8 is loopback
+    void connectionsFollowANameToItsNewAddress() throws IOException {
+        String named = "pekko.remote.artery { canonical { hostname = %s, port = " + Ports.free()
+                + " }, bind.hostname = 127.0.0.%s }";
+        ActorSystem stranger = start(named.formatted("stranger.test", 2));
+        ActorSystem sender = start("pekko.remote.artery.advanced.handshake-timeout = 1 h");
+        Way way = Way.between(sender, start(named.formatted("peer.test", 3)));
+        name(sender, "peer.test", 2);
+        way.remote().tell("astray", ActorRef.noSender());
+        way.receiver()
+                .awaitAssert(PATIENCE, () -> assertThat(PeerPort.of(stranger).controlConnections())
+                        .containsKey(uid(sender)));
+
+        name(sender, "peer.test", 3);
+
+        way.awaitDelivery();
+    }
+
+    /** Gives a host name an address on loopback, for one actor system. */
+    private static void name(ActorSystem system, String host, int last) throws IOException {
+        InetAddress address = InetAddress.getByAddress(host, new byte[] {127, 0, 0, (byte) last});
+        CachePolicy.Ttl ttl = CachePolicy.Ttl$.MODULE$.fromPositive(Duration.ofHours(1));
+        List<ResourceRecord> records = List.of(new ARecord(host, ttl, address));
+        DnsProtocol.Resolved found = new DnsProtocol.Resolved(
+                host,
+                CollectionConverters.asScala(records).toList(),
+                CollectionConverters.asScala(List.<ResourceRecord>of()).toList());
+        ((SimpleDnsCache) Dns.get(system).cache()).put(new Tuple2<>(host, DnsProtocol.ipRequestType()), found, ttl);
     }
 
     /**

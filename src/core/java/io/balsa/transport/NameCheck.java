@@ -1,0 +1,98 @@
+package io.balsa.transport;
+
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.io.Dns;
+import org.apache.pekko.io.dns.AAAARecord;
+import org.apache.pekko.io.dns.ARecord;
+import org.apache.pekko.io.dns.DnsProtocol;
+import org.apache.pekko.io.dns.ResourceRecord;
+import org.apache.pekko.pattern.Patterns;
+
+/**
+ * Finds connections to an address that their host name no longer has. Another process may have taken that address. It
+ * keeps such a connection open, and drops what arrives. Belongs to the {@link LinkWatch}.
+ */
+final class NameCheck {
+    private static final Duration LONGEST_LOOK_UP = Duration.ofMinutes(1);
+
+    private final ActorSystem system;
+    private final ActorRef watch;
+    private final Set<String> underWay = new HashSet<>();
+
+    /** A host name with one of its addresses. */
+    record Host(String name, InetAddress address) {
+        Host {
+            name = name.toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /** The result of a look-up, which is sent to the watch: the sockets that lead astray. */
+    record LookedUp(String name, List<ActorRef> astray) {}
+
+    NameCheck(ActorSystem system, ActorRef watch) {
+        this.system = system;
+        this.watch = watch;
+    }
+
+    /**
+     * Looks up the names that these sockets were opened for, each at most once at a time.
+     *
+     * @param confirmed where processes are known to be, whatever a name server says
+     */
+    void begin(Map<ActorRef, InetSocketAddress> sockets, Set<Host> confirmed) {
+        Map<String, Map<ActorRef, InetAddress>> doubtful = new HashMap<>();
+        sockets.forEach((socket, to) -> {
+            Host host = new Host(to.getHostString(), to.getAddress());
+            if (!to.getHostString().equals(host.address().getHostAddress()) && !confirmed.contains(host)) {
+                doubtful.computeIfAbsent(to.getHostString(), name -> new HashMap<>())
+                        .put(socket, host.address());
+            }
+        });
+        doubtful.forEach((name, open) -> {
+            if (underWay.add(name)) {
+                lookUp(name, open);
+            }
+        });
+    }
+
+    /** Returns the sockets to close. */
+    List<ActorRef> end(LookedUp result) {
+        underWay.remove(result.name());
+        return result.astray();
+    }
+
+    /** Asks the resolver that Pekko opens connections with. A name that is not found changes nothing. */
+    private void lookUp(String name, Map<ActorRef, InetAddress> open) {
+        Patterns.ask(Dns.get(system).manager(), DnsProtocol.resolve(name), LONGEST_LOOK_UP)
+                .handleAsync(
+                        (answer, failure) -> answer instanceof DnsProtocol.Resolved found
+                                ? astray(open, found.getRecords())
+                                : List.<ActorRef>of(),
+                        Runnable::run)
+                .thenAcceptAsync(astray -> watch.tell(new LookedUp(name, astray), ActorRef.noSender()), Runnable::run);
+    }
+
+    private static List<ActorRef> astray(Map<ActorRef, InetAddress> open, List<ResourceRecord> records) {
+        Set<InetAddress> addresses = new HashSet<>();
+        for (ResourceRecord record : records) {
+            if (record instanceof ARecord four) {
+                addresses.add(four.ip());
+            } else if (record instanceof AAAARecord six) {
+                addresses.add(six.ip());
+            }
+        }
+        return open.keySet().stream()
+                .filter(socket -> !addresses.isEmpty() && !addresses.contains(open.get(socket)))
+                .toList();
+    }
+}
