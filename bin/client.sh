@@ -38,11 +38,13 @@ exported=$1 locale=$2
 shift 2
 # Starts fast: a verb ends before the C2 compiler would have warmed up, before inlining pays off, and before the
 # first garbage collection. It loads only the classes of the distribution, so it does not verify them at each start.
+# The JVM would print its own warnings to standard output, into an answer or a backup.
 set -- "$java" \
     -XX:TieredStopAtLevel=1 -XX:C1MaxInlineSize=10 -XX:C1MaxInlineLevel=2 -XX:+UseSerialGC -XX:NewRatio=1 -Xshare:auto \
     -XX:+IgnoreUnrecognizedVMOptions --sun-misc-unsafe-memory-access=allow \
     -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote \
-    ${archive:+"-XX:SharedArchiveFile=$archive"} ${archive:+"-Xlog:cds*=off"} ${archive:+"-Dbalsa.archive=$archive"} \
+    -XX:+DisplayVMOutputToStderr -Xlog:all=off:stdout "-Xlog:all=warning${archive:+,cds*=off}:stderr" \
+    ${archive:+"-XX:SharedArchiveFile=$archive"} ${archive:+"-Dbalsa.archive=$archive"} \
     -Dbalsa.home="$home" -Dbalsa.stdin.terminal=$stdin -Dbalsa.stdout.terminal=$stdout \
     -Dbalsa.stdout.pipe=$pipe -Dbalsa.caller.locale="$locale" -Dbalsa.caller.descriptors="$descriptors" \
     -Dlogback.configurationFile="$home/conf/logback-client.xml" \

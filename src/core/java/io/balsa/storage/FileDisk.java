@@ -188,7 +188,7 @@ public final class FileDisk implements Disk {
     }
 
     /** Creates missing folders from the top, and makes each name durable in its parent folder. */
-    private static void makeFolder(Path path) throws IOException {
+    public static void makeFolder(Path path) throws IOException {
         if (Files.isDirectory(path)) {
             return;
         }

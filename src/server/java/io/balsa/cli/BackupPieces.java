@@ -5,23 +5,29 @@ import io.balsa.client.RefusedException;
 import io.balsa.client.UnavailableException;
 import io.balsa.show.ClusterView;
 import java.util.Iterator;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** The pieces of a running cluster's backup, for a verb that waits for each. */
 record BackupPieces(BackupDownload download) implements Iterator<byte[]> {
     /**
-     * Passes the pieces to a receiver, and then lets the leader free its files.
+     * Passes the pieces to a receiver, and then lets the leader free its files, also when a signal ends this process:
+     * the leader sends only a few backups at a time.
      *
      * @throws Failure when the backup cannot be completed
      */
     static <T> T of(Cluster cluster, Function<Iterator<byte[]>, T> receiver) {
         BackupDownload download = prepare(cluster);
-        try {
-            return receiver.apply(new BackupPieces(download));
-        } finally {
-            download.release().toCompletableFuture().join();
-        }
+        AtomicReference<T> result = new AtomicReference<>();
+        CleanupAtExit.run(() -> {
+            try {
+                result.set(receiver.apply(new BackupPieces(download)));
+            } finally {
+                download.release().toCompletableFuture().join();
+            }
+        });
+        return result.get();
     }
 
     private static BackupDownload prepare(Cluster cluster) {

@@ -122,6 +122,7 @@ public final class ClientMain implements Callable<Integer>, Console, BackupSourc
     }
 
     public static void main(String... args) {
+        System.setOut(System.err); // what a library prints must not get into an answer, which may be a backup
         NameCache.keepShort();
         Preloading.checkArchive();
         if (!seemsHttp(args)) {
@@ -222,8 +223,8 @@ public final class ClientMain implements Callable<Integer>, Console, BackupSourc
         return prompt.orElse(this).terminalContext.terminal() && format == Answer.Format.TABLE;
     }
 
-    /** Standard input; empty if it is a terminal or brings the verbs. */
-    Optional<InputStream> input() {
+    @Override
+    public Optional<InputStream> input() {
         return terminalContext.input();
     }
 

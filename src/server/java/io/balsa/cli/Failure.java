@@ -79,6 +79,7 @@ final class Failure extends RuntimeException {
     private static ClientExitCode exit(OfflineFailure.Kind kind) {
         return switch (kind) {
             case USAGE -> ClientExitCode.USAGE;
+            case UNAVAILABLE -> ClientExitCode.UNAVAILABLE;
             case CORRUPT -> ClientExitCode.CORRUPTION;
             case UNSAFE -> ClientExitCode.UNSAFE;
             case DISK_FAILED -> ClientExitCode.STORAGE_FAILED;

@@ -1,11 +1,15 @@
 package io.balsa.show;
 
+import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** What a verb needs that asks no cluster: the output, and the configuration that its command line names. */
+/** What a verb needs that asks no cluster: the standard streams, and the configuration that its command line names. */
 public interface Console {
     Output output();
+
+    /** Standard input; empty if it is a terminal or brings the verbs. */
+    Optional<InputStream> input();
 
     Answer.Format format();
 

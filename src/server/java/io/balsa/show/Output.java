@@ -1,9 +1,12 @@
 package io.balsa.show;
 
+import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 
 /** Where verbs print. Standard output gets answers only, in the chosen format; standard error gets everything else. */
 public final class Output {
@@ -71,6 +74,17 @@ public final class Output {
         print(bytes);
         if (target == Target.TERMINAL && bytes.length > 0 && bytes[bytes.length - 1] != '\n') {
             print(new byte[] {'\n'});
+        }
+    }
+
+    public boolean isTerminal() {
+        return target == Target.TERMINAL;
+    }
+
+    /** Makes what was printed durable, if it went to a file. Some file systems report a full disk only then. */
+    public void sync() throws IOException {
+        if (answers instanceof FileOutputStream file && Files.isRegularFile(Path.of("/dev/stdout"))) {
+            file.getChannel().force(false);
         }
     }
 

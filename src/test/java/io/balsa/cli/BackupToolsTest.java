@@ -14,6 +14,9 @@ import io.balsa.storage.HardState;
 import io.balsa.storage.Storage;
 import io.balsa.storage.StorageOptions;
 import java.io.IOException;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
@@ -73,19 +76,29 @@ final class BackupToolsTest {
 
     /** Without this check, a backup that root writes would replace the device itself. */
     @Test
-    void aPipeIsNeitherReplacedNorRead() throws Exception {
-        Path pipe = top.resolve("pipe");
-        assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor())
-                .isZero();
+    void whatIsNeitherFileNorPipeIsNeitherReplacedNorRead() throws IOException {
+        Path socket = top.resolve("socket");
+        try (ServerSocketChannel channel = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
+            channel.bind(UnixDomainSocketAddress.of(socket));
+        }
 
-        Result saved = clientProcess.run("backup", "save", pipe.toString(), "--data", data);
+        Result saved = clientProcess.run("backup", "save", socket.toString(), "--data", data);
 
         assertThat(saved.code()).isEqualTo(2);
-        assertThat(saved.err()).contains(pipe + " is a folder, a device or a pipe", "save to a file");
-        assertThat(Files.readAttributes(pipe, BasicFileAttributes.class).isOther())
+        assertThat(saved.err()).contains(socket + " is a folder or a device", "name a file");
+        assertThat(Files.readAttributes(socket, BasicFileAttributes.class).isOther())
                 .isTrue();
-        assertThat(clientProcess.run("backup", "inspect", pipe.toString()).code())
+        assertThat(clientProcess.run("backup", "inspect", socket.toString()).code())
                 .isEqualTo(2);
+    }
+
+    @Test
+    void aBackupThatIsReadOnlyIsRead() throws IOException {
+        clientProcess.run("backup", "save", file, "--data", data);
+        Files.setPosixFilePermissions(Path.of(file), PosixFilePermissions.fromString("r--------"));
+
+        assertThat(clientProcess.run("backup", "inspect", file).code()).isZero();
+        assertThat(restore("new", "data-2").code()).isZero();
     }
 
     @Test
@@ -109,7 +122,7 @@ final class BackupToolsTest {
 
     @Test
     void onlyItsOwnerCanReadABackup() throws IOException {
-        Files.writeString(Path.of(file + ".tmp"), "left by a crash, for everybody to read");
+        Files.writeString(Path.of(file), "an older one, for everybody to read");
 
         clientProcess.run("backup", "save", file, "--data", data);
 

@@ -77,6 +77,7 @@ final class CliPageTest {
             | without a named cluster, the client looks for a local node | 0.2 s to connect, 2 s for the answer |
             | Tab asks for the members | 0.7 s |
             | `lock` and `elect` end their program and release the lock after a signal | 15 s |
+            | `backup save` ends its download after a signal | 15 s |
             | a node stops: hands over its leadership, writes the rest of its log, ends | 3 s, 4 s, and 9 s in all |
             | the health check of the container image connects, and reads | 8 s each |
             | `bin/demo.sh` waits for each step, and for a node to stop | 60 s, 15 s |

@@ -19,6 +19,7 @@ final class ClientProcess {
     private final Cluster cluster;
     private byte[] input = {};
     private Optional<Output.Target> unwritable = Optional.empty();
+    private boolean terminal;
     private Map<String, String> environment = Map.of("RAFT_ENDPOINTS", "127.0.0.1:7051");
     private ClusterAddresses clusterAddresses;
 
@@ -62,17 +63,23 @@ final class ClientProcess {
         return this;
     }
 
+    /** Makes standard input and output a terminal. */
+    ClientProcess atATerminal() {
+        this.terminal = true;
+        return this;
+    }
+
     Result run(String... arguments) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         ByteArrayOutputStream err = new ByteArrayOutputStream();
         Output output = new Output(
                 unwritable.isPresent() ? new Unwritable() : out,
                 new PrintStream(err, true, StandardCharsets.UTF_8),
-                unwritable.orElse(Output.Target.FILE));
+                unwritable.orElse(terminal ? Output.Target.TERMINAL : Output.Target.FILE));
         ClientMain client = ClientMain.of(new TerminalContext(
                 output,
-                Optional.of(new ByteArrayInputStream(input)),
-                false,
+                terminal ? Optional.empty() : Optional.of(new ByteArrayInputStream(input)),
+                terminal,
                 environment,
                 Optional.empty(),
                 this::open));

@@ -236,7 +236,7 @@ public final class FolderCheck implements AutoCloseable {
     }
 
     /** Returns the bytes of a backup of this folder. */
-    BackupStream backup() {
+    public BackupStream backup() {
         EntryId base = compaction().map(Snapshot::last).orElse(EntryId.NONE);
         BackupHead head = new BackupHead(
                 identity().clusterId(),

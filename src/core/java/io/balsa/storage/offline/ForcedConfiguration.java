@@ -98,7 +98,8 @@ public final class ForcedConfiguration {
      * @throws FolderRefusedException when the folder is not empty, or the cluster id is that of the backup
      * @throws CorruptionException when the backup is damaged
      */
-    public static EntryId restore(Backup backup, Disk folder, StorageOptions options, Configuration configuration) {
+    public static EntryId restore(
+            StoredBackup backup, Disk folder, StorageOptions options, Configuration configuration) {
         Backup.Summary summary = backup.read(block -> {});
         BackupHead head = summary.head();
         if (head.cluster().equals(options.clusterId())) {
@@ -122,7 +123,7 @@ public final class ForcedConfiguration {
     }
 
     /** Installs the snapshot of the backup. The log will begin after it, as on a follower that received a snapshot. */
-    private static void unpack(Backup backup, BackupHead head, Disk folder, StorageOptions options) {
+    private static void unpack(StoredBackup backup, BackupHead head, Disk folder, StorageOptions options) {
         SnapshotStore backupStore = new SnapshotStore(folder, head.cluster(), head.group());
         IncomingSnapshot arriving = backupStore.receive(head.base());
         try {

@@ -1,9 +1,9 @@
 package io.balsa.storage.offline;
 
 import io.balsa.storage.CorruptionException;
-import io.balsa.storage.Disk;
 import io.balsa.storage.FolderRefusedException;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
@@ -30,16 +30,16 @@ final class Records {
     private static final int LONGEST = 1 << 28;
 
     private final String name;
-    private final Disk.File file;
+    private final InputStream in;
     private long at = START;
     private int number;
 
     /** One record. */
     record Part(byte kind, byte[] content) {}
 
-    private Records(String name, Disk.File file) {
+    private Records(String name, InputStream in) {
         this.name = name;
-        this.file = file;
+        this.in = in;
     }
 
     /** Returns the bytes before the first record. */
@@ -63,11 +63,11 @@ final class Records {
      * @throws CorruptionException when the file is not a backup
      * @throws FolderRefusedException when a newer version wrote it
      */
-    static Records of(String name, Disk.File file) throws IOException {
-        ByteBuffer start = ByteBuffer.allocate(START);
-        file.readFully(start, 0);
-        if (start.hasRemaining() || start.getInt(0) != MAGIC) {
-            throw new CorruptionException(name, 0, "this is not a backup");
+    static Records of(String name, InputStream in) throws IOException {
+        ByteBuffer start = ByteBuffer.wrap(in.readNBytes(START));
+        if (start.limit() < START || start.getInt(0) != MAGIC) {
+            throw new CorruptionException(
+                    name, 0, start.limit() == 0 ? "it is empty" : "it does not begin like a backup");
         }
         int version = start.getInt(4);
         if (version > VERSION) {
@@ -76,7 +76,7 @@ final class Records {
         if (version < VERSION) {
             throw new CorruptionException(name, 4, "there is no format " + version);
         }
-        return new Records(name, file);
+        return new Records(name, in);
     }
 
     /** Returns the position up to which the file was read. */
@@ -88,18 +88,24 @@ final class Records {
      * @throws CorruptionException when the next record is damaged or missing
      */
     Part next() throws IOException {
-        ByteBuffer head = ByteBuffer.allocate(HEAD);
-        file.readFully(head, at);
-        check(!head.hasRemaining(), "it ends too early");
+        ByteBuffer head = ByteBuffer.wrap(in.readNBytes(HEAD));
+        check(head.limit() == HEAD, "it ends too early");
         int length = head.getInt(1);
-        check(length >= 0 && length <= LONGEST && at + HEAD + length <= file.size(), "it ends within a record");
-        ByteBuffer content = ByteBuffer.allocate(length);
-        file.readFully(content, at + HEAD);
+        check(length >= 0 && length <= LONGEST, "a record has an impossible length");
+        byte[] content = in.readNBytes(length);
+        check(content.length == length, "it ends within a record");
         byte kind = head.get(0);
-        check(checksum(number, kind, content.array()) == head.getInt(5), "the checksum of a record does not match");
+        check(checksum(number, kind, content) == head.getInt(5), "the checksum of a record does not match");
         at += HEAD + length;
         number++;
-        return new Part(kind, content.array());
+        return new Part(kind, content);
+    }
+
+    /**
+     * @throws CorruptionException when anything follows the last record that was read
+     */
+    void requireEnd() throws IOException {
+        check(in.read() < 0, "there is more data after its end");
     }
 
     /**

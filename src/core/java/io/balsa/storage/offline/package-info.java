@@ -5,7 +5,8 @@
  * opens the folder, but over a {@link io.balsa.storage.offline.CopyOnWriteDisk}, which keeps every change in memory.
  * Start with {@link io.balsa.storage.offline.FolderCheck}.
  *
- * <p>{@link io.balsa.storage.offline.BackupStream} produces every backup, also that of a running server.
+ * <p>{@link io.balsa.storage.offline.BackupStream} produces every backup, also that of a running server, and {@link
+ * io.balsa.storage.offline.BackupReader} checks it.
  */
 @InternalApi
 package io.balsa.storage.offline;

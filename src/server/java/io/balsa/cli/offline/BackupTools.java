@@ -14,14 +14,18 @@ import io.balsa.storage.CorruptionException;
 import io.balsa.storage.StorageOptions;
 import io.balsa.storage.offline.Backup;
 import io.balsa.storage.offline.BackupHead;
+import io.balsa.storage.offline.BackupStream;
 import io.balsa.storage.offline.FolderCheck;
 import io.balsa.storage.offline.ForcedConfiguration;
+import io.balsa.storage.offline.StoredBackup;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.function.Function;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -34,6 +38,7 @@ import picocli.CommandLine.Parameters;
         subcommands = {BackupTools.Save.class, BackupTools.Inspect.class, BackupTools.Restore.class})
 public final class BackupTools {
     private static final int SEGMENT_BYTES = 16 << 20;
+    private static final String INPUT = "A file, a named pipe, or - for standard input.";
 
     /** Writes a backup. */
     @Command(
@@ -46,7 +51,9 @@ public final class BackupTools {
                         + " nothing in it; a torn tail is left out."
             })
     public static final class Save extends OfflineVerb {
-        @Parameters(paramLabel = "FILE")
+        @Parameters(
+                paramLabel = "FILE",
+                description = "A file, a named pipe, or - for standard output, which then gets only the backup.")
         private Path file;
 
         @ArgGroup(exclusive = false)
@@ -54,17 +61,31 @@ public final class BackupTools {
 
         @Override
         void run(Console console) {
-            Backup backup = BackupFile.toWrite(file);
-            console.print(answer(file, data == null ? download(backup, (BackupSource) console) : copy(backup)));
+            BackupFile to = BackupFile.toWrite(file);
+            BackupOutput.Source source = data == null ? writer -> download((BackupSource) console, writer) : this::copy;
+            Backup.Summary summary = BackupOutput.save(source, to, console.output());
+            if (to.type() != BackupFile.Type.STANDARD) {
+                console.print(answer(file, summary));
+            }
         }
 
-        private static Backup.Summary download(Backup backup, BackupSource cluster) {
-            return cluster.downloadBackup(backup::save);
+        /** The leader checks what it reads, and refuses a piece if its own data is damaged. */
+        private static Backup.Summary download(
+                BackupSource cluster, Function<Iterator<byte[]>, Backup.Summary> writer) {
+            try {
+                return cluster.downloadBackup(writer);
+            } catch (CorruptionException damage) {
+                throw new OfflineFailure(
+                        Kind.UNAVAILABLE,
+                        "the backup was changed on its way from the leader: " + damage.reason(),
+                        "try again; if it happens again, check the proxies and the network in between");
+            }
         }
 
-        private Backup.Summary copy(Backup backup) {
-            try (FolderCheck source = FolderCheck.of(data.disk())) {
-                return backup.save(source);
+        private Backup.Summary copy(Function<Iterator<byte[]>, Backup.Summary> writer) {
+            try (FolderCheck source = FolderCheck.of(data.disk());
+                    BackupStream pieces = source.backup()) {
+                return writer.apply(pieces);
             }
         }
     }
@@ -72,12 +93,12 @@ public final class BackupTools {
     /** Reads a backup and checks it. */
     @Command(name = "inspect", description = "Reads every byte of a backup and shows what it contains.")
     public static final class Inspect extends OfflineVerb {
-        @Parameters(paramLabel = "FILE")
+        @Parameters(paramLabel = "FILE", description = INPUT)
         private Path file;
 
         @Override
         void run(Console console) {
-            console.print(answer(file, read(BackupFile.toRead(file))));
+            console.print(answer(file, new BackupInput(file, console).check()));
         }
     }
 
@@ -92,7 +113,7 @@ public final class BackupTools {
                 "The new cluster ends all sessions with their locks, and grants larger fences than the old one."
             })
     public static final class Restore extends OfflineVerb {
-        @Parameters(paramLabel = "FILE")
+        @Parameters(paramLabel = "FILE", description = INPUT)
         private Path file;
 
         @Option(
@@ -125,8 +146,10 @@ public final class BackupTools {
 
         @Override
         void run(Console console) {
-            Backup backup = BackupFile.toRead(file);
-            Backup.Summary summary = read(backup);
+            new BackupInput(file, console).use(data, (backup, summary) -> restore(backup, summary, console));
+        }
+
+        private void restore(StoredBackup backup, Backup.Summary summary, Console console) {
             requireNewClusterId(summary.head().cluster());
             NodeId self = self();
             Configuration members = members(console, summary).atFormatLevel(formatLevel(console));
@@ -199,22 +222,6 @@ public final class BackupTools {
 
         private static OfflineFailure usage(String message) {
             return new OfflineFailure(Kind.USAGE, message, "client.sh backup restore --help");
-        }
-    }
-
-    /**
-     * Reads every byte of a backup.
-     *
-     * @throws OfflineFailure when a checksum is wrong
-     */
-    private static Backup.Summary read(Backup backup) {
-        try {
-            return backup.read(block -> {});
-        } catch (CorruptionException damaged) {
-            throw new OfflineFailure(
-                    Kind.CORRUPT,
-                    damaged.getMessage(),
-                    "use another backup, or make a new one: client.sh backup save FILE");
         }
     }
 

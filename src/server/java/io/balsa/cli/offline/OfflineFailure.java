@@ -16,6 +16,7 @@ public final class OfflineFailure extends RuntimeException {
     /** The kind of a failure. Each kind has its own exit code. */
     public enum Kind {
         USAGE,
+        UNAVAILABLE,
         CORRUPT,
         UNSAFE,
         DISK_FAILED
