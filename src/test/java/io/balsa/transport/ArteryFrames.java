@@ -68,6 +68,13 @@ public final class ArteryFrames {
         return frame(envelope.capacity(), envelope.array());
     }
 
+    /** Returns a frame of Artery's own serializer, which writes a letter as the class. */
+    static byte[] ofArtery(char letter) {
+        ByteBuffer envelope = ByteBuffer.wrap(envelope(40)).order(ByteOrder.LITTLE_ENDIAN);
+        envelope.putInt(SERIALIZER, 17).position(HEADER + 2 * Short.BYTES);
+        return frame(40, envelope.putShort((short) 1).put((byte) letter).array());
+    }
+
     /** Concatenates byte arrays. */
     public static byte[] join(byte[]... parts) {
         int size = 0;

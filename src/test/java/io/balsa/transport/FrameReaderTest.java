@@ -41,6 +41,27 @@ final class FrameReaderTest {
         assertThat(reader.unfinished()).as("of the last one, and its length").isEqualTo(54);
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1, 7, 4096})
+    void handshakeRequestsAreCountedUntilAnythingElseArrives(int step) {
+        byte[] request = ArteryFrames.ofArtery('d');
+        byte[] response = ArteryFrames.ofArtery('e');
+
+        assertThat(requestsAfter(step, greeting(ArteryFrames.CONTROL), request, request))
+                .isEqualTo(2);
+        assertThat(requestsAfter(step, response, request)).isEqualTo(1);
+        assertThat(requestsAfter(step, frame(40, envelope(40)))).isZero();
+    }
+
+    private int requestsAfter(int step, byte[]... parts) {
+        byte[] bytes = join(parts);
+        for (int at = 0; at < bytes.length; at += step) {
+            assertThat(reader.read(ByteBuffer.wrap(bytes, at, Math.min(step, bytes.length - at))))
+                    .isEmpty();
+        }
+        return reader.requestsInARow();
+    }
+
     @Test
     void theSelfTestRefusesAnotherLayoutOfTheEnvelope() {
         FrameReader.selfTest(FrameReader.KNOWN_LAYOUT);

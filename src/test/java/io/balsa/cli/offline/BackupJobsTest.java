@@ -138,6 +138,19 @@ final class BackupJobsTest {
     }
 
     @Test
+    void aRestoreKeepsItsFileWhenAJobSavesAnotherUnderThatName() throws IOException {
+        byte[] other = backupOf("other");
+        Files.write(file, whole);
+
+        new BackupInput(file, job(List.of())).use(top, (backup, first) -> {
+            save(file, List.of(() -> other));
+            assertThat(backup.read(block -> {})).isEqualTo(first);
+        });
+
+        assertThat(file).hasBinaryContent(other);
+    }
+
+    @Test
     void aNameMayBeAsLongAsTheFileSystemAllows() {
         Path longest = shelf.resolve("x".repeat(255));
 
@@ -146,11 +159,15 @@ final class BackupJobsTest {
         assertThat(longest).hasBinaryContent(whole);
     }
 
-    private void save(Object to, List<Supplier<byte[]>> pieces) {
+    private Job job(List<Supplier<byte[]>> pieces) {
         PrintStream silent = new PrintStream(OutputStream.nullOutputStream(), true, StandardCharsets.UTF_8);
-        Job job = new Job(new Output(out, silent, Output.Target.PIPE), pieces);
-        List<CommandLine> verbs =
-                new CommandLine(job).parseArgs("backup", "save", to.toString()).asCommandLineList();
+        return new Job(new Output(out, silent, Output.Target.PIPE), pieces);
+    }
+
+    private void save(Object to, List<Supplier<byte[]>> pieces) {
+        List<CommandLine> verbs = new CommandLine(job(pieces))
+                .parseArgs("backup", "save", to.toString())
+                .asCommandLineList();
         verbs.get(2).<OfflineVerb>getCommand().call();
     }
 }
