@@ -34,7 +34,7 @@ trap clean EXIT
 trap 'exit 130' HUP INT TERM
 
 "$java" \
-    -XX:+UseG1GC -XX:+IgnoreUnrecognizedVMOptions --sun-misc-unsafe-memory-access=allow \
+    -XX:+UseG1GC -XX:+IgnoreUnrecognizedVMOptions --sun-misc-unsafe-memory-access=allow $native \
     -Dlogback.configurationFile="$home/conf/logback-client.xml" \
     -Dbench.home="$home" -Dbench.folder="$folder" -Dbench.terminal=$terminal \
     -cp "$classes" io.balsa.bench.Bench "$@" &

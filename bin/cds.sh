@@ -130,7 +130,8 @@ joined actor.classes http.classes lock.classes >client.classes
 dump() {
     name=$1
     shift
-    exec "$java" -Xshare:dump -XX:+UseG1GC -XX:SharedClassListFile="$name.classes" -XX:SharedArchiveFile="$name.jsa" "$@"
+    exec "$java" -Xshare:dump -XX:+UseG1GC $native -XX:SharedClassListFile="$name.classes" \
+        -XX:SharedArchiveFile="$name.jsa" "$@"
 }
 rm ./*.out
 node_paths

@@ -41,7 +41,7 @@ shift 2
 # The JVM would print its own warnings to standard output, into an answer or a backup.
 set -- "$java" \
     -XX:TieredStopAtLevel=1 -XX:C1MaxInlineSize=10 -XX:C1MaxInlineLevel=2 -XX:+UseSerialGC -XX:NewRatio=1 -Xshare:auto \
-    -XX:+IgnoreUnrecognizedVMOptions --sun-misc-unsafe-memory-access=allow \
+    -XX:+IgnoreUnrecognizedVMOptions --sun-misc-unsafe-memory-access=allow $native \
     -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote \
     -XX:+DisplayVMOutputToStderr -Xlog:all=off:stdout "-Xlog:all=warning${archive:+,cds*=off}:stderr" \
     ${archive:+"-XX:SharedArchiveFile=$archive"} ${archive:+"-Dbalsa.archive=$archive"} \

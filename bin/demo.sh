@@ -33,7 +33,7 @@ trap 'exit 130' HUP INT TERM
 
 "$java" \
     -XX:TieredStopAtLevel=1 -XX:C1MaxInlineSize=10 -XX:C1MaxInlineLevel=2 -XX:+UseSerialGC -Xshare:auto \
-    -XX:+IgnoreUnrecognizedVMOptions --sun-misc-unsafe-memory-access=allow \
+    -XX:+IgnoreUnrecognizedVMOptions --sun-misc-unsafe-memory-access=allow $native \
     -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote \
     ${archive:+"-XX:SharedArchiveFile=$archive"} ${archive:+"-Xlog:cds*=off"} \
     -Dlogback.configurationFile="$home/conf/logback-client.xml" \

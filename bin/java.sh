@@ -21,6 +21,9 @@ if [ -r "$release" ]; then
 fi
 [ -n "$version" ] || version=$("$java" -version 2>&1 | sed -n 's/^.* version "\([0-9]*\).*/\1/p')
 [ "${version:-0}" -ge 17 ] || fail "$java is version ${version:-unknown}" "set JAVA_HOME to a JDK, 17 or newer"
+# JDK 24 and newer warn when RocksDB or the terminal loads native code. The option would slow the start of older ones.
+native=
+[ "$version" -lt 24 ] || native=--enable-native-access=ALL-UNNAMED
 
 # File names are bytes in the shell and text in Java. If no locale is set, as under cron and in containers, or one that
 # this machine does not have, Java knows only ASCII and finds no file with another letter in its path. Any other locale

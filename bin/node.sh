@@ -55,7 +55,7 @@ compiler=
 # and takes a third of two cores during the first minute of load.
 exec "$java" \
     -XX:+UseG1GC -XX:MaxGCPauseMillis=50 -XX:+ExitOnOutOfMemoryError -XX:MetaspaceSize=96m -Xshare:auto $compiler \
-    -XX:+IgnoreUnrecognizedVMOptions --sun-misc-unsafe-memory-access=allow \
+    -XX:+IgnoreUnrecognizedVMOptions --sun-misc-unsafe-memory-access=allow $native \
     -XX:MaxInlineLevel=4 -XX:FreqInlineSize=60 -XX:InlineSmallCode=500 -XX:C1MaxInlineSize=10 -XX:C1MaxInlineLevel=2 \
     -XX:CompileCommand=quiet \
     '-XX:CompileCommand=CompileThresholdScaling,com/typesafe/config/impl/*.*,5.0' \
