@@ -24,6 +24,8 @@ public interface Disk {
         /**
          * Reads some bytes into the buffer. Returns their number, or -1 when the file ends at or before {@code
          * position}.
+         *
+         * @throws CorruptionException when these bytes cannot be read, although the disk works
          */
         int read(ByteBuffer target, long position) throws IOException;
 

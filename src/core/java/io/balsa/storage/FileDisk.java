@@ -3,6 +3,7 @@ package io.balsa.storage;
 import io.balsa.model.OwnerOnly;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
@@ -86,7 +87,7 @@ public final class FileDisk implements Disk {
         Path path = folder.resolve(name);
         try {
             makeFolder(path.getParent());
-            return new ChannelFile(FileChannel.open(path, READ_WRITE, OwnerOnly.file()));
+            return new ChannelFile(name, FileChannel.open(path, READ_WRITE, OwnerOnly.file()));
         } catch (IOException e) {
             throw detectFull(e, 0);
         }
@@ -219,10 +220,9 @@ public final class FileDisk implements Disk {
      */
     private synchronized IOException detectFull(IOException failure, int needed) {
         boolean known = failure.getClass() != IOException.class && failure.getClass() != FileSystemException.class;
-        boolean full = !known
-                && Files.isWritable(folder)
-                && (usable().orElse(Long.MAX_VALUE) < ALMOST_FULL || (needed >= 0 && refusesOnlyGrowth(needed)));
-        return full ? new StorageFullException(failure.getMessage()) : failure;
+        boolean noSpace = usable().orElse(Long.MAX_VALUE) < ALMOST_FULL;
+        boolean full = !known && Files.isWritable(folder) && (noSpace || (needed >= 0 && refusesOnlyGrowth(needed)));
+        return full ? new StorageFullException(failure.getMessage(), !noSpace) : failure;
     }
 
     /**
@@ -300,9 +300,11 @@ public final class FileDisk implements Disk {
          */
         private static final int MAX_READ = 1 << 20;
 
+        private final String name;
         private final FileChannel channel;
 
-        ChannelFile(FileChannel channel) {
+        ChannelFile(String name, FileChannel channel) {
+            this.name = name;
             this.channel = channel;
         }
 
@@ -317,8 +319,24 @@ public final class FileDisk implements Disk {
             target.limit(Math.min(limit, target.position() + MAX_READ));
             try {
                 return channel.read(target, position);
+            } catch (IOException first) {
+                return readAgain(target, position, first);
             } finally {
                 target.limit(limit);
+            }
+        }
+
+        /** Bytes that fail twice on a disk that works otherwise are lost: a restart would meet them again. */
+        private int readAgain(ByteBuffer target, long position, IOException first) throws IOException {
+            if (!channel.isOpen() || held.isEmpty() || !canSync()) {
+                throw first;
+            }
+            try {
+                return channel.read(target, position);
+            } catch (ClosedChannelException interrupted) {
+                throw interrupted;
+            } catch (IOException second) {
+                throw new CorruptionException(name, position, "a sector cannot be read: " + second.getMessage());
             }
         }
 

@@ -177,6 +177,8 @@ public final class FilePool {
     byte[] read(StoreFile file, long offset, int length) throws IOException {
         try (Disk.File open = disk.open(nameOf(file))) {
             return SnapshotFile.read(open, offset, length).array();
+        } catch (CorruptionException unreadable) {
+            throw damaged(file, "cannot be read");
         }
     }
 
@@ -227,7 +229,7 @@ public final class FilePool {
             return Optional.of(hash(file));
         } catch (ClosedChannelException interrupted) {
             throw interrupted; // says nothing about the bytes
-        } catch (IOException unreadable) {
+        } catch (IOException | CorruptionException unreadable) {
             return Optional.empty();
         }
     }

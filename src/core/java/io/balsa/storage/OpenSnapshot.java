@@ -69,11 +69,16 @@ public final class OpenSnapshot implements AutoCloseable {
         return piece;
     }
 
-    /** Returns the bytes at any offset; nothing when a file of the store is damaged, which its pool reports. */
+    /**
+     * Returns the bytes at any offset; nothing when a file of the store is damaged, which its pool reports.
+     *
+     * @throws CorruptionException instead of the last bytes at the latest, when the snapshot's own file is damaged
+     */
     Optional<SnapshotStore.Chunk> chunk(long offset, int maxBytes) throws IOException {
         long within = offset - packed.snapshotAt();
         if (within >= 0) {
             long left = Math.max(0, description.bytes() - within);
+            packed.checkOwnFile(within == 0, left <= maxBytes, description, file);
             byte[] bytes = read(within, (int) Math.min(maxBytes, left)).array();
             return Optional.of(new SnapshotStore.Chunk(bytes, left <= maxBytes));
         }

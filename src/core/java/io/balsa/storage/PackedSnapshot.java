@@ -40,6 +40,7 @@ final class PackedSnapshot {
     private final Set<StoreFile> checked = new HashSet<>();
 
     private final long snapshotAt;
+    private boolean ownChecked;
 
     PackedSnapshot(FilePool pool, List<StoreFile> all) throws IOException {
         this.pool = pool;
@@ -68,6 +69,15 @@ final class PackedSnapshot {
     /** Returns the offset of the snapshot's own file; 0 when it has no other files. */
     long snapshotAt() {
         return snapshotAt;
+    }
+
+    /** Checks the snapshot's own file before its last part is read, once after each reading of its first part. */
+    void checkOwnFile(boolean first, boolean last, SnapshotFile description, Disk.File file) throws IOException {
+        ownChecked = ownChecked && !first;
+        if (last && !ownChecked) {
+            description.verify(file);
+            ownChecked = true;
+        }
     }
 
     /**

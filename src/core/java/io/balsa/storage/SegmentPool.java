@@ -136,8 +136,14 @@ final class SegmentPool {
 
     private void readIntoCache(Spare spare) throws IOException {
         ByteBuffer buffer = ByteBuffer.allocate(Math.min(options.segmentBytes(), PIECE));
-        for (long at = 0; spare.isUsed() && at < options.segmentBytes(); at += PIECE) {
-            spare.file().readFully(buffer.clear(), at);
+        try {
+            for (long at = 0; spare.isUsed() && at < options.segmentBytes(); at += PIECE) {
+                spare.file().readFully(buffer.clear(), at);
+            }
+        } catch (CorruptionException unreadable) {
+            next = null; // nothing in the file is needed
+            spare.file().close();
+            deleteNext(disk);
         }
     }
 

@@ -107,17 +107,20 @@ public record SnapshotFile(
      * @throws CorruptionException when the file is damaged
      */
     void verify(Disk disk) throws IOException {
-        CRC32C crc = new CRC32C();
         try (Disk.File file = disk.open(name)) {
-            long checked = bytes - Integer.BYTES;
-            for (long at = 0; at < checked; at += PIECE) {
-                ByteBuffer piece = read(file, at, (int) Math.min(PIECE, checked - at));
-                crc.update(piece);
-            }
-            ByteBuffer checksum = read(file, checked, Integer.BYTES);
-            if (checksum.limit() < Integer.BYTES || checksum.getInt(0) != (int) crc.getValue()) {
-                throw new CorruptionException(name, checked, "the checksum of the snapshot does not match");
-            }
+            verify(file);
+        }
+    }
+
+    void verify(Disk.File file) throws IOException {
+        CRC32C crc = new CRC32C();
+        long checked = bytes - Integer.BYTES;
+        for (long at = 0; at < checked; at += PIECE) {
+            crc.update(read(file, at, (int) Math.min(PIECE, checked - at)));
+        }
+        ByteBuffer checksum = read(file, checked, Integer.BYTES);
+        if (checksum.limit() < Integer.BYTES || checksum.getInt(0) != (int) crc.getValue()) {
+            throw new CorruptionException(name, checked, "the checksum of the snapshot does not match");
         }
     }
 

@@ -34,6 +34,8 @@ final class SnapshotRetention {
     /** The snapshot without files that was read last for a follower. */
     private EntryId sent = EntryId.NONE;
 
+    private PackedSnapshot sentLayout;
+
     /** The index that the applier is known to have reached. It will restore no snapshot up to there. */
     private long passed;
 
@@ -62,8 +64,9 @@ final class SnapshotRetention {
     PackedSnapshot send(SnapshotFile snapshot) throws IOException {
         EntryId last = snapshot.snapshot().last();
         if (snapshot.files().isEmpty()) {
+            sentLayout = sentLayout != null && last.equals(sent) ? sentLayout : new PackedSnapshot(pool, List.of());
             sent = last;
-            return new PackedSnapshot(pool, List.of());
+            return sentLayout;
         }
         Transfer transfer = transfers.get(last);
         if (transfer == null) {

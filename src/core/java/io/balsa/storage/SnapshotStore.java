@@ -10,6 +10,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Consumer;
 
 /**
  * The snapshots of a data folder (§7). Any thread may use it, but only one snapshot may be written at a time, and only
@@ -27,6 +28,7 @@ public final class SnapshotStore {
     private final String group;
     private final FilePool pool;
     private final SnapshotRetention retention;
+    private volatile Consumer<CorruptionException> onDamage = damage -> {};
 
     public SnapshotStore(Disk disk, String clusterId, String group) {
         this.disk = disk;
@@ -59,6 +61,11 @@ public final class SnapshotStore {
     /** Returns the files that snapshots share. */
     public FilePool pool() {
         return pool;
+    }
+
+    /** Sets who is told, on any thread, when {@link #chunk} finds a snapshot's own file damaged. */
+    public void onDamage(Consumer<CorruptionException> listener) {
+        onDamage = listener;
     }
 
     private interface DiskOperation<T> {
@@ -272,19 +279,26 @@ public final class SnapshotStore {
      * the end. The snapshot stays on disk even when newer ones exist, so that a slow follower can receive all of it.
      * Only one thread may call this.
      *
-     * @return nothing when the snapshot was deleted, or one of its files is damaged
+     * @return nothing when the snapshot was deleted, or it or one of its files is damaged
      * @throws StorageException when the disk failed
      */
     public Optional<Chunk> chunk(EntryId last, long offset, int maxBytes) {
-        return attempt("read a snapshot", () -> {
-            Optional<OpenSnapshot> found = openToSend(last);
-            if (found.isEmpty()) {
-                return Optional.empty();
-            }
-            try (OpenSnapshot snapshot = found.get()) {
-                return snapshot.chunk(offset, maxBytes);
-            }
-        });
+        try {
+            return attempt("read a snapshot", () -> readChunk(last, offset, maxBytes));
+        } catch (CorruptionException damage) {
+            onDamage.accept(damage);
+            return Optional.empty();
+        }
+    }
+
+    private Optional<Chunk> readChunk(EntryId last, long offset, int maxBytes) throws IOException {
+        Optional<OpenSnapshot> found = openToSend(last);
+        if (found.isEmpty()) {
+            return Optional.empty();
+        }
+        try (OpenSnapshot snapshot = found.get()) {
+            return snapshot.chunk(offset, maxBytes);
+        }
     }
 
     private synchronized Optional<OpenSnapshot> openToSend(EntryId last) throws IOException {

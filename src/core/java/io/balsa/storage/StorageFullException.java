@@ -9,7 +9,19 @@ import java.io.IOException;
 public final class StorageFullException extends IOException {
     private static final long serialVersionUID = 1L;
 
+    private final boolean ofQuota;
+
     public StorageFullException(String message) {
+        this(message, false);
+    }
+
+    public StorageFullException(String message, boolean ofQuota) {
         super(message);
+        this.ofQuota = ofQuota;
+    }
+
+    /** Returns whether the disk has refused a trial although it reports free space, as under a quota of the system. */
+    public boolean isOfQuota() {
+        return ofQuota;
     }
 }

@@ -5,12 +5,18 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** A disk for several threads. It counts the bytes that are read, and reports the room that a test sets. */
 public final class WatchedDisk implements Disk {
     public final AtomicLong bytesRead = new AtomicLong();
     public final AtomicLong room = new AtomicLong(Long.MAX_VALUE);
+
+    /** The files of which no byte can be read. */
+    public final Set<String> unreadable = ConcurrentHashMap.newKeySet();
+
     private final Disk disk;
 
     public WatchedDisk(Disk disk) {
@@ -43,7 +49,7 @@ public final class WatchedDisk implements Disk {
 
     @Override
     public synchronized Disk.File open(String name) throws IOException {
-        return new Counting(disk.open(name));
+        return new Counting(name, disk.open(name));
     }
 
     @Override
@@ -77,9 +83,11 @@ public final class WatchedDisk implements Disk {
     }
 
     private final class Counting implements Disk.File {
+        private final String name;
         private final Disk.File file;
 
-        Counting(Disk.File file) {
+        Counting(String name, Disk.File file) {
+            this.name = name;
             this.file = file;
         }
 
@@ -92,6 +100,9 @@ public final class WatchedDisk implements Disk {
 
         @Override
         public int read(ByteBuffer target, long position) throws IOException {
+            if (unreadable.contains(name)) {
+                throw new CorruptionException(name, position, "a sector cannot be read");
+            }
             synchronized (WatchedDisk.this) {
                 int read = file.read(target, position);
                 bytesRead.addAndGet(Math.max(0, read));
