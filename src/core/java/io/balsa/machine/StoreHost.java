@@ -12,6 +12,7 @@ import io.balsa.storage.StorageFullException;
 import io.balsa.storage.StoreFile;
 import io.balsa.store.BufferedStore;
 import io.balsa.store.Checkpoint;
+import io.balsa.store.Engine;
 import io.balsa.store.FrozenStore;
 import io.balsa.store.Space;
 import io.balsa.store.StoreParts;
@@ -36,9 +37,6 @@ import java.util.function.Function;
  * </ul>
  */
 final class StoreHost {
-    /** The engine rewrites a few files at a time, so it needs no more room than this, however large the state is. */
-    private static final long LARGEST_COMPACTION = 2L << 30;
-
     /** After so many attempts on a disk that has room again, only a new process can get the engine going. */
     private static final int MOST_RETRIES = 30;
 
@@ -80,6 +78,7 @@ final class StoreHost {
                 background.resume(() -> onSnapshotDamaged(damage));
             }
         });
+        snapshots.onDamage(damage -> background.resume(() -> onSnapshotDamaged(damage)));
     }
 
     /** The state is sound, so a new snapshot mends the damage. */
@@ -301,7 +300,7 @@ final class StoreHost {
             snapshots.expireTransfers();
             return () -> {};
         });
-        retries = store.isFull() && store.isSound() && room() >= reserve() ? retries + 1 : 0;
+        retries = store.isStuck() && store.isSound() && room() >= reserve() ? retries + 1 : 0;
         if (retries > MOST_RETRIES) {
             throw new StorageException("the engine writes nothing", new IOException("the disk was full; start again"));
         }
@@ -312,7 +311,7 @@ final class StoreHost {
 
     /** Returns the room for the engine's buffers and a compaction, in bytes. */
     private long reserve() {
-        return settings.memoryBytes() / 2 + Math.min(store.stats().tableBytes() / 2, LARGEST_COMPACTION);
+        return Engine.reserve(settings.memoryBytes(), store.stats().tableBytes());
     }
 
     private long room() {

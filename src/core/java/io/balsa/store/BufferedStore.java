@@ -8,8 +8,10 @@ import io.balsa.storage.StoreFile;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * The store of one server, as its applier sees it: the newest writes in a tree on the heap, on top of frozen trees that
@@ -37,6 +39,8 @@ public final class BufferedStore {
     /** Views that the running command may still be reading. */
     private final List<EngineView> retired = new ArrayList<>();
 
+    private final EmptyRanges emptyRanges = new EmptyRanges();
+
     private volatile Optional<EngineWriter> writer = Optional.empty();
     private EngineFailure failure = new EngineFailure(() -> {});
     private EngineView base = new EngineView(Optional.empty(), failure);
@@ -47,6 +51,7 @@ public final class BufferedStore {
     private PairTree newest = new PairTree();
     private long newestBytes;
     private long handedBytes;
+    private long puts;
     private int trials;
     private long bytesBeforeTrials;
     private boolean overflowed;
@@ -81,6 +86,7 @@ public final class BufferedStore {
         failure = next.failure();
         handed.clear();
         retired.clear();
+        emptyRanges.clear();
         newest = new PairTree();
         newestBytes = 0;
         handedBytes = 0;
@@ -100,6 +106,10 @@ public final class BufferedStore {
         byte[] stored = value == null && parts.isPresent() ? Engine.DELETED : value;
         byte[] before = newest.exchange(key, stored);
         newestBytes += bytesOf(key, stored) - bytesOf(key, before);
+        if (value != null) {
+            puts++;
+            emptyRanges.exclude(key);
+        }
         if (trials == 0 && isOverLimit()) {
             makeRoom(writer.orElseThrow());
         } else if (trials > 0 && parts.isPresent() && newestBytes - bytesBeforeTrials > MOST_EXCESS) {
@@ -176,14 +186,34 @@ public final class BufferedStore {
         }
     }
 
-    /** Returns the present content, which may be read until the next {@link #poll}. */
+    /** Returns the present content, which this thread may read until the next {@link #poll}. */
     SortedPairs now() {
-        return new LayeredPairs(newest.freeze(), older);
+        PairTree tree = newest;
+        long putsBefore = puts;
+        return skipping(range -> {
+            if (tree == newest && (puts == putsBefore || !hasNewKeyIn(range))) {
+                range.to().ifPresent(to -> emptyRanges.add(range.from(), to));
+            }
+        });
+    }
+
+    private boolean hasNewKeyIn(KeyRange range) {
+        Iterator<StoreView.Entry> writes = newest.iterate(range);
+        while (writes.hasNext()) {
+            if (writes.next().value() != Engine.DELETED) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private SortedPairs skipping(Consumer<KeyRange> found) {
+        return new SkippingPairs(new LayeredPairs(newest.freeze(), older), emptyRanges.freeze(), found);
     }
 
     /** Returns the present content for another thread. */
     public FrozenStore freeze() {
-        return new FrozenStore(now(), base, failure);
+        return new FrozenStore(skipping(range -> {}), base, failure);
     }
 
     /** Begins a checkpoint of the present content, and returns at once. */
@@ -198,6 +228,7 @@ public final class BufferedStore {
     /** Writes that can be taken back. They all stay on the heap until it is closed, so too many of them fail. */
     public final class Trial implements AutoCloseable {
         private final PairTree.Frozen before = newest.freeze();
+        private final EmptyRanges.Frozen emptyBefore = emptyRanges.freeze();
         private final long bytesBefore = newestBytes;
 
         private Trial() {
@@ -207,6 +238,7 @@ public final class BufferedStore {
         /** Takes back all writes since the trial began. */
         public void rollBack() {
             newest = before.thaw();
+            emptyRanges.restore(emptyBefore);
             newestBytes = bytesBefore;
             overflowed = false;
         }
@@ -235,6 +267,11 @@ public final class BufferedStore {
     /** Returns whether the writer has found no room. It goes on after {@link #retry}. */
     public boolean isFull() {
         return writer.isPresent() && writer.get().isFull();
+    }
+
+    /** Returns whether the writer {@link #isFull}, and no trial has shown that the disk refuses more bytes. */
+    public boolean isStuck() {
+        return isFull() && !writer.orElseThrow().isOverQuota();
     }
 
     /** Returns whether no more commands should be applied, because the disk and the buffer are full. */

@@ -12,8 +12,8 @@ import java.util.List;
  * {@link #close}: only a checkpoint is ever opened again.
  *
  * <p>One thread at a time writes or takes a checkpoint, while others read views and verify. Every method throws a
- * {@link CorruptionException} instead of returning anything from damaged bytes, a {@link StorageException} when the
- * disk failed, and a {@link CancellationException} after {@link #close}.
+ * {@link CorruptionException} instead of returning anything from damaged or unreadable bytes, a {@link
+ * StorageException} when the disk failed, and a {@link CancellationException} after {@link #close}.
  */
 @InternalApi
 public interface Engine extends AutoCloseable {
@@ -21,14 +21,25 @@ public interface Engine extends AutoCloseable {
     /** The value with which {@link #write} removes a key. It is recognized by its identity. */
     byte[] DELETED = new byte[0];
 
-    /** An engine may put this after the name of a checkpoint's folder, until the checkpoint is complete. */
+    /** Earlier releases have put this after the name of a checkpoint's folder, until it was complete. */
     String UNFINISHED = ".tmp";
+
+    /** From this number on, it pays to remember a run of removed keys instead of passing it again. */
+    int MANY_REMOVALS = 256;
+
+    /** An engine rewrites a few files at a time, so it needs no more bytes than this, however large the state is. */
+    long LARGEST_COMPACTION = 2L << 30;
+
+    /** Returns the free space that an engine needs for its buffers and a compaction, in bytes. */
+    static long reserve(long memoryBytes, long tableBytes) {
+        return memoryBytes / 2 + Math.min(tableBytes / 2, LARGEST_COMPACTION);
+    }
 
     /** Opens engines of one kind. The module {@code balsa-rocksdb} has one as a service. */
     interface Provider {
 
         /**
-         * Loads what the engine needs, so that a node without it fails at its start.
+         * Loads and tries what the engine needs, so that a node without it fails at its start.
          *
          * @throws io.balsa.storage.FolderRefusedException when the engine is missing or cannot run here
          */
@@ -59,16 +70,26 @@ public interface Engine extends AutoCloseable {
         byte[] find(byte[] key);
 
         /**
-         * Returns the first entries of a range, whose end is above its beginning, until a limit is reached.
+         * Returns the first entries of a range, whose end is above its beginning, until a limit is reached. A page
+         * may also end before a run of {@link #MANY_REMOVALS}.
          *
          * @param maxBytes no entry follows when the keys and values before it have this size
          */
-        List<Entry> page(KeyRange range, int maxEntries, int maxBytes);
+        Page page(KeyRange range, int maxEntries, int maxBytes);
 
         /** Does nothing when the engine is closed. */
         @Override
         void close();
     }
+
+    /**
+     * Entries of a range, in its order.
+     *
+     * @param entries at least one, unless the page is the last
+     * @param isLast whether the range is known to have no more
+     * @param afterRemovals whether the engine has passed {@link #MANY_REMOVALS} before the first entry
+     */
+    record Page(List<Entry> entries, boolean isLast, boolean afterRemovals) {}
 
     /**
      * What operators see of an engine, in bytes.

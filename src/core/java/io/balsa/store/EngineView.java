@@ -62,11 +62,12 @@ final class EngineView implements SortedPairs {
     }
 
     /** Reads page by page, so that nothing of the engine stays open when a reader stops early. */
-    private final class Pages implements Iterator<Entry> {
+    private final class Pages implements CountedScan {
         private Iterator<Entry> page = Collections.emptyIterator();
         private KeyRange rest;
         private boolean ended;
         private int size = FIRST_PAGE;
+        private long removals;
 
         Pages(KeyRange range) {
             this.rest = range;
@@ -75,11 +76,10 @@ final class EngineView implements SortedPairs {
         @Override
         public boolean hasNext() {
             if (!page.hasNext() && !ended && !rest.isEmpty()) {
-                List<Entry> entries = read(open -> open.page(rest, size, PAGE_BYTES));
-                long bytes = entries.stream()
-                        .mapToLong(one -> one.key().length + (long) one.value().length)
-                        .sum();
-                ended = entries.size() < size && bytes < PAGE_BYTES;
+                Engine.Page found = read(open -> open.page(rest, size, PAGE_BYTES));
+                List<Entry> entries = found.entries();
+                ended = found.isLast();
+                removals += found.afterRemovals() ? Engine.MANY_REMOVALS : 0;
                 rest = entries.isEmpty()
                         ? rest
                         : rest.after(entries.get(entries.size() - 1).key());
@@ -87,6 +87,11 @@ final class EngineView implements SortedPairs {
                 page = entries.iterator();
             }
             return page.hasNext();
+        }
+
+        @Override
+        public long removals() {
+            return removals;
         }
 
         @Override

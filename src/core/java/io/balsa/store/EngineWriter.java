@@ -37,6 +37,7 @@ final class EngineWriter {
     private volatile Optional<Engine> engine = Optional.empty();
     private volatile Engine.Stats stats = Engine.Stats.NONE;
     private volatile boolean full;
+    private volatile boolean overQuota;
 
     /** Something for the engine to do. It stays first in the queue while it finds no room. */
     interface Task {
@@ -74,6 +75,11 @@ final class EngineWriter {
     /** Returns whether the first task has found no room. */
     boolean isFull() {
         return full;
+    }
+
+    /** Returns whether the first task has found no room, whatever free space the file system reports. */
+    boolean isOverQuota() {
+        return overQuota;
     }
 
     /**
@@ -181,6 +187,7 @@ final class EngineWriter {
             tasks.remove();
             full = false;
         } catch (StorageFullException noRoom) {
+            overQuota = noRoom.isOfQuota();
             full = true;
         } catch (Error fatal) {
             failure.record(new IllegalStateException("the engine has failed", fatal)); // the task may be half done

@@ -43,9 +43,17 @@ public record KeyRange(byte[] from, Optional<byte[]> to, boolean descending) {
 
     /** Returns the keys of this range that come after one of them. */
     KeyRange after(byte[] key) {
-        return descending
-                ? new KeyRange(from, Optional.of(key), true)
-                : new KeyRange(Arrays.copyOf(key, key.length + 1), to, false);
+        return descending ? new KeyRange(from, Optional.of(key), true) : new KeyRange(next(key), to, false);
+    }
+
+    /** Returns the keys of this range that come before one of them. */
+    KeyRange before(byte[] key) {
+        return reversed().after(key).reversed();
+    }
+
+    /** Returns the smallest key above this one. */
+    static byte[] next(byte[] key) {
+        return Arrays.copyOf(key, key.length + 1);
     }
 
     /** Returns the range that these keys have when a prefix is put before each. */

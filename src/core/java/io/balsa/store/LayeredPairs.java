@@ -27,13 +27,14 @@ record LayeredPairs(PairTree.Frozen newer, SortedPairs older) implements SortedP
     }
 
     /** The entries of two sorted sequences. Of two with one key, the newer counts. */
-    private static final class Merge implements Iterator<Entry> {
+    private static final class Merge implements CountedScan {
         private final Iterator<Entry> newer;
         private final Iterator<Entry> older;
         private final int direction;
         private Entry nextNewer;
         private Entry nextOlder;
         private Entry next;
+        private long removals;
 
         Merge(Iterator<Entry> newer, Iterator<Entry> older, int direction) {
             this.newer = newer;
@@ -51,8 +52,14 @@ record LayeredPairs(PairTree.Frozen newer, SortedPairs older) implements SortedP
                 }
                 Entry first = takeFirst();
                 next = first.value() == Engine.DELETED ? null : first;
+                removals += next == null ? 1 : 0;
             }
             return true;
+        }
+
+        @Override
+        public long removals() {
+            return removals + CountedScan.removalsOf(older);
         }
 
         private Entry takeFirst() {

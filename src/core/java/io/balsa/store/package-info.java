@@ -6,6 +6,7 @@
  * <pre>
  * Space           the keys of one machine, with their size and hash
  * BufferedStore   the newest writes of all machines, in trees on the heap; only the applier changes it
+ * EmptyRanges     where scans have found only removed keys, so that the next scan skips them
  * EngineWriter    moves frozen trees into the engine and takes checkpoints, in order and on another thread
  * Engine          RocksDB from the module balsa-rocksdb, or the simulator's own
  * </pre>

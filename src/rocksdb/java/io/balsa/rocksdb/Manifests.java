@@ -1,12 +1,11 @@
 package io.balsa.rocksdb;
 
 import io.balsa.storage.CorruptionException;
+import io.balsa.storage.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.zip.CRC32C;
 
 /**
@@ -26,14 +25,14 @@ final class Manifests {
     private Manifests() {}
 
     /** @throws CorruptionException unless the file {@code CURRENT} names a manifest that has only whole records */
-    static void check(Path root, String checkpoint) throws IOException {
-        Path folder = root.resolve(checkpoint);
-        String name = new String(Files.readAllBytes(folder.resolve("CURRENT")), StandardCharsets.US_ASCII);
-        if (!name.matches("MANIFEST-\\d+\n") || !Files.exists(folder.resolve(name.strip()))) {
+    static void check(Disk disk, String checkpoint) throws IOException {
+        String name = StandardCharsets.US_ASCII
+                .decode(disk.content(checkpoint + "/CURRENT"))
+                .toString();
+        if (!name.matches("MANIFEST-\\d+\n") || !disk.exists(checkpoint + "/" + name.strip())) {
             throw new CorruptionException(checkpoint + "/CURRENT", 0, "the file does not name the engine's manifest");
         }
-        ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(folder.resolve(name.strip())))
-                .order(ByteOrder.LITTLE_ENDIAN);
+        ByteBuffer bytes = disk.content(checkpoint + "/" + name.strip()).order(ByteOrder.LITTLE_ENDIAN);
         for (int at = 0; at < bytes.limit(); at = next(bytes, at)) {
             if (!isIntact(bytes, at)) {
                 throw new CorruptionException(checkpoint + "/" + name.strip(), at, "a record is damaged");

@@ -2,18 +2,14 @@ package io.balsa.rocksdb;
 
 import io.balsa.model.OwnerOnly;
 import io.balsa.storage.CorruptionException;
+import io.balsa.storage.Disk;
 import io.balsa.storage.StorageException;
 import io.balsa.storage.StorageFullException;
 import io.balsa.store.Engine;
 import io.balsa.store.StoreView.Entry;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.nio.ByteBuffer;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -21,67 +17,59 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import java.util.zip.CRC32C;
-import java.util.zip.CheckedInputStream;
-import org.rocksdb.Checkpoint;
-import org.rocksdb.LiveFileMetaData;
-import org.rocksdb.Options;
+import org.rocksdb.FlushOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 import org.rocksdb.WriteBatch;
 
-/** One open RocksDB. It turns the library's failures into those of Balsa's storage. */
+/** One open RocksDB. */
 final class RocksEngine implements Engine {
     static final String TABLE = ".sst";
 
-    /** If a write fails with less free space than this, in bytes, the disk counts as full. */
-    private static final long ALMOST_FULL = 1 << 20;
-
-    private static final Duration STOPPED_PAUSE = Duration.ofMillis(5);
-
-    private final Path root;
+    private final Disk disk;
     private final String folder;
+    private final Path path;
     private final RocksOptions options;
-    private final RocksDB database;
+    private final Failures failures;
+    private final UnflushedWrites unflushed = new UnflushedWrites();
     private final Set<RocksView> views = ConcurrentHashMap.newKeySet();
 
-    /** Each call of the library holds the read lock, and {@link #close} the write lock. */
+    /** Each call of the library holds the read lock. {@link #close} and {@link #reopen} hold the write lock. */
     private final ReadWriteLock calls = new ReentrantReadWriteLock();
 
-    private boolean closed;
+    private RocksDB database;
+
+    /** What each call throws, once the engine is closed. */
+    private Optional<RuntimeException> end = Optional.empty();
+
+    /** Whether RocksDB has met a quota. It takes that for a broken disk, and never writes again. */
+    private boolean halted;
 
     /** A call of the library. */
     interface NativeCall<T> {
         T run() throws RocksDBException, IOException;
     }
 
-    private RocksEngine(Path root, String folder, RocksOptions options, RocksDB database) {
-        this.root = root;
+    private RocksEngine(Disk disk, String folder, long memoryBytes) {
+        this.disk = disk;
         this.folder = folder;
-        this.options = options;
-        this.database = database;
+        this.path = disk.path().orElseThrow().resolve(folder);
+        this.options = new RocksOptions(memoryBytes);
+        this.failures = new Failures(disk, folder);
     }
 
-    /** @param root the data folder */
-    static RocksEngine open(Path root, String folder, long memoryBytes) throws StorageFullException {
-        RocksOptions options = new RocksOptions(memoryBytes);
+    static RocksEngine open(Disk disk, String folder, long memoryBytes) throws StorageFullException {
+        RocksEngine engine = new RocksEngine(disk, folder, memoryBytes);
         try {
-            Files.createDirectories(root.resolve(folder), OwnerOnly.folder());
-            return new RocksEngine(
-                    root,
-                    folder,
-                    options,
-                    RocksDB.open(options.database(), root.resolve(folder).toString()));
+            Files.createDirectories(engine.path, OwnerOnly.folder());
+            engine.database = RocksDB.open(engine.options.database(), engine.path.toString());
+            return engine;
         } catch (RocksDBException | IOException e) {
-            options.close();
-            requireRoom(root, e);
-            throw failure(folder, e);
+            engine.options.close();
+            throw engine.unlessFull(e, Engine.reserve(memoryBytes, 0));
         }
     }
 
@@ -107,35 +95,52 @@ final class RocksEngine implements Engine {
 
     @Override
     public void write(Iterator<Entry> entries) throws StorageFullException {
-        try (WriteBatch batch = new WriteBatch()) {
-            change(() -> {
-                while (entries.hasNext()) {
-                    add(entries.next(), batch);
-                }
-                return batch;
-            });
-            while (!change(() -> writeUnlessStopped(batch))) {
-                awaitCompaction();
+        resume();
+        WriteBatch batch = new WriteBatch();
+        try {
+            read(() -> fill(batch, entries));
+            repeat(() -> writeUnlessStopped(batch));
+        } catch (StorageFullException | RuntimeException e) {
+            batch.close();
+            throw e;
+        }
+        read(() -> {
+            unflushed.add(batch);
+            unflushed.trim(database);
+            return batch;
+        });
+    }
+
+    private static WriteBatch fill(WriteBatch batch, Iterator<Entry> entries) throws RocksDBException {
+        while (entries.hasNext()) {
+            Entry entry = entries.next();
+            if (entry.value() == DELETED) {
+                batch.delete(entry.key());
+            } else {
+                batch.put(entry.key(), entry.value());
             }
         }
+        return batch;
     }
 
-    private void awaitCompaction() throws StorageFullException {
-        if (root.toFile().getUsableSpace() < options.memoryBytes() / 2) {
-            throw new StorageFullException("no room for a compaction");
+    /** Repeats a call until RocksDB takes it. */
+    private void repeat(NativeCall<Boolean> call) throws StorageFullException {
+        CompactionWait wait = new CompactionWait(path);
+        while (!change(call)) {
+            wait.pause(reserve());
         }
-        LockSupport.parkNanos(STOPPED_PAUSE.toNanos());
     }
 
-    /** RocksDB stops writes until its compactions have caught up, and would wait for ever if those find no room. */
+    private long reserve() {
+        return Engine.reserve(options.memoryBytes(), stats().tableBytes());
+    }
+
     private boolean writeUnlessStopped(WriteBatch batch) throws RocksDBException {
         try {
             database.write(options.writingAtOnce(), batch);
             return true;
         } catch (RocksDBException e) {
-            if (statusOf(e)
-                    .filter(status -> status.getCode() == Status.Code.Incomplete)
-                    .isEmpty()) {
+            if (!Failures.has(e, Status.Code.Incomplete)) {
                 throw e;
             }
         }
@@ -146,82 +151,41 @@ final class RocksEngine implements Engine {
         return onlySlowed;
     }
 
-    private static void add(Entry entry, WriteBatch batch) throws RocksDBException {
-        if (entry.value() == DELETED) {
-            batch.delete(entry.key());
-        } else {
-            batch.put(entry.key(), entry.value());
-        }
-    }
-
     @Override
     public void checkpoint(String target) throws StorageFullException {
+        resume();
+        repeat(this::flushUnlessStopped);
         change(() -> {
-            Files.deleteIfExists(root.resolve(target)); // RocksDB wants to create it
-            try (Checkpoint checkpoint = Checkpoint.create(database)) {
-                checkpoint.createCheckpoint(root.resolve(target).toString());
-            }
-            deleteOptions(root.resolve(target));
+            unflushed.trim(database);
+            Checkpoints.take(database, disk, folder, target);
             return target;
         });
     }
 
-    /** RocksDB links the file of its options into each checkpoint. Nothing reads it, and it has no checksum. */
-    private static void deleteOptions(Path checkpoint) throws IOException {
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(checkpoint, "OPTIONS-*")) {
-            for (Path file : files) {
-                Files.delete(file);
+    /** Only a write tells whether a compaction has failed, for which a flush would wait in vain. */
+    private boolean flushUnlessStopped() throws RocksDBException {
+        try (WriteBatch nothing = new WriteBatch();
+                FlushOptions atOnce = new FlushOptions().setAllowWriteStall(true)) {
+            boolean running = writeUnlessStopped(nothing);
+            if (running) {
+                database.flush(atOnce);
             }
+            return running;
+        } catch (RocksDBException e) {
+            if (!Failures.has(e, Status.Code.TryAgain)) {
+                throw e;
+            }
+            return false;
         }
     }
 
-    /**
-     * A checkpoint has a copy of the running engine's manifest, which must name exactly its tables. The manifest also
-     * has the checksum that each table had when it was written. RocksDB's own check of a table leaves out the parts of
-     * its filter, and the blocks that are in the cache.
-     */
     @Override
     public void verify(String target, List<String> names) {
-        Path path = root.resolve(target);
-        Map<String, byte[]> checksums = read(() -> {
-            Manifests.check(root, target);
-            Map<String, byte[]> tables = tablesInManifest(path);
-            if (!tables.keySet().equals(tablesIn(path))) {
-                throw new CorruptionException(target, 0, "the engine's manifest does not name the tables that it has");
-            }
-            return tables;
-        });
+        Map<String, byte[]> checksums = read(target, () -> Checkpoints.checksums(disk, target, options.database()));
         for (String name : names) {
-            if (name.endsWith(TABLE)
-                    && !Arrays.equals(checksums.get(name), read(() -> checksumOf(path.resolve(name))))) {
-                throw new CorruptionException(target + "/" + name, 0, "the checksum of the table does not match");
+            if (name.endsWith(TABLE)) {
+                read(target, () -> Checkpoints.requireChecksum(disk, target + "/" + name, checksums.get(name)));
             }
-        }
-    }
-
-    private static byte[] checksumOf(Path table) throws IOException {
-        try (CheckedInputStream in = new CheckedInputStream(Files.newInputStream(table), new CRC32C())) {
-            in.transferTo(OutputStream.nullOutputStream());
-            return ByteBuffer.allocate(Integer.BYTES)
-                    .putInt((int) in.getChecksum().getValue())
-                    .array();
-        }
-    }
-
-    private Map<String, byte[]> tablesInManifest(Path checkpoint) throws RocksDBException {
-        try (Options fewFiles = new Options(options.database()).setMaxOpenFiles(20);
-                RocksDB copy = RocksDB.openReadOnly(fewFiles, checkpoint.toString())) {
-            return copy.getLiveFilesMetaData().stream()
-                    .collect(Collectors.toMap(
-                            table -> table.fileName().replace("/", ""), LiveFileMetaData::fileChecksum));
-        }
-    }
-
-    private static Set<String> tablesIn(Path checkpoint) throws IOException {
-        try (Stream<Path> files = Files.list(checkpoint)) {
-            return files.map(file -> file.getFileName().toString())
-                    .filter(name -> name.endsWith(TABLE))
-                    .collect(Collectors.toSet());
         }
     }
 
@@ -234,28 +198,30 @@ final class RocksEngine implements Engine {
     }
 
     <T> T read(NativeCall<T> call) {
+        return read(folder, call);
+    }
+
+    private <T> T read(String used, NativeCall<T> call) {
         try {
             return whileOpen(call);
         } catch (RocksDBException | IOException e) {
-            throw failure(folder, e);
+            throw failures.of(used, e);
         }
     }
 
-    /** RocksDB refuses writes after it has found the disk full, and goes on by itself when there is room. */
     private <T> T change(NativeCall<T> call) throws StorageFullException {
         try {
             return whileOpen(call);
         } catch (RocksDBException | IOException e) {
-            requireRoom(root, e);
-            throw failure(folder, e);
+            throw unlessFull(e, reserve());
         }
     }
 
     private <T> T whileOpen(NativeCall<T> call) throws RocksDBException, IOException {
         calls.readLock().lock();
         try {
-            if (closed) {
-                throw new CancellationException("the engine is closed");
+            if (end.isPresent()) {
+                throw end.get();
             }
             return call.run();
         } finally {
@@ -263,41 +229,89 @@ final class RocksEngine implements Engine {
         }
     }
 
-    private static void requireRoom(Path root, Exception failure) throws StorageFullException {
-        Optional<Status> status = statusOf(failure);
-        boolean ofDisk = status.isEmpty() || status.get().getCode() == Status.Code.IOError;
-        if (status.filter(known -> known.getSubCode() == Status.SubCode.NoSpace).isPresent()
-                || (ofDisk && root.toFile().getUsableSpace() < ALMOST_FULL)) {
-            throw new StorageFullException(failure.getMessage());
+    /** Returns what a failed write means, unless it has lacked room. */
+    private RuntimeException unlessFull(Exception cause, long reserve) throws StorageFullException {
+        Failures.requireNotFull(cause);
+        RuntimeException failure = failures.of(folder, cause);
+        boolean ofDisk = cause instanceof IOException || Failures.has(cause, Status.Code.IOError);
+        if (ofDisk && !(failure instanceof CorruptionException)) {
+            halted = true;
+            failures.requireRoom(reserve);
+        }
+        return failure;
+    }
+
+    /** Gets a halted engine going, if there is room and all views can be taken again. */
+    private void resume() throws StorageFullException {
+        if (!halted) {
+            return;
+        }
+        failures.requireRoom(reserve());
+        calls.writeLock().lock();
+        try {
+            long newest = read(() -> database.getLatestSequenceNumber());
+            if (!views.stream().allMatch(view -> view.isAt(newest))) {
+                throw new StorageFullException("the engine has lacked room, and waits for the end of a query");
+            }
+            reopen();
+            halted = false;
+        } finally {
+            calls.writeLock().unlock();
         }
     }
 
-    /** Damage to the part of a table that names its format shows as a format that RocksDB does not support. */
-    private static RuntimeException failure(String folder, Exception cause) {
-        boolean damage = statusOf(cause)
-                .map(Status::getCode)
-                .filter(code -> code == Status.Code.Corruption || code == Status.Code.NotSupported)
-                .isPresent();
-        return damage
-                ? new CorruptionException(folder, 0, cause.getMessage())
-                : new StorageException("RocksDB has failed in " + folder, cause);
+    /** Opens the same tables, and repeats the writes that they may lack. After a failure no call sees the content. */
+    private void reopen() {
+        Set<String> tables = tables();
+        List<RocksView> open = List.copyOf(views);
+        end = Optional.of(new CancellationException("the engine was not opened again"));
+        freeViews();
+        database.close();
+        try {
+            database = options.openWithoutCompactions(path);
+            replay(tables);
+            open.forEach(view -> view.take(database));
+            views.addAll(open);
+            end = Optional.empty();
+        } catch (RocksDBException | IOException e) {
+            end = Optional.of(new StorageException("RocksDB cannot go on after a full disk in " + folder, e));
+            throw end.get();
+        }
     }
 
-    private static Optional<Status> statusOf(Exception failure) {
-        return failure instanceof RocksDBException rocks ? Optional.ofNullable(rocks.getStatus()) : Optional.empty();
+    /** RocksDB takes a damaged manifest for a torn one and opens an older state, which has other tables. */
+    private void replay(Set<String> tables) throws RocksDBException, IOException {
+        if (!tables.equals(tables())) {
+            throw new IOException("its manifest names other tables than before");
+        }
+        database.enableAutoCompaction(List.of(database.getDefaultColumnFamily()));
+        CompactionWait wait = new CompactionWait(path);
+        for (WriteBatch batch : unflushed.all()) {
+            while (!writeUnlessStopped(batch)) {
+                wait.pause(0);
+            }
+        }
     }
 
+    private Set<String> tables() {
+        return Checkpoints.tablesOf(database.getLiveFilesMetaData()).keySet();
+    }
+
+    private void freeViews() {
+        views.forEach(RocksView::free);
+        views.clear();
+    }
+
+    /** Each native object is freed only by its first close. */
     @Override
     public void close() {
         calls.writeLock().lock();
         try {
-            if (!closed) {
-                closed = true;
-                views.forEach(RocksView::free);
-                views.clear();
-                database.close();
-                options.close();
-            }
+            end = Optional.of(new CancellationException("the engine is closed"));
+            freeViews();
+            database.close();
+            unflushed.close();
+            options.close();
         } finally {
             calls.writeLock().unlock();
         }

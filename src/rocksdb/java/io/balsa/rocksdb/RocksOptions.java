@@ -1,5 +1,6 @@
 package io.balsa.rocksdb;
 
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Properties;
 import org.rocksdb.AbstractNativeReference;
@@ -12,6 +13,9 @@ import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
 import org.rocksdb.Options;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.TablePropertiesCollectorFactory;
 import org.rocksdb.WriteBufferManager;
 import org.rocksdb.WriteOptions;
 
@@ -22,9 +26,17 @@ final class RocksOptions implements AutoCloseable {
 
     private static final long MIB = 1 << 20;
 
+    /** A scan passes this many removed keys in some milliseconds. Fewer are not worth a compaction. */
+    private static final int MANY_REMOVALS = 32_768;
+
     private final LRUCache cache;
     private final WriteBufferManager buffers;
     private final BloomFilter filter = new BloomFilter(10);
+
+    /** Has a table compacted that is half removed keys somewhere, even if no more writes push it down. */
+    private final TablePropertiesCollectorFactory removals =
+            TablePropertiesCollectorFactory.NewCompactOnDeletionCollectorFactory(2 * MANY_REMOVALS, MANY_REMOVALS, 0);
+
     private final Options database;
 
     /** No log of its own: the Raft log has every write since the last checkpoint. */
@@ -59,6 +71,7 @@ final class RocksOptions implements AutoCloseable {
                 .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
                 .setMaxLogFileSize(MIB)
                 .setKeepLogFileNum(2);
+        database.setTablePropertiesCollectorFactory(List.of(removals));
     }
 
     /** The Java API has no setter for that option. */
@@ -89,6 +102,16 @@ final class RocksOptions implements AutoCloseable {
         return database;
     }
 
+    /** Opens a database whose tables stay as they are, until compactions are enabled. */
+    RocksDB openWithoutCompactions(Path folder) throws RocksDBException {
+        database.setDisableAutoCompactions(true);
+        try {
+            return RocksDB.open(database, folder.toString());
+        } finally {
+            database.setDisableAutoCompactions(false);
+        }
+    }
+
     WriteOptions writing() {
         return writing;
     }
@@ -108,6 +131,7 @@ final class RocksOptions implements AutoCloseable {
 
     @Override
     public void close() {
-        List.of(writing, writingAtOnce, database, filter, buffers, cache).forEach(AbstractNativeReference::close);
+        List.of(writing, writingAtOnce, database, removals, filter, buffers, cache)
+                .forEach(AbstractNativeReference::close);
     }
 }

@@ -12,6 +12,7 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
 import org.rocksdb.Snapshot;
+import org.rocksdb.Status;
 
 /** A snapshot of RocksDB. Each call holds the engine open, so that no thread meets freed memory. */
 final class RocksView implements Engine.View {
@@ -19,15 +20,24 @@ final class RocksView implements Engine.View {
     private static final int LARGEST_CACHED_PAGE = 256;
 
     private final RocksEngine engine;
-    private final RocksDB database;
-    private final Snapshot snapshot;
-    private final ReadOptions reading;
+    private RocksDB database;
+    private Snapshot snapshot;
+    private ReadOptions reading;
 
     RocksView(RocksEngine engine, RocksDB database) {
         this.engine = engine;
-        this.database = database;
-        this.snapshot = database.getSnapshot();
-        this.reading = new ReadOptions().setSnapshot(snapshot);
+        take(database);
+    }
+
+    /** Begins to show the present content. No call of the view may be running. */
+    void take(RocksDB open) {
+        database = open;
+        snapshot = open.getSnapshot();
+        reading = new ReadOptions().setSnapshot(snapshot);
+    }
+
+    boolean isAt(long sequence) {
+        return snapshot.getSequenceNumber() == sequence;
     }
 
     @Override
@@ -36,7 +46,7 @@ final class RocksView implements Engine.View {
     }
 
     @Override
-    public List<Entry> page(KeyRange range, int maxEntries, int maxBytes) {
+    public Engine.Page page(KeyRange range, int maxEntries, int maxBytes) {
         return engine.read(() -> {
             try (Slice from = new Slice(range.from());
                     Slice to = range.to().map(Slice::new).orElse(null);
@@ -48,12 +58,36 @@ final class RocksView implements Engine.View {
         });
     }
 
-    private List<Entry> page(ReadOptions bounded, boolean descending, int maxEntries, int maxBytes)
+    /** Passes a long run of removed keys only for the first entry, because the reader may not want the others. */
+    private Engine.Page page(ReadOptions bounded, boolean descending, int maxEntries, int maxBytes)
+            throws RocksDBException {
+        bounded.setMaxSkippableInternalKeys(Engine.MANY_REMOVALS);
+        Engine.Page near = tryPage(bounded, descending, maxEntries, maxBytes);
+        if (near.isLast() || !near.entries().isEmpty()) {
+            return near;
+        }
+        Engine.Page far = tryPage(bounded.setMaxSkippableInternalKeys(0), descending, 1, maxBytes);
+        return new Engine.Page(far.entries(), far.isLast(), true);
+    }
+
+    private Engine.Page tryPage(ReadOptions bounded, boolean descending, int maxEntries, int maxBytes)
             throws RocksDBException {
         try (RocksIterator cursor = database.newIterator(bounded)) {
             List<Entry> page = read(cursor, descending, maxEntries, maxBytes);
-            cursor.status(); // an iterator that has met damage looks like one at its end
-            return page;
+            return new Engine.Page(page, !hasGivenUp(cursor) && !cursor.isValid(), false);
+        }
+    }
+
+    /** An iterator that has met damage, or too many removed keys, looks like one at its end. */
+    private static boolean hasGivenUp(RocksIterator cursor) throws RocksDBException {
+        try {
+            cursor.status();
+            return false;
+        } catch (RocksDBException e) {
+            if (!Failures.has(e, Status.Code.Incomplete)) {
+                throw e;
+            }
+            return true;
         }
     }
 

@@ -14,6 +14,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -83,6 +84,23 @@ final class RocksEngineTest extends EngineContract {
             }
         }
         assertThat(isRefusedOrRight(engine, checkpoint, "none")).isFalse();
+    }
+
+    /** Two tables are too few for a compaction of the usual kind. */
+    @Test
+    @Timeout(60)
+    void aTableOfRemovedKeysIsCompactedWithoutFurtherWrites() throws IOException, InterruptedException {
+        for (byte[] value : List.of(new byte[1], Engine.DELETED)) {
+            engine.write(IntStream.range(0, 33_000)
+                    .mapToObj(key -> new StoreView.Entry(
+                            ByteBuffer.allocate(Integer.BYTES).putInt(key).array(), value))
+                    .iterator());
+            checkpoint();
+        }
+        while (engine.stats().tableBytes() > 0) {
+            Thread.sleep(10);
+        }
+        assertThat(disk().list(checkpoint())).noneMatch(provider()::isTable);
     }
 
     /** Long keys make records that span blocks. */

@@ -56,7 +56,7 @@ final class SimEngineTest {
 
         assertThat(disk.list("store/work")).hasSize(5).doesNotContain("000001.table");
         assertThat(view.find(new byte[] {0})).containsExactly(0);
-        assertThat(engine.view().page(KeyRange.ALL, 100, 1000)).hasSize(20);
+        assertThat(engine.view().page(KeyRange.ALL, 100, 1000).entries()).hasSize(20);
         assertThat(engines.openViews()).isEqualTo(2);
     }
 

@@ -91,7 +91,7 @@ public abstract class EngineContract {
             }
         }
         if (!range.isEmpty()) {
-            assertThat(listed(view.page(range, maxEntries, maxBytes).iterator()))
+            assertThat(listed(view.page(range, maxEntries, maxBytes).entries().iterator()))
                     .isEqualTo(expected);
         }
     }
@@ -107,8 +107,8 @@ public abstract class EngineContract {
                 Engine.View view = copy.view()) {
             assertThat(view.find(new byte[0])).isEmpty();
             assertThat(view.find(new byte[0])).isNotSameAs(Engine.DELETED);
-            assertThat(view.page(KeyRange.ALL, 1, 1).get(0).value()).isNotSameAs(Engine.DELETED);
-            assertThat(view.page(KeyRange.ALL.reversed(), 9, 1))
+            assertThat(view.page(KeyRange.ALL, 1, 1).entries().get(0).value()).isNotSameAs(Engine.DELETED);
+            assertThat(view.page(KeyRange.ALL.reversed(), 9, 1).entries())
                     .singleElement()
                     .matches(entry -> Arrays.equals(entry.key(), longKey) && Arrays.equals(entry.value(), large));
         }
@@ -211,7 +211,7 @@ public abstract class EngineContract {
         checkContent(view, model);
         reading.countDown();
         for (long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(30); System.nanoTime() - end < 0; ) {
-            assertThat(view.page(KeyRange.ALL, 1000, 1 << 20)).hasSize(model.size());
+            assertThat(view.page(KeyRange.ALL, 1000, 1 << 20).entries()).hasSize(model.size());
         }
     }
 
@@ -298,8 +298,9 @@ public abstract class EngineContract {
     private static void checkContent(Engine.View view, NavigableMap<String, String> expected) {
         expected.forEach((key, value) -> assertThat(hex(view.find(unhex(key)))).isEqualTo(value));
         for (KeyRange all : List.of(KeyRange.ALL, KeyRange.ALL.reversed())) {
-            assertThat(listed(
-                            view.page(all, Integer.MAX_VALUE, Integer.MAX_VALUE).iterator()))
+            assertThat(listed(view.page(all, Integer.MAX_VALUE, Integer.MAX_VALUE)
+                            .entries()
+                            .iterator()))
                     .isEqualTo(within(expected, all));
         }
     }

@@ -378,7 +378,7 @@ public final class SimEngine implements Engine {
         }
 
         @Override
-        public List<Entry> page(KeyRange range, int maxEntries, int maxBytes) {
+        public Page page(KeyRange range, int maxEntries, int maxBytes) {
             NavigableMap<byte[], byte[]> merged = read(() -> merged(range));
             List<Entry> page = new ArrayList<>();
             long bytes = 0;
@@ -389,7 +389,7 @@ public final class SimEngine implements Engine {
                 page.add(new Entry(pair.getKey().clone(), pair.getValue().clone()));
                 bytes += pair.getKey().length + (long) pair.getValue().length;
             }
-            return page;
+            return new Page(page, page.size() < maxEntries && bytes < maxBytes, false);
         }
 
         private NavigableMap<byte[], byte[]> merged(KeyRange range) throws IOException {

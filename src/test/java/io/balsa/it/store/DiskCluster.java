@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 final class DiskCluster implements AutoCloseable {
     /** A snapshot about every second, and transfers in so many steps that a fault can hit one. */
     static final String SETTINGS = """
-            store { key-values = disk, memory = 16 MiB, check-interval = 1 s }
+            store { key-values = disk, memory = 16 MiB, quota = off, check-interval = 1 s }
             storage { segment-size = 256 KiB, reuse-size = 0 B, full-retry-interval = 200 ms }
             snapshot { min-log-size = 384 KiB, max-log-size = 384 KiB, retain-size = 256 KiB, retain-entries = 10 }
             snapshot { chunk-size = 16 KiB, max-in-flight = 1, retry-interval = 500 ms }

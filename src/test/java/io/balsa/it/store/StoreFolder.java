@@ -33,10 +33,8 @@ record StoreFolder(Path root) {
                 .orElse(0);
     }
 
-    /** RocksDB fills a folder with another name first. */
     boolean hasCheckpoint() {
-        return !list("store/checkpoint").isEmpty()
-                || !list("store/checkpoint.tmp").isEmpty();
+        return !list("store/checkpoint").isEmpty();
     }
 
     /** A snapshot begins with its draft, before the engine writes its tables. */
