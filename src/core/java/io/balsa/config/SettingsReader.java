@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
+import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,24 +57,27 @@ final class SettingsReader {
         Members members = members(host);
         NodeId nodeId = members.self();
         Path dataDir = dataDir(Path.of(nodeId.name(), group));
+        Settings.Timing timing = timing();
+        Settings.Storage storage = storage();
+        Settings.Snapshots snapshots = snapshots();
         return new Settings(
                 clusterId,
                 group,
                 nodeId,
                 Configuration.of(members.peers()),
                 dataDir,
-                timing(),
-                storage(),
+                timing,
+                storage,
                 replication(),
                 limits(),
                 sessions(),
-                snapshots(),
+                snapshots,
                 subscriptions(),
                 membership(members),
                 tracing(nodeId),
                 configReader.read("raft.tls.enabled", ValueType.SWITCH),
                 replica(),
-                store(dataDir));
+                store(memory -> diskQuota(dataDir, members, DefaultDiskQuota.logBytes(storage, snapshots), memory)));
     }
 
     /** Returns the settings of a client; valid only if the reader has no problems. */
@@ -342,27 +346,24 @@ final class SettingsReader {
                 configReader.read("raft.verify.trust-snapshots", ValueType.SWITCH));
     }
 
-    private Settings.Store store(Path dataDir) {
+    private Settings.Store store(LongUnaryOperator quotaForMemory) {
         long memory = configReader.size("raft.store.memory", 16 * MIB, MIB * MIB);
         return new Settings.Store(
                 configReader.oneOf("raft.store.key-values", "heap", "disk").equals("disk"),
                 memory,
                 Math.min(memory / 16, heap.buffer(16 * MIB)),
-                quotaBytes("raft.store.quota", () -> diskQuota(dataDir)),
+                quotaBytes("raft.store.quota", () -> quotaForMemory.applyAsLong(memory)),
                 configReader.count("raft.store.readers", 16),
                 configReader.read("raft.store.check-interval", ValueType.DURATION, Duration.ZERO, Duration.ofDays(200)),
                 configReader.read(
                         "raft.store.max-query-time", ValueType.DURATION, Duration.ofSeconds(1), Duration.ofDays(1)));
     }
 
-    /** Returns a third of the file system in whole MiB, or no limit when the system does not report its size. */
-    private static long diskQuota(Path dataDir) {
-        Path existing = dataDir.toAbsolutePath();
-        while (!Files.exists(existing) && existing.getParent() != null) {
-            existing = existing.getParent();
-        }
-        long third = existing.toFile().getTotalSpace() / 3 / MIB * MIB;
-        return third == 0 ? Long.MAX_VALUE : third;
+    /** Returns no limit when the system does not report the size of the file system. */
+    private long diskQuota(Path dataDir, Members members, long logBytes, long memory) {
+        long disk = DefaultDiskQuota.sizeOfFileSystem(dataDir)
+                / DefaultDiskQuota.nodesOnHost(members.self(), members.peers());
+        return disk == 0 ? Long.MAX_VALUE : DefaultDiskQuota.of(disk, logBytes, memory);
     }
 
     private long quotaBytes(String key, LongSupplier auto) {
