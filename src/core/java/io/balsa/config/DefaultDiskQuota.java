@@ -1,7 +1,7 @@
 package io.balsa.config;
 
+import io.balsa.model.EngineReserve;
 import io.balsa.model.NodeId;
-import io.balsa.store.Engine;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
@@ -54,9 +54,9 @@ final class DefaultDiskQuota {
      * @param diskBytes the node's part of the file system
      */
     static long of(long diskBytes, long logBytes, long memoryBytes) {
-        long room = diskBytes - logBytes - Engine.reserve(memoryBytes, 0);
+        long room = diskBytes - logBytes - EngineReserve.of(memoryBytes, 0);
         long ofSmallState = room / (2 * COPIES + 1) * 2; // a compaction needs half of it
-        long ofLargeState = (room - Engine.LARGEST_COMPACTION) / COPIES;
+        long ofLargeState = (room - EngineReserve.LARGEST_COMPACTION) / COPIES;
         long quota = Math.max(diskBytes / SMALLEST_PART, Math.max(ofSmallState, ofLargeState));
         return Math.max(MIB, quota / MIB * MIB);
     }

@@ -1,6 +1,7 @@
 package io.balsa.machine;
 
 import io.balsa.config.Settings;
+import io.balsa.model.EngineReserve;
 import io.balsa.model.FormatLevel;
 import io.balsa.model.Snapshot;
 import io.balsa.protocol.Local;
@@ -12,7 +13,6 @@ import io.balsa.storage.StorageFullException;
 import io.balsa.storage.StoreFile;
 import io.balsa.store.BufferedStore;
 import io.balsa.store.Checkpoint;
-import io.balsa.store.Engine;
 import io.balsa.store.FrozenStore;
 import io.balsa.store.Space;
 import io.balsa.store.StoreParts;
@@ -311,7 +311,7 @@ final class StoreHost {
 
     /** Returns the room for the engine's buffers and a compaction, in bytes. */
     private long reserve() {
-        return Engine.reserve(settings.memoryBytes(), store.stats().tableBytes());
+        return EngineReserve.of(settings.memoryBytes(), store.stats().tableBytes());
     }
 
     private long room() {

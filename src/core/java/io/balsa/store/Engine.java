@@ -27,14 +27,6 @@ public interface Engine extends AutoCloseable {
     /** From this number on, it pays to remember a run of removed keys instead of passing it again. */
     int MANY_REMOVALS = 256;
 
-    /** An engine rewrites a few files at a time, so it needs no more bytes than this, however large the state is. */
-    long LARGEST_COMPACTION = 2L << 30;
-
-    /** Returns the free space that an engine needs for its buffers and a compaction, in bytes. */
-    static long reserve(long memoryBytes, long tableBytes) {
-        return memoryBytes / 2 + Math.min(tableBytes / 2, LARGEST_COMPACTION);
-    }
-
     /** Opens engines of one kind. The module {@code balsa-rocksdb} has one as a service. */
     interface Provider {
 

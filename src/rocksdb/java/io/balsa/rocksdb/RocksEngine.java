@@ -1,5 +1,6 @@
 package io.balsa.rocksdb;
 
+import io.balsa.model.EngineReserve;
 import io.balsa.model.OwnerOnly;
 import io.balsa.storage.CorruptionException;
 import io.balsa.storage.Disk;
@@ -69,7 +70,7 @@ final class RocksEngine implements Engine {
             return engine;
         } catch (RocksDBException | IOException e) {
             engine.options.close();
-            throw engine.unlessFull(e, Engine.reserve(memoryBytes, 0));
+            throw engine.unlessFull(e, EngineReserve.of(memoryBytes, 0));
         }
     }
 
@@ -132,7 +133,7 @@ final class RocksEngine implements Engine {
     }
 
     private long reserve() {
-        return Engine.reserve(options.memoryBytes(), stats().tableBytes());
+        return EngineReserve.of(options.memoryBytes(), stats().tableBytes());
     }
 
     private boolean writeUnlessStopped(WriteBatch batch) throws RocksDBException {

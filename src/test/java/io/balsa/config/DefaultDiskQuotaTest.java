@@ -2,8 +2,8 @@ package io.balsa.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.model.EngineReserve;
 import io.balsa.model.NodeId;
-import io.balsa.store.Engine;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,7 +21,7 @@ final class DefaultDiskQuotaTest {
         long disk = gibibytes << 30;
         long quota = DefaultDiskQuota.of(disk, LOG, MEMORY);
 
-        assertThat(3 * quota + LOG + Engine.reserve(MEMORY, quota)).isBetween(disk - 4 * MIB, disk);
+        assertThat(3 * quota + LOG + EngineReserve.of(MEMORY, quota)).isBetween(disk - 4 * MIB, disk);
     }
 
     @Test
