@@ -6,6 +6,7 @@ import java.util.concurrent.locks.Lock;
 import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -13,9 +14,11 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.ResolvableType;
+import org.springframework.integration.context.IntegrationContextUtils;
 import org.springframework.integration.leader.Candidate;
 import org.springframework.integration.leader.event.DefaultLeaderEventPublisher;
 import org.springframework.integration.leader.event.LeaderEventPublisher;
+import org.springframework.integration.support.SmartLifecycleRoleController;
 import org.springframework.integration.support.locks.ExpirableLockRegistry;
 import org.springframework.integration.support.locks.LockRegistry;
 import org.springframework.util.ClassUtils;
@@ -54,19 +57,28 @@ final class IntegrationConfiguration {
         };
     }
 
+    /** Spring Integration registers its own controller only when there is no bean of this name. */
+    @Bean(IntegrationContextUtils.INTEGRATION_LIFECYCLE_ROLE_CONTROLLER)
+    @ConditionalOnMissingBean(name = IntegrationContextUtils.INTEGRATION_LIFECYCLE_ROLE_CONTROLLER)
+    static SmartLifecycleRoleController balsaRoleController() {
+        return new RoleController();
+    }
+
     /** An application with an initiator of its own has given its candidates to that one. */
     @Bean
     LeaderInitiator balsaLeaderInitiator(
             Coordination shared,
             ObjectProvider<Candidate> candidates,
             ObjectProvider<LeaderEventPublisher> publisher,
-            ApplicationContext context) {
+            ApplicationContext context,
+            ConfigurableListableBeanFactory beans) {
         return new LeaderInitiator(
                 shared,
                 hasOtherInitiator(context)
                         ? List.of()
                         : candidates.orderedStream().toList(),
-                publisher.getIfUnique(() -> new DefaultLeaderEventPublisher(context)));
+                publisher.getIfUnique(() -> new DefaultLeaderEventPublisher(context)),
+                beans);
     }
 
     /** A condition would miss the initiator of a later auto-configuration, such as that of Spring Cloud Kubernetes. */

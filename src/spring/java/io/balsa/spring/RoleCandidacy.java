@@ -10,7 +10,8 @@ import org.springframework.integration.leader.event.LeaderEventPublisher;
 
 /**
  * One {@link Candidate} in the {@link Election} of its role. As with Spring Integration's initiators, the candidate is
- * called first and the event follows, and a listener that throws an exception does not end the term.
+ * called first and the event follows, and a listener that throws an exception does not end the term. But the
+ * endpoints of the role stop before all that, because no code of the application may delay them.
  */
 final class RoleCandidacy {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderInitiator.class);
@@ -18,14 +19,16 @@ final class RoleCandidacy {
     private final Election election;
     private final Candidate candidate;
     private final LeaderEventPublisher events;
+    private final RoleEndpoints endpoints;
 
     /** Null while the candidate takes no part. */
     private Candidacy candidacy;
 
-    RoleCandidacy(Election election, Candidate candidate, LeaderEventPublisher events) {
+    RoleCandidacy(Election election, Candidate candidate, LeaderEventPublisher events, RoleEndpoints endpoints) {
         this.election = election;
         this.candidate = candidate;
         this.events = events;
+        this.endpoints = endpoints;
     }
 
     synchronized void join() {
@@ -75,6 +78,7 @@ final class RoleCandidacy {
 
         /** By its contract, a candidate that throws an {@link InterruptedException} has stopped leading. */
         void grant() {
+            endpoints.release();
             try {
                 candidate.onGranted(this);
             } catch (InterruptedException ended) {
@@ -85,9 +89,14 @@ final class RoleCandidacy {
             }
         }
 
-        /** The event stops the endpoints of the role, so it follows even when the candidate fails. */
+        /** Each step follows even when the one before it fails. */
         void revoke() {
             leader = false;
+            try {
+                endpoints.stop();
+            } catch (RuntimeException failure) {
+                LOG.warn("the endpoints of the role {} could not be stopped", getRole(), failure);
+            }
             try {
                 candidate.onRevoked(this);
             } finally {
