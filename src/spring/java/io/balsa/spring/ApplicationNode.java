@@ -60,11 +60,13 @@ final class ApplicationNode implements HealthReport.Source, AutoCloseable {
      * @throws StartFailure when a setting is wrong, or the node cannot use its port or its data folder
      */
     static ApplicationNode start(
-            ConfigurableEnvironment environment, StateMachine machine, ApplicationContext application) {
-        BalsaProperties properties = BalsaProperties.of(environment);
+            BalsaProperties properties,
+            ConfigurableEnvironment environment,
+            StateMachine machine,
+            ApplicationContext application) {
         Map<String, String> variables = variables(environment);
         if (properties.mode() == Mode.DEVELOPMENT && properties.automatic()) {
-            SignsOfACluster.requireNone(properties, variables.keySet(), application);
+            SignsOfACluster.requireNone(properties, environment, application);
         }
         Config settings = properties.config().withValue(BY_HOOK, ConfigValueFactory.fromAnyRef("off"));
         Optional<DevelopmentCluster> development =
@@ -74,13 +76,16 @@ final class ApplicationNode implements HealthReport.Source, AutoCloseable {
                     .map(alone -> alone.settings(settings))
                     .map(own -> properties.automatic() ? NodeConfig.of(own, variables) : NodeConfig.of(own))
                     .orElseGet(() -> NodeConfig.of(settings, variables));
+            if (development.isEmpty()) {
+                Founders.check(config.settings(), properties.members(), environment);
+            }
             ApplicationNode node = new ApplicationNode(config, development, machine);
             development.ifPresent(DevelopmentCluster::announce);
             node.reportFailureTo(application);
             return node;
         } catch (RuntimeException failure) {
             development.ifPresent(DevelopmentCluster::deleteData);
-            throw new StartFailure("its node", failure);
+            throw failure instanceof StartFailure own ? own : new StartFailure("its node", failure);
         }
     }
 

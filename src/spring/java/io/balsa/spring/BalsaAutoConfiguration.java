@@ -21,6 +21,7 @@ import org.springframework.context.annotation.Lazy;
 @AutoConfiguration(before = ApplicationAvailabilityAutoConfiguration.class)
 @InMode({Mode.NODE, Mode.DEVELOPMENT, Mode.CLIENT})
 @Import({
+    LateSettings.class,
     NodeConfiguration.class,
     ClientConfiguration.class,
     MetricsConfiguration.class,

@@ -5,6 +5,7 @@ import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValue;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -12,7 +13,6 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.springframework.boot.context.properties.bind.PropertySourcesPlaceholdersResolver;
-import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.core.env.Environment;
 
@@ -23,8 +23,9 @@ import org.springframework.core.env.Environment;
  * @param mode what the application is to its cluster
  * @param automatic whether the settings have chosen the mode, and not {@code balsa.mode}
  * @param config the settings that the application has set, without defaults
+ * @param members {@code balsa.peers} of each source that has some, in Spring's order of priority
  */
-record BalsaProperties(Mode mode, boolean automatic, Config config) {
+record BalsaProperties(Mode mode, boolean automatic, Config config, List<Founders.Part> members) {
     /** The settings that make a node one particular member. An application with any of them is not in development. */
     static final List<String> IDENTITY =
             List.of("raft.cluster-id", "raft.node-id", "raft.peers", "raft.join", "raft.discovery", "raft.data-dir");
@@ -52,15 +53,28 @@ record BalsaProperties(Mode mode, boolean automatic, Config config) {
      */
     static BalsaProperties of(Environment environment) {
         PropertySourcesPlaceholdersResolver placeholders = new PropertySourcesPlaceholdersResolver(environment);
-        Config all = ConfigFactory.empty();
-        for (ConfigurationPropertySource source : ConfigurationPropertySources.get(environment)) {
-            all = all.withFallback(new SourceReader(source, placeholders).read(KNOWN));
-        }
+        List<SourceReader> sources = new ArrayList<>();
+        ConfigurationPropertySources.get(environment)
+                .forEach(source -> sources.add(new SourceReader(source, placeholders, KNOWN)));
+        List<String> names =
+                sources.stream().flatMap(SourceReader::exactNamesOfMembers).toList();
+        sources.forEach(source -> source.spellMembersAs(names));
+        Config all = sources.stream().map(SourceReader::config).reduce(ConfigFactory.empty(), Config::withFallback);
         Config settings = all.withoutPath(MODE).withoutPath(PEKKO);
         return new BalsaProperties(
                 mode(all),
                 isAutomatic(all),
-                all.hasPath(PEKKO) ? settings.withValue("pekko", all.getValue(PEKKO)) : settings);
+                all.hasPath(PEKKO) ? settings.withValue("pekko", all.getValue(PEKKO)) : settings,
+                sources.stream().flatMap(source -> source.members().stream()).toList());
+    }
+
+    /** @throws StartFailure when the endpoints are a map, or a list without its first element */
+    void requireListOfEndpoints() {
+        if (config.hasPath(ENDPOINTS) && config.getValue(ENDPOINTS) instanceof ConfigObject) {
+            throw new StartFailure("balsa.client.endpoints must be a list that begins at [0], or a text with commas."
+                    + " Spring takes a list from one source, so name all endpoints there:\n\n"
+                    + String.join("\n", describe(List.of(ENDPOINTS))));
+        }
     }
 
     /** Returns a line for each property at or below these paths, with its place. A value may be secret. */

@@ -3,12 +3,14 @@ package io.balsa.spring;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.Connection;
 import io.balsa.client.MachineClient;
+import io.balsa.config.HttpClientSettings;
 import java.util.List;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
-import org.springframework.core.env.Environment;
+import org.springframework.util.ClassUtils;
 
 /** Connects to a cluster elsewhere, unless the application has a node or a connection by now. */
 @Configuration(proxyBeanMethods = false)
@@ -16,13 +18,19 @@ import org.springframework.core.env.Environment;
 final class ClientConfiguration {
     @Bean
     @Lazy(false)
-    Connection balsa(Environment environment) {
-        BalsaProperties properties = BalsaProperties.of(environment);
+    Connection balsa(LateSettings settings, ApplicationContext context) {
+        BalsaProperties properties = settings.read();
+        if (properties.mode() != Mode.CLIENT
+                && ClassUtils.isPresent(NodeConfiguration.RAFT, context.getClassLoader())) {
+            throw LateSettings.otherMode("a client", properties);
+        }
         if (properties.mode() != Mode.CLIENT) {
             throw new StartFailure("The class path has Balsa's client, but no node. Set balsa.client.endpoints to the"
                     + " HTTP addresses of a cluster, or add io.balsa:balsa-core to run a node.");
         }
+        properties.requireListOfEndpoints();
         requireKnown(properties);
+        requireAddresses(properties);
         if (properties.automatic()) {
             requireNoMember(properties);
         }
@@ -38,6 +46,16 @@ final class ClientConfiguration {
         List<String> unknown = properties.unknown();
         if (!unknown.isEmpty()) {
             throw new StartFailure("Balsa cannot start its client:\n\n" + String.join("\n", unknown));
+        }
+    }
+
+    /** Without endpoints, a client that has Pekko uses the addresses of the members. */
+    private static void requireAddresses(BalsaProperties properties) {
+        if (!HttpClientSettings.hasEndpoints(properties.config())
+                && properties.describe(List.of("raft.peers", "raft.discovery")).isEmpty()) {
+            throw new StartFailure("The client has no address of a cluster. Set balsa.client.endpoints. If a"
+                    + " DynamicPropertyRegistrar sets it, that is too late for a bean that needs Balsa early, such as a"
+                    + " servlet filter: use @DynamicPropertySource.");
         }
     }
 

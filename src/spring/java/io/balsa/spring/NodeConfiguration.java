@@ -27,8 +27,15 @@ final class NodeConfiguration {
     @Bean
     @Lazy(false)
     ApplicationNode balsaNode(
-            ConfigurableEnvironment environment, ObjectProvider<StateMachine> machine, ApplicationContext context) {
-        return ApplicationNode.start(environment, machine.getIfAvailable(KeyValueMachine::new), context);
+            LateSettings settings,
+            ConfigurableEnvironment environment,
+            ObjectProvider<StateMachine> machine,
+            ApplicationContext context) {
+        BalsaProperties properties = settings.read();
+        if (properties.mode() == Mode.CLIENT) {
+            throw LateSettings.otherMode("a node", properties);
+        }
+        return ApplicationNode.start(properties, environment, machine.getIfAvailable(KeyValueMachine::new), context);
     }
 
     /** {@link ApplicationNode} closes it. */

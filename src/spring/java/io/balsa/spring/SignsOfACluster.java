@@ -5,11 +5,17 @@ import io.balsa.client.MachineClient;
 import io.balsa.config.file.Spelling;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.EnumerablePropertySource;
+import org.springframework.core.env.PropertySource;
+import org.springframework.core.env.SystemEnvironmentPropertySource;
 
 /**
  * Finds signs that an application without a cluster was meant to have one. A development node would give such an
@@ -22,25 +28,26 @@ final class SignsOfACluster {
     /** The variable of Balsa's command line, which the starter does not read. */
     private static final String OF_COMMAND_LINE = "ENDPOINTS";
 
+    private static final String ENDPOINTS = "CLIENT_ENDPOINTS";
+    private static final Pattern OF_BALSA = Pattern.compile("(?:SPRING_)?(BALSA_|RAFT_)(.*)");
+
     /** The variables that choose another mode when they are spelt like this, without their prefix. */
     private static final List<String> VARIABLES = List.of(
-            OF_COMMAND_LINE,
-            "CLIENT_ENDPOINTS",
-            "CLUSTER_ID",
-            "NODE_ID",
-            "DATA_DIR",
-            "DISCOVERY_ADDRESS",
-            "DISCOVERY_COUNT");
+            OF_COMMAND_LINE, ENDPOINTS, "CLUSTER_ID", "NODE_ID", "DATA_DIR", "DISCOVERY_ADDRESS", "DISCOVERY_COUNT");
 
     private SignsOfACluster() {}
 
     /** @throws StartFailure naming all signs */
-    static void requireNone(BalsaProperties properties, Set<String> variables, ListableBeanFactory beans) {
+    static void requireNone(
+            BalsaProperties properties, ConfigurableEnvironment environment, ListableBeanFactory beans) {
         List<String> signs = new ArrayList<>(properties.describe(SETTINGS));
-        for (String name : new TreeSet<>(variables)) {
-            meant(name)
-                    .ifPresent(right ->
-                            signs.add("environment variable " + name + "  is not read. Did you mean " + right + "?"));
+        Platform.of(environment)
+                .ifPresent(
+                        platform -> signs.add("it runs on " + platform + ", where each instance would get every lock"));
+        for (PropertySource<?> source : environment.getPropertySources()) {
+            if (source instanceof EnumerablePropertySource<?> named) {
+                signs.addAll(unread(named));
+            }
         }
         otherClients(beans)
                 .forEach(name -> signs.add("the bean " + name + " is a BalsaClient, but was defined too late"
@@ -54,14 +61,43 @@ final class SignsOfACluster {
         }
     }
 
+    /** Any name that had been read with a value would have chosen another mode. */
+    private static List<String> unread(EnumerablePropertySource<?> source) {
+        List<String> signs = new ArrayList<>();
+        for (String name : new TreeSet<>(List.of(source.getPropertyNames()))) {
+            meant(name.replaceAll("[.-]", "_").toUpperCase(Locale.ROOT))
+                    .flatMap(right -> sign(source, name, right))
+                    .ifPresent(signs::add);
+        }
+        return signs;
+    }
+
+    private static Optional<String> sign(PropertySource<?> source, String name, String variable) {
+        boolean isVariable = source instanceof SystemEnvironmentPropertySource;
+        String right = isVariable ? variable : property(variable);
+        if (!right.equals(name)) {
+            String what = isVariable ? "environment variable " + name : source.getName() + " " + name;
+            return Optional.of(what + "  is not read. Did you mean " + right + "?");
+        }
+        return isVariable && !"".equals(source.getProperty(name))
+                ? Optional.of("environment variable " + name + "  is not read. Does it lack the application's prefix?")
+                : Optional.empty();
+    }
+
+    private static String property(String variable) {
+        String name = variable.substring(variable.indexOf('_') + 1).toLowerCase(Locale.ROOT);
+        return "balsa." + name.replaceFirst("^(client|discovery)_", "$1.").replace('_', '-');
+    }
+
+    /** Also knows {@code spring.balsa}, which a wrong indentation gives. */
     private static Optional<String> meant(String variable) {
-        String prefix = variable.substring(0, variable.indexOf('_') + 1);
-        if (!prefix.equals("BALSA_") && !prefix.equals("RAFT_")) {
+        Matcher parts = OF_BALSA.matcher(variable);
+        if (!parts.matches()) {
             return Optional.empty();
         }
-        return Spelling.closest(variable.substring(prefix.length()), VARIABLES)
-                .map(name -> prefix + (name.equals(OF_COMMAND_LINE) ? "CLIENT_" + name : name))
-                .filter(right -> !right.equals(variable));
+        return Spelling.closest(parts.group(2), VARIABLES)
+                .or(() -> Optional.of(ENDPOINTS).filter(parts.group(2)::startsWith))
+                .map(name -> parts.group(1) + (name.equals(OF_COMMAND_LINE) ? ENDPOINTS : name));
     }
 
     /** The conditions of the starter do not see the beans of auto-configurations that come after it. */

@@ -9,6 +9,7 @@ import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueFactory;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -21,6 +22,7 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyN
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName.Form;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
 import org.springframework.boot.context.properties.source.IterableConfigurationPropertySource;
+import org.springframework.boot.env.OriginTrackedMapPropertySource;
 import org.springframework.core.env.PropertySource;
 import org.springframework.core.env.StandardEnvironment;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
@@ -37,22 +39,73 @@ final class SourceReader {
     /** Kubernetes sets {@code BALSA_HTTP_PORT} to such an address when a Service has the name {@code balsa-http}. */
     private static final Pattern SERVICE_LINK = Pattern.compile("(tcp|udp|sctp)://.*");
 
+    /** The other variables for a Service, such as {@code BALSA_PEERS_SERVICE_HOST}, as keys in a section. */
+    private static final Pattern OF_SERVICE =
+            Pattern.compile("(.*-)?(service-host|service-port(-.*)?|port-\\d+-(tcp|udp|sctp)-(proto|port|addr))");
+
+    private static final String PEERS = "raft.peers";
+    private static final List<String> BY_MEMBER = List.of(PEERS, "raft.http.peers");
+
     private final ConfigurationPropertySource source;
     private final PlaceholdersResolver placeholders;
     private final boolean variables;
     private Config config = ConfigFactory.empty();
 
-    SourceReader(ConfigurationPropertySource source, PlaceholdersResolver placeholders) {
+    /** @param known the section {@code raft} with its defaults */
+    SourceReader(ConfigurationPropertySource source, PlaceholdersResolver placeholders, ConfigObject known) {
         this.source = source;
         this.placeholders = placeholders;
         this.variables = source.getUnderlyingSource() instanceof SystemEnvironmentPropertySource;
-    }
-
-    /** @param known the section {@code raft} with its defaults */
-    Config read(ConfigObject known) {
         section(RAFT, "raft", known);
         section(BALSA, "raft", known);
+    }
+
+    Config config() {
         return config;
+    }
+
+    Optional<Founders.Part> members() {
+        boolean file = source.getUnderlyingSource() instanceof OriginTrackedMapPropertySource;
+        return map(PEERS).map(members -> new Founders.Part(members, file));
+    }
+
+    /** A variable has lost the case and the punctuation of a name. */
+    Stream<String> exactNamesOfMembers() {
+        return variables ? Stream.empty() : BY_MEMBER.stream().flatMap(this::keys);
+    }
+
+    /** Lets {@code BALSA_PEERS_NODE1} set the member {@code node-1} of another source, and not add one. */
+    void spellMembersAs(List<String> exactNames) {
+        if (variables) {
+            BY_MEMBER.forEach(path -> keys(path)
+                    .filter(name -> !exactNames.contains(name))
+                    .forEach(name -> rename(path, name, exactNames)));
+        }
+    }
+
+    private void rename(String path, String name, List<String> exactNames) {
+        List<String> meant = exactNames.stream()
+                .filter(exact -> uniform(exact).equals(uniform(name)))
+                .distinct()
+                .toList();
+        if (meant.size() == 1) {
+            ConfigObject members = config.getObject(path);
+            config = config.withValue(path, members.withoutKey(name).withValue(meant.get(0), members.get(name)));
+        }
+    }
+
+    private static String uniform(String name) {
+        return name.toLowerCase(Locale.ROOT).replaceAll("[._-]", "");
+    }
+
+    private Stream<String> keys(String path) {
+        return map(path).stream().flatMap(members -> members.keySet().stream());
+    }
+
+    private Optional<ConfigObject> map(String path) {
+        return config.hasPath(path) && config.getValue(path) instanceof ConfigObject map
+                ? Optional.of(map)
+                : Optional.empty();
     }
 
     private void section(ConfigurationPropertyName name, String path, ConfigObject known) {
@@ -95,10 +148,16 @@ final class SourceReader {
     }
 
     private void list(ConfigurationPropertyName name, String path) {
-        property(name).or(() -> property(name.append("[0]"))).ifPresent(first -> {
+        Optional<ConfigurationProperty> first = property(name).or(() -> property(name.append("[0]")));
+        if (first.isPresent()) {
             Binder binder = new Binder(List.of(source), placeholders);
-            set(path, binder.bind(name, Bindable.listOf(String.class)).orElse(List.of()), first);
-        });
+            set(path, binder.bind(name, Bindable.listOf(String.class)).orElse(List.of()), first.get());
+        } else {
+            // A map, or a list that begins at [1], is passed on to be reported.
+            descendants(name)
+                    .filter(other -> !variables || other.isNumericIndex(name.getNumberOfElements()))
+                    .forEach(other -> other(other, path, name.getNumberOfElements()));
+        }
     }
 
     /**
@@ -110,7 +169,9 @@ final class SourceReader {
                 .mapToObj(index -> name.getElement(index, Form.ORIGINAL))
                 .toList();
         List<String> keys = path.endsWith(".peers") ? List.of(String.join(variables ? "-" : ".", elements)) : elements;
-        property(name).ifPresent(own -> set(path + "." + ConfigUtil.joinPath(keys), text(own), own));
+        if (!variables || !OF_SERVICE.matcher(String.join("-", elements)).matches()) {
+            property(name).ifPresent(own -> set(path + "." + ConfigUtil.joinPath(keys), text(own), own));
+        }
     }
 
     private Stream<ConfigurationPropertyName> descendants(ConfigurationPropertyName name) {

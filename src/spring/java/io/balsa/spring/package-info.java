@@ -3,7 +3,8 @@
  * io.balsa.spring.LeaderContext} for the fence of a leader. {@code spring.md} describes the properties and the beans.
  *
  * <p>Begin with {@link io.balsa.spring.BalsaAutoConfiguration}. {@code BalsaProperties} turns Spring's properties into
- * Balsa's settings, and chooses the {@code Mode}. {@code ApplicationNode} runs the node. {@code BalsaLockRegistry} and
+ * Balsa's settings, and chooses the {@code Mode}. {@code SignsOfACluster}, {@code LateSettings} and {@code Founders}
+ * stop a start that would give a wrong cluster. {@code ApplicationNode} runs the node. {@code BalsaLockRegistry} and
  * {@code LeaderInitiator} adapt {@code Coordination} to Spring Integration.
  *
  * <p>Three rules keep one jar working for all applications:

@@ -1,5 +1,7 @@
 package io.balsa.spring;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.balsa.testkit.ReservedPort;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -13,6 +15,7 @@ import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.NestedExceptionUtils;
 
 /** Starts applications for the tests, and waits for them. */
 public final class Apps {
@@ -38,6 +41,14 @@ public final class Apps {
                 .sources(more)
                 .web(WebApplicationType.NONE)
                 .registerShutdownHook(false);
+    }
+
+    /** Requires that the start fails with a report of the starter that has these parts. */
+    static void assertReport(ApplicationContextRunner runner, String... parts) {
+        runner.run(context -> assertThat(NestedExceptionUtils.getMostSpecificCause(
+                        assertThat(context).getFailure().actual()))
+                .isInstanceOf(StartFailure.class)
+                .hasMessageContainingAll(parts));
     }
 
     /** Returns the properties of the only node of a cluster that keeps its data. */

@@ -1,6 +1,8 @@
 package io.balsa.spring;
 
+import static io.balsa.spring.Apps.assertReport;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
 import io.balsa.Raft;
@@ -17,12 +19,15 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.annotation.Bean;
+import org.springframework.core.env.StandardEnvironment;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 
 /** An application that was meant for a cluster never becomes a development node, and a member never a client. */
 final class AutomaticModeTest {
     private static final String ENDPOINT = "http://" + Apps.address();
     private static final String WAY_OUT = "balsa.mode=development";
+    private static final Map<String, Object> POD =
+            Map.of("KUBERNETES_SERVICE_HOST", "127.0.0.1", "KUBERNETES_SERVICE_PORT", "1");
 
     @AutoConfiguration(after = BalsaAutoConfiguration.class)
     static class LateClient {
@@ -32,26 +37,18 @@ final class AutomaticModeTest {
         }
     }
 
-    private static Connection connection() {
+    static Connection connection() {
         return Connection.open(ConfigFactory.parseMap(Map.of("raft.client.endpoints", ENDPOINT)));
     }
 
     private static ApplicationContextRunner withVariables(Map<String, Object> variables) {
         return Apps.starter().withInitializer(context -> context.getEnvironment()
                 .getPropertySources()
-                .addFirst(new SystemEnvironmentPropertySource("own-systemEnvironment", variables)));
+                .addFirst(new SystemEnvironmentPropertySource("systemEnvironment", variables)));
     }
 
     private static ApplicationContextRunner client() {
         return withVariables(Map.of("RAFT_CLIENT_ENDPOINTS", ENDPOINT));
-    }
-
-    private static void assertReport(ApplicationContextRunner runner, String... parts) {
-        runner.run(context -> assertThat(context)
-                .getFailure()
-                .rootCause()
-                .isInstanceOf(StartFailure.class)
-                .hasMessageContainingAll(parts));
     }
 
     @ParameterizedTest
@@ -91,6 +88,8 @@ final class AutomaticModeTest {
     @CsvSource({
         "BALSA_CLIENT_ENDPOINTS, '', balsa.client.endpoints is empty",
         "BALSA_CLIENT_ENDPOINT, x, Did you mean BALSA_CLIENT_ENDPOINTS?",
+        "BALSA_CLIENT_ENDPOINTS_FILE, x, Did you mean BALSA_CLIENT_ENDPOINTS?",
+        "SPRING_BALSA_CLIENT_ENDPOINTS, x, Did you mean BALSA_CLIENT_ENDPOINTS?",
         "BALSA_ENDPOINTS, x, Did you mean BALSA_CLIENT_ENDPOINTS?",
         "RAFT_ENDPOINTS, x, Did you mean RAFT_CLIENT_ENDPOINTS?",
         "RAFT_CLIENT_ENDPOINT, x, Did you mean RAFT_CLIENT_ENDPOINTS?",
@@ -98,6 +97,92 @@ final class AutomaticModeTest {
     })
     void anEmptyOrMisspeltVariableStartsNoDevelopmentNode(String name, String value, String problem) {
         assertReport(withVariables(Map.of(name, value)), problem, WAY_OUT);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "DYNO, web.1, HEROKU",
+        "VCAP_APPLICATION, {}, CLOUD_FOUNDRY",
+        "NOMAD_ALLOC_ID, 1, NOMAD",
+        "AWS_EXECUTION_ENV, AWS_ECS_FARGATE, AWS_",
+        "K_SERVICE, shop, K_SERVICE",
+        "SPRING_MAIN_CLOUD_PLATFORM, kubernetes, KUBERNETES"
+    })
+    void aCloudPlatformStartsNoDevelopmentNode(String name, String value, String platform) {
+        assertReport(withVariables(Map.of(name, value)), platform, WAY_OUT);
+    }
+
+    @Test
+    void aPodStartsNoDevelopmentNodeEvenIfBootIsToldToIgnoreItsPlatform() {
+        assertReport(withVariables(POD), "KUBERNETES", WAY_OUT);
+        assertReport(withVariables(POD).withPropertyValues("spring.main.cloud-platform=none"), "KUBERNETES", WAY_OUT);
+    }
+
+    @Test
+    void aPodWithEndpointsIsAClient() {
+        withVariables(POD)
+                .withPropertyValues("balsa.client.endpoints=" + ENDPOINT)
+                .run(context -> assertThat(context).hasSingleBean(Connection.class));
+    }
+
+    /** The first is in a {@code .env} file or a config tree, where Spring does not map the names of variables. */
+    @ParameterizedTest
+    @CsvSource({
+        "BALSA_CLIENT_ENDPOINTS, balsa.client.endpoints",
+        "spring.balsa.cluster-id, balsa.cluster-id",
+        "raft.endpoints, balsa.client.endpoints"
+    })
+    void aPropertyThatIsNotReadStartsNoDevelopmentNode(String name, String right) {
+        assertReport(Apps.starter().withPropertyValues(name + "=x"), name + "  is not read. Did you mean " + right);
+    }
+
+    @Test
+    void aMisspeltSystemPropertyStartsNoDevelopmentNode() {
+        assertReport(Apps.starter().withSystemProperties("balsa.endpoints=x"), "Did you mean balsa.client.endpoints?");
+    }
+
+    @Test
+    void aVariableWithoutThePrefixOfTheApplicationStartsNoDevelopmentNode() {
+        StandardEnvironment environment = new StandardEnvironment();
+        environment
+                .getPropertySources()
+                .addFirst(new SystemEnvironmentPropertySource(
+                        "systemEnvironment", Map.of("BALSA_CLIENT_ENDPOINTS", ENDPOINT)));
+
+        assertThatThrownBy(() -> Apps.application()
+                        .environment(environment)
+                        .environmentPrefix("shop")
+                        .run()
+                        .close())
+                .rootCause()
+                .hasMessageContaining("BALSA_CLIENT_ENDPOINTS  is not read. Does it lack the application's prefix?");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"balsa.client.endpoints[1]", "balsa.client.endpoints.first"})
+    void endpointsThatAreNoListAreReported(String name) {
+        assertReport(Apps.starter().withPropertyValues(name + "=" + ENDPOINT), "must be a list", name);
+    }
+
+    @Test
+    void aVariableForOneEndpointOfAListIsReported() {
+        assertReport(
+                Apps.starter()
+                        .withPropertyValues("balsa.client.endpoints=" + ENDPOINT)
+                        .withInitializer(context -> context.getEnvironment()
+                                .getPropertySources()
+                                .addFirst(new SystemEnvironmentPropertySource(
+                                        "systemEnvironment", Map.of("BALSA_CLIENT_ENDPOINTS_1", ENDPOINT)))),
+                "must be a list",
+                "BALSA_CLIENT_ENDPOINTS_1");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'${URL:}', no address", "'${URL}', ${URL}", "'http://${CLUSTER_HOST}:8051', ${CLUSTER_HOST}"})
+    void anEndpointWhosePlaceholderHasNoValueIsReported(String value, String problem) {
+        Apps.starter()
+                .withPropertyValues("balsa.client.endpoints[0]=" + value)
+                .run(context -> assertThat(context).getFailure().hasMessageContaining(problem));
     }
 
     @Test
@@ -113,7 +198,7 @@ final class AutomaticModeTest {
     @Test
     @Tag("long")
     void aDevelopmentNodeThatWasAskedForIgnoresAllThat() {
-        withVariables(Map.of("RAFT_ENDPOINTS", ENDPOINT, "RAFT_CLIENT_ENDPOINT", ENDPOINT))
+        withVariables(Map.of("RAFT_ENDPOINTS", ENDPOINT, "RAFT_CLIENT_ENDPOINT", ENDPOINT, "DYNO", "web.1"))
                 .withPropertyValues(WAY_OUT, "balsa.client.endpoints=", "balsa.client.token=t", "balsa.tls.enabled=on")
                 .run(context -> assertThat(context).hasSingleBean(Raft.class));
     }

@@ -19,9 +19,11 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.env.ConfigTreePropertySource;
 import org.springframework.boot.env.YamlPropertySourceLoader;
 import org.springframework.core.env.AbstractEnvironment;
 import org.springframework.core.env.ConfigurableEnvironment;
@@ -125,6 +127,70 @@ final class BalsaPropertiesTest {
 
         assertThat(config().getObject("raft.peers").unwrapped())
                 .isEqualTo(Map.of("node-1", "new:1", "Node_B", "b:2", "eu.c", "c:3", "node-4", "d:4"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"NODE1, node-1", "NODE_1, node1", "NODE_B, Node_B", "EU_C, eu.c"})
+    void aVariableSetsTheMemberThatItMeansAndAddsNone(String variable, String member) throws IOException {
+        variables(Map.of("BALSA_PEERS_" + variable, "new:1", "BALSA_HTTP_PEERS_" + variable, "new:2"));
+        yaml("balsa.peers: {" + member + ": 'old:1'}");
+
+        assertThat(config().getObject("raft.peers").unwrapped()).isEqualTo(Map.of(member, "new:1"));
+        assertThat(config().getObject("raft.http.peers").unwrapped()).isEqualTo(Map.of(member, "new:2"));
+    }
+
+    @Test
+    void theVariablesForAServiceNamedBalsaPeersAreNoMembers() {
+        variables(Map.of(
+                "BALSA_PEERS_SERVICE_HOST", "127.0.0.1",
+                "BALSA_PEERS_SERVICE_PORT", "7051",
+                "BALSA_PEERS_SERVICE_PORT_RAFT", "7051",
+                "BALSA_PEERS_PORT", "tcp://127.0.0.1:7051",
+                "BALSA_PEERS_PORT_7051_TCP", "tcp://127.0.0.1:7051",
+                "BALSA_PEERS_PORT_7051_TCP_ADDR", "127.0.0.1"));
+
+        assertThat(config().isEmpty()).isTrue();
+    }
+
+    @Test
+    void aListComesWholeFromItsFirstSource() throws IOException {
+        variables(Map.of("BALSA_CLIENT_ENDPOINTS_0", "http://c:3"));
+        yaml("balsa.client.endpoints: ['http://a:1', 'http://b:2']");
+
+        assertThat(config().getStringList("raft.client.endpoints")).containsExactly("http://c:3");
+    }
+
+    @Test
+    void aConfigTreeIsRead(@TempDir Path tree) throws IOException {
+        Files.createDirectories(tree.resolve("balsa/peers"));
+        Files.writeString(tree.resolve("balsa/peers/node-1"), "a:1\n");
+        Files.writeString(tree.resolve("balsa.client.endpoints"), "http://a:1,http://b:2\n");
+        Files.writeString(tree.resolve("balsa/mode"), "client\n");
+        environment
+                .getPropertySources()
+                .addLast(new ConfigTreePropertySource(
+                        "tree", tree, ConfigTreePropertySource.Option.AUTO_TRIM_TRAILING_NEW_LINE));
+
+        assertThat(config().getObject("raft.peers").unwrapped()).isEqualTo(Map.of("node-1", "a:1"));
+        assertThat(config().getStringList("raft.client.endpoints")).containsExactly("http://a:1", "http://b:2");
+        assertThat(BalsaProperties.of(environment).automatic()).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "data-dir, ${UNSET}",
+        "data-dir, ${UNSET:}",
+        "cluster-id, ${UNSET}",
+        "node-id, ${UNSET}",
+        "group, ${UNSET:}",
+        "peers.b, ${UNSET}:7051",
+        "peers.b, ${UNSET:}"
+    })
+    void aPlaceholderWithoutAValueFoundsNoCluster(String name, String value) throws IOException {
+        yaml("balsa." + name + ": '" + value + "'");
+        variables(Map.of("BALSA_CLUSTER_ID", "shop", "BALSA_NODE_ID", "a", "BALSA_PEERS_A", "127.0.0.1:7051"));
+
+        assertThatThrownBy(() -> NodeConfig.of(config()).requirePeers()).hasMessageContaining("raft." + name);
     }
 
     @Test
