@@ -39,7 +39,7 @@ final class RoleEndpoints {
 
     /** Keeps the context from starting the endpoints on every instance. */
     void leaveToLeader() {
-        beans.getBeansOfType(AbstractEndpoint.class, false, true).forEach((name, endpoint) -> {
+        beans.getBeansOfType(AbstractEndpoint.class, false, false).forEach((name, endpoint) -> {
             if (role.equals(endpoint.getRole()) && endpoint.isAutoStartup()) {
                 LOG.info("{} has the role {}, so it starts only on the leader", name, role);
                 endpoint.setAutoStartup(false);

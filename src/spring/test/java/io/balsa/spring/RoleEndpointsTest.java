@@ -24,6 +24,7 @@ import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.integration.channel.NullChannel;
+import org.springframework.integration.channel.QueueChannel;
 import org.springframework.integration.config.EnableIntegration;
 import org.springframework.integration.dsl.IntegrationFlow;
 import org.springframework.integration.dsl.Pollers;
@@ -33,6 +34,8 @@ import org.springframework.integration.leader.Context;
 import org.springframework.integration.leader.DefaultCandidate;
 import org.springframework.integration.leader.event.DefaultLeaderEventPublisher;
 import org.springframework.integration.leader.event.LeaderEventPublisher;
+import org.springframework.messaging.MessageHandler;
+import org.springframework.messaging.support.GenericMessage;
 
 /** The endpoints of a role take messages only during a term, whatever else is slow. */
 final class RoleEndpointsTest {
@@ -165,34 +168,33 @@ final class RoleEndpointsTest {
         assertThat(revoking).isNotDone();
     }
 
+    /** Without a limit on the messages of a poll, which is the default for a queue. */
     @Test
     void aPollerWithABacklogTakesNoFurtherMessageUntilTheNextTerm() throws Exception {
-        AtomicInteger taken = new AtomicInteger();
+        QueueChannel backlog = new QueueChannel();
+        List.of(1, 2, 3).forEach(number -> backlog.send(new GenericMessage<>(number)));
         CompletableFuture<Void> handling = new CompletableFuture<>();
-        BlockingQueue<Integer> polls = new LinkedBlockingQueue<>();
-        var poller = Pollers.fixedDelay(Duration.ofHours(1))
-                .maxMessagesPerPoll(3)
-                .taskExecutor(poll -> {
-                    poll.run();
-                    polls.add(taken.get());
-                });
-        context.registerBean(IntegrationFlow.class, () -> IntegrationFlow.fromSupplier(
-                        taken::incrementAndGet,
-                        spec -> spec.poller(poller).role(role).autoStartup(false))
-                .handle(message -> {
-                    handling.complete(null);
-                    Waits.uninterruptibly(revoking, Apps.LIMIT);
-                    Thread.interrupted();
-                })
+        BlockingQueue<Integer> leftAfterPoll = new LinkedBlockingQueue<>();
+        var poller = Pollers.fixedDelay(Duration.ofHours(1)).receiveTimeout(0).taskExecutor(poll -> {
+            poll.run();
+            leftAfterPoll.add(backlog.getQueueSize());
+        });
+        MessageHandler handler = message -> {
+            handling.complete(null);
+            Waits.uninterruptibly(revoking, Apps.LIMIT);
+            Thread.interrupted();
+        };
+        context.registerBean(IntegrationFlow.class, () -> IntegrationFlow.from(backlog)
+                .handle(handler, spec -> spec.poller(poller).role(role).autoStartup(false))
                 .get());
         start();
         await(handling);
 
         next(granted).yield();
 
-        assertThat(next(polls)).isEqualTo(1);
+        assertThat(next(leftAfterPoll)).isEqualTo(2);
         goOn.complete(null);
-        assertThat(next(polls)).isEqualTo(4);
+        assertThat(next(leftAfterPoll)).isZero();
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.balsa.spring.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import example.aot.Prebuilt;
 import io.balsa.spring.Apps;
 import java.io.File;
 import java.io.IOException;
@@ -19,9 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.springframework.boot.SpringApplication;
 import org.springframework.boot.SpringApplicationAotProcessor;
-import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 
 /** An AOT build fixes the beans. A mode that needs other ones is refused with that cause. */
 @Tag("long")
@@ -34,15 +33,6 @@ final class AheadOfTimeIT {
     private Programs programs;
     private String classPath;
     private int runs;
-
-    @EnableAutoConfiguration
-    static class Application {
-        public static void main(String[] arguments) {
-            try (var context = SpringApplication.run(Application.class, arguments)) {
-                System.out.println("runs with " + context.getType("balsa").getSimpleName());
-            }
-        }
-    }
 
     @BeforeEach
     void prepare() {
@@ -72,7 +62,7 @@ final class AheadOfTimeIT {
     private void build(String property) throws IOException, InterruptedException {
         String processor = SpringApplicationAotProcessor.class.getName();
         String output = java(
-                List.of(processor, Application.class.getName(), "sources", "resources", "classes", "example", "shop"),
+                List.of(processor, Prebuilt.class.getName(), "sources", "resources", "classes", "example", "shop"),
                 property);
         assertThat(folder.resolve("sources")).as(output).isDirectory();
         try (Stream<Path> files = Files.walk(folder.resolve("sources"))) {
@@ -92,7 +82,7 @@ final class AheadOfTimeIT {
     }
 
     private String run(String property) throws IOException, InterruptedException {
-        return java(List.of("-Dspring.aot.enabled=true", Application.class.getName()), property);
+        return java(List.of("-Dspring.aot.enabled=true", Prebuilt.class.getName()), property);
     }
 
     @Test
