@@ -120,6 +120,7 @@
  *   a state machine gets its next version       role.Reconfiguration#raiseVersions decides, machine.VersionChanges
  *                                               applies it, machine.PlayableVersions refuses other code
  *   a record becomes a command or a snapshot    typed.RequestFormat, typed.json.Mappers
+ *   a value is shown to survive its bytes       typed.json.TypeTrial, typed.StateReadBack, machine.ReplayCheck
  *   a command finds its named machine           machine.NamedMachines, model.MachineAddress
  *   a subscriber gets entries                   client.LogSubscription; client.ClientSubscriptions chooses a server,
  *                                               where machine.Subscriptions sends them

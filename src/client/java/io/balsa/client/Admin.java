@@ -107,7 +107,8 @@ public final class Admin {
 
     /**
      * Makes all members digest their state at one index, and compares the digests. Members that do not answer are left
-     * out. Fails when fewer than two of several members could be compared.
+     * out. Fails when fewer than two of several members could be compared. The result is not sound when a machine has
+     * given no digest.
      *
      * @param wait how long the members may take; the result names those that took longer
      */

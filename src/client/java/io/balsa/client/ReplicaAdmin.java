@@ -82,9 +82,16 @@ public final class ReplicaAdmin {
                     !Verification.of(answers, accepted.index()).omitted().containsValue(Verification.Omission.LATE);
             return poll(complete.or(answers -> Survey.newest(answers).term() > accepted.term()), end)
                     .thenCompose(answers -> complete.test(answers) || end.hasPassed()
-                            ? CompletableFuture.completedFuture(meaningful(Verification.of(answers, accepted.index())))
+                            ? repeatedIfBusy(meaningful(Verification.of(answers, accepted.index())), end)
                             : verify(end));
         });
+    }
+
+    /** A machine may give no digest while its snapshot is written. */
+    private CompletionStage<Verification> repeatedIfBusy(Verification result, Deadline end) {
+        return result.isWorthRepeating() && !end.hasPassed()
+                ? TimerThread.pause(PAUSE).thenCompose(later -> verify(end))
+                : CompletableFuture.completedFuture(result);
     }
 
     /** One replica agrees with itself, which says nothing about a cluster that has more. */

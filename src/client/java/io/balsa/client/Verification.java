@@ -7,6 +7,7 @@ import io.balsa.protocol.reply.AdminReply.Replica;
 import io.balsa.protocol.reply.AdminReply.Status;
 import io.balsa.protocol.reply.Alarm;
 import io.balsa.protocol.reply.Digests;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
@@ -54,9 +55,31 @@ public record Verification(
         LATE
     }
 
-    /** Returns whether all members that were compared have the same state, and no member is suspended. */
+    /**
+     * Returns whether all members that were compared have the same state in all their machines, and no member is
+     * suspended. It is false when a machine was {@link #leftOut}.
+     */
     public boolean isSound() {
-        return differing().isEmpty() && suspended.isEmpty();
+        return differing().isEmpty() && suspended.isEmpty() && leftOut().isEmpty();
+    }
+
+    /** Returns the machines that have given no digest by their names, each with the ids of those members. */
+    public SortedMap<String, List<String>> leftOut() {
+        SortedMap<String, List<String>> machines = new TreeMap<>();
+        digests.forEach((id, own) -> own.missingAmong(digests.values())
+                .forEach(name ->
+                        machines.computeIfAbsent(name, any -> new ArrayList<>()).add(id)));
+        return machines;
+    }
+
+    /** Returns whether another comparison may include the machines that this one has left out. */
+    boolean isWorthRepeating() {
+        List<Digests.LeftOut> missing = digests.values().stream()
+                .flatMap(own -> own.leftOut().orElse(List.of()).stream())
+                .toList();
+        return !missing.isEmpty()
+                && missing.stream().noneMatch(Digests.LeftOut::failed)
+                && differing().isEmpty();
     }
 
     /** Returns the names of the {@linkplain Digests.Part parts} in which members differ, in alphabetical order. */
@@ -94,8 +117,10 @@ public record Verification(
         List<String> suspended = replicas.keySet().stream()
                 .filter(id -> isSuspended(replicas.get(id)))
                 .toList();
-        boolean sound = suspended.isEmpty() && differing(digests.values()).isEmpty();
-        return new Verification(index, digests, omitted, suspended, sound ? index : lastAgreed(replicas.values()));
+        Verification agreed = new Verification(index, digests, omitted, suspended, index);
+        return agreed.isSound()
+                ? agreed
+                : new Verification(index, digests, omitted, suspended, lastAgreed(replicas.values()));
     }
 
     private static long commonIndex(Collection<Replica> replicas, long least) {

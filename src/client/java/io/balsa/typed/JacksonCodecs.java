@@ -10,6 +10,8 @@ import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.ObjectWriter;
 import io.balsa.typed.json.Mappers;
 import io.balsa.typed.json.TypeCheck;
+import io.balsa.typed.json.TypeTrial;
+import io.balsa.typed.json.Verdict;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -19,6 +21,8 @@ import java.lang.reflect.Type;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 
 /** What {@link Codecs#jackson} returns. */
 final class JacksonCodecs implements Codecs {
@@ -31,7 +35,7 @@ final class JacksonCodecs implements Codecs {
     private record Key(Type type, Use use) {}
 
     /** Reads characters, because Jackson's parser of bytes rejects some keys that its writer writes. */
-    private record Json<T>(ObjectWriter writer, ObjectReader reader, Use use) implements Codec<T> {
+    record Json<T>(ObjectWriter writer, ObjectReader reader, Use use, Supplier<Verdict> verdict) implements Codec<T> {
         @Override
         public void write(T value, OutputStream out) throws IOException {
             if (value instanceof Boolean || value instanceof Long || value instanceof Integer) {
@@ -58,21 +62,35 @@ final class JacksonCodecs implements Codecs {
     @Override
     public <T> Codec<T> of(Type type, Use use) {
         Json<?> json = checked.computeIfAbsent(new Key(type, use), this::create);
-        return new Json<>(json.writer(), json.reader(), use);
+        return new Json<>(json.writer(), json.reader(), use, json.verdict());
     }
 
     private Json<?> create(Key key) {
         ObjectMapper mapper = key.use() == Use.REQUEST ? requests : others;
         JavaType type = mapper.constructType(key.type());
         TypeCheck.require(type, mapper, key.use() != Use.VALUE);
-        ObjectReader reader = mapper.readerFor(type);
+        ObjectReader plain = mapper.readerFor(type);
+        ObjectReader reader =
+                switch (key.use()) {
+                    case REQUEST -> plain.with(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES);
+                    case STATE -> plain.with(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES);
+                    case VALUE -> plain.without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+                };
         return new Json<>(
                 mapper.writerFor(type),
-                switch (key.use()) {
-                    case REQUEST -> reader.with(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES);
-                    case STATE -> reader.with(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES);
-                    case VALUE -> reader.without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
-                },
-                key.use());
+                reader,
+                key.use(),
+                once(() -> TypeTrial.of(mapper, reader, key.use() == Use.REQUEST)));
+    }
+
+    /** A trial calls the program's constructors, so it holds no lock. Two threads may both run it. */
+    private static Supplier<Verdict> once(Supplier<Verdict> trial) {
+        AtomicReference<Verdict> known = new AtomicReference<>();
+        return () -> {
+            if (known.get() == null) {
+                known.compareAndSet(null, trial.get());
+            }
+            return known.get();
+        };
     }
 }

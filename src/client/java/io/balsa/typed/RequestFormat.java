@@ -2,12 +2,13 @@ package io.balsa.typed;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.balsa.typed.json.ValueComparison;
+import io.balsa.typed.json.Verdict;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.lang.reflect.Type;
 import java.util.Arrays;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -18,7 +19,6 @@ import java.util.stream.Stream;
  */
 record RequestFormat<Q, R>(String name, Codec<Q> requests, Optional<Codec<R>> replies) {
     private static final int LONGEST_NAME = 255;
-    private static final int DEEPEST_CAUSE = 20;
     private static final byte BLANK = ' ';
     private static final byte REPLY = '+';
     private static final byte REFUSAL = '-';
@@ -74,8 +74,8 @@ record RequestFormat<Q, R>(String name, Codec<Q> requests, Optional<Codec<R>> re
 
     /** Returns the version that has refused a request; empty for any other reply. */
     static Optional<String> refusedBy(byte[] reply) {
-        int blank = blankIn(reply);
-        if (blank < 2 || reply[0] != REFUSAL) {
+        int blank = reply.length > 0 && reply[0] == REFUSAL ? blankIn(reply) : -1;
+        if (blank < 2) {
             return Optional.empty();
         }
         String version = new String(reply, 1, blank - 1, UTF_8);
@@ -84,11 +84,32 @@ record RequestFormat<Q, R>(String name, Codec<Q> requests, Optional<Codec<R>> re
                         digits.matches("[0-9]{1,9}") && Arrays.equals(reply, refusal(Integer.parseInt(digits))));
     }
 
+    /** Returns the verdicts on the request and on its reply. */
+    Stream<Verdict> verdicts() {
+        return Stream.<Codec<?>>concat(Stream.of(requests), replies.stream()).map(CodecTrials::verdictOn);
+    }
+
+    /** @throws IllegalArgumentException when it cannot be written, or a handler would get another value */
     byte[] encode(Q request) {
         ByteArrayOutputStream out = new ByteArrayOutputStream(128);
         out.writeBytes(name.getBytes(UTF_8));
         out.write(BLANK);
-        return write(requests, request, out);
+        byte[] bytes = write(requests, request, out);
+        if (CodecTrials.verdictOn(requests).checksEachValue()) {
+            changeOf(request, bytes).ifPresent(change -> {
+                throw new IllegalArgumentException("not sent: " + change + " from the bytes of this request; use"
+                        + " plain records and the types of java.time, and mark a field that is a cache as transient");
+            });
+        }
+        return bytes;
+    }
+
+    private Optional<String> changeOf(Q request, byte[] bytes) {
+        try {
+            return ValueComparison.change(request, decode(bytes));
+        } catch (IOException refusedByTheNodes) {
+            return Optional.empty();
+        }
     }
 
     /** @throws IOException when the bytes are no such request, or its constructor rejects them */
@@ -100,10 +121,15 @@ record RequestFormat<Q, R>(String name, Codec<Q> requests, Optional<Codec<R>> re
         return decoded;
     }
 
-    byte[] encodeReply(R reply) {
+    byte[] encodeReply(R reply, LossReport losses) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         out.write(REPLY);
-        return replies.isPresent() ? write(replies.get(), reply, out) : out.toByteArray();
+        if (replies.isEmpty()) {
+            return out.toByteArray();
+        }
+        byte[] bytes = write(replies.get(), reply, out);
+        losses.check(replies.get(), reply, bytes, 1);
+        return bytes;
     }
 
     R decodeReply(byte[] reply) throws IOException {
@@ -128,8 +154,7 @@ record RequestFormat<Q, R>(String name, Codec<Q> requests, Optional<Codec<R>> re
         try {
             return codec.read(new ByteArrayInputStream(bytes, from, bytes.length - from));
         } catch (IOException | RuntimeException e) {
-            Optional<Error> error = Stream.<Throwable>iterate(e, Objects::nonNull, Throwable::getCause)
-                    .limit(DEEPEST_CAUSE)
+            Optional<Error> error = CodecTrials.causesOf(e)
                     .filter(Error.class::isInstance)
                     .map(Error.class::cast)
                     .findFirst();

@@ -19,7 +19,7 @@ import java.util.function.Function;
  *
  * <p>Its requests end as those of a {@link BalsaClient} do. A request that the played version of the machine cannot
  * read fails with a {@link RefusedException} that says why. A method throws an {@link IllegalArgumentException} when
- * the request cannot be encoded.
+ * the request cannot be encoded, or would reach its handler as another value.
  */
 public final class TypedClient {
     private final BalsaClient client;
@@ -79,7 +79,7 @@ public final class TypedClient {
             return format.decodeReply(applied.reply());
         } catch (IOException e) {
             String problem = "the reply to " + format.name() + " cannot be read (" + firstLine(e)
-                    + "); check that the client names the right machine, and has its records";
+                    + "); check that the client names the right machine, and has its newest records and enums";
             throw isCommand
                     ? new OutcomeUnknownException("it was applied at index " + applied.index() + ", but " + problem)
                     : new RefusedException(Refusal.FAILED_QUERY, problem);

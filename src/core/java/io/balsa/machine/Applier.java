@@ -221,7 +221,7 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
         this.digester = new Digester(parts, sessions, context.getSelf(), log);
         VersionChanges versions = new VersionChanges(parts.machine(), log);
         this.poison = new PoisonCommands(parts, sessions, versions, store, timers, log);
-        this.snapshots = new MachineSnapshots(parts, sessions, poison, digester, store);
+        this.snapshots = new MachineSnapshots(parts, sessions, poison, digester, store, log);
         this.state = new ReplicatedState(parts, sessions, replies, poison, versions, store);
         this.waitingTimer = new WaitingTimer(timers, queries);
         this.timers = timers;
@@ -231,10 +231,11 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
     private Behavior<Command> start() {
         try {
             store.start();
+            poison.replay().start();
             parts.snapshots().newest().ifPresent(this::restore);
             store.poll(lastApplied);
         } catch (RuntimeException | Error failure) {
-            store.close();
+            close();
             throw failure;
         }
         if (store.isInUse()) {
@@ -268,13 +269,13 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
                 .onMessage(SnapshotEnded.class, this::onSnapshotEnded)
                 .onMessageEquals(Tick.SNAPSHOT, () -> run(snapshots::retry))
                 .onMessageEquals(Tick.WAITING_QUERIES, () -> run(waitingTimer::tick))
-                .onMessageEquals(Tick.DIGESTED, this::onDigested)
+                .onMessageEquals(Tick.DIGESTED, () -> run(snapshots::digested))
                 .onMessageEquals(Tick.POISON, () -> advanceAfter(poison::allowRetry))
                 .onMessage(Resume.class, resume -> serve(resume.action()))
                 .onMessageEquals(Tick.STORE_NEWS, () -> advanceAfter(this::pollStore))
                 .onMessageEquals(Tick.STORE_ROOM, () -> advanceAfter(this::retryStore))
                 .onMessageEquals(Tick.STORE_CHECK, () -> run(fileCheck::next))
-                .onSignal(PostStop.class, stop -> run(store::close))
+                .onSignal(PostStop.class, stop -> run(this::close))
                 .onMessage(Inspect.class, inspect -> run(inspect.action()))
                 .onMessage(Skip.class, skip -> advanceAfter(() -> poison.announce(skip.indexes(), lastApplied)))
                 .onMessage(Suspended.class, replica -> run(() -> queries.setSuspended(replica.suspended())))
@@ -282,6 +283,11 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
                         GetHash.class,
                         get -> run(() -> get.replyTo().tell(new Hashed(lastApplied, digester.hashAll()))))
                 .build();
+    }
+
+    private void close() {
+        store.close();
+        poison.replay().close();
     }
 
     private Behavior<Command> run(Runnable action) {
@@ -345,13 +351,7 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
 
     private Behavior<Command> advanceAfter(Runnable action) {
         action.run();
-        advance();
-        return this;
-    }
-
-    private Behavior<Command> onDigested() {
-        digester.ended();
-        return run(snapshots::takeIfDue);
+        return run(this::advance);
     }
 
     private Behavior<Command> onSnapshotEnded(SnapshotEnded ended) {
@@ -489,6 +489,7 @@ public final class Applier extends AbstractBehavior<Applier.Command> {
         if (last && queries.isEmpty() && !snapshots.isDue()) {
             SharingExecutor.userCodeHasEnded();
         }
+        poison.replay().appliedThrough(lastApplied);
         replies.send();
         queries.serve(lastApplied);
         waitingTimer.startIfNeeded();

@@ -24,8 +24,8 @@ import org.slf4j.Logger;
  * Digests the sessions and each state machine at one index, so that the members can compare their replicas.
  *
  * <p>The applier's thread only captures the state, and the actor that writes snapshots hashes it. A machine that is
- * neither {@link Freezable} nor {@link Digestible} is hashed here, and commands wait. A machine that fails is left out:
- * a comparison must never end a server.
+ * neither {@link Freezable} nor {@link Digestible} is hashed here, and commands wait. A machine that fails is left out,
+ * and the digests say so: a comparison must never end a server.
  *
  * <p>A user's {@link Freezable} may support only one frozen view at a time. So it is left out while a snapshot or a
  * digest is in progress, and a snapshot waits for a digest that has such a view.
@@ -48,7 +48,7 @@ final class Digester {
         long of(UnaryOperator<OutputStream> pace) throws IOException;
     }
 
-    private record Capture(long index, List<Part> parts, long blockingBytes) {}
+    private record Capture(long index, List<Part> parts, List<Digests.LeftOut> leftOut, long blockingBytes) {}
 
     Digester(Applier.Parts parts, Sessions sessions, ActorRef<Applier.Command> applier, Logger log) {
         this.parts = parts;
@@ -110,23 +110,25 @@ final class Digester {
     /** The sessions keep the replies of all machines, so their digest is exact only if those of all machines are. */
     private Capture capture(long index, boolean mayFreeze) {
         List<Part> captured = new ArrayList<>();
+        List<Digests.LeftOut> leftOut = new ArrayList<>();
         long blockingBytes = 0;
         Map<String, StateMachine> machines = NamedMachines.of(parts.machine()).sections();
         for (Map.Entry<String, StateMachine> machine : machines.entrySet()) {
             String name = machine.getKey().isEmpty() ? Digests.MAIN : machine.getKey();
             boolean freezes = machine.getValue() instanceof Freezable && !isExact(machine.getValue());
             if (freezes && !mayFreeze) {
+                leftOut.add(new Digests.LeftOut(name, false));
                 continue;
             }
             holdsUsersView |= freezes;
             StateHash now = new StateHash();
             attempt(name, () -> new Part(name, isExact(machine.getValue()), capture(machine.getValue(), now)))
-                    .ifPresent(captured::add);
+                    .ifPresentOrElse(captured::add, () -> leftOut.add(new Digests.LeftOut(name, true)));
             blockingBytes += now.length();
         }
         boolean exact = machines.values().stream().allMatch(Digester::isExact);
         captured.add(new Part(Digests.SESSIONS, exact, later(sessions.freeze())));
-        return new Capture(index, captured, blockingBytes);
+        return new Capture(index, captured, leftOut, blockingBytes);
     }
 
     /** @param now receives the snapshot of a machine whose state cannot be captured */
@@ -160,11 +162,12 @@ final class Digester {
 
     private Digests hash(Capture capture, UnaryOperator<OutputStream> pace) {
         List<Digests.Part> hashed = new ArrayList<>();
+        List<Digests.LeftOut> leftOut = new ArrayList<>(capture.leftOut());
         for (Part part : capture.parts()) {
             attempt(part.name(), () -> new Digests.Part(part.name(), part.hash().of(pace), part.exact()))
-                    .ifPresent(hashed::add);
+                    .ifPresentOrElse(hashed::add, () -> leftOut.add(new Digests.LeftOut(part.name(), true)));
         }
-        return new Digests(capture.index(), hashed);
+        return new Digests(capture.index(), hashed, Optional.of(leftOut));
     }
 
     private interface UserCode<T> {

@@ -2,6 +2,7 @@ package io.balsa.machine;
 
 import io.balsa.machine.snapshot.SnapshotPolicy;
 import io.balsa.machine.snapshot.SnapshotWriter;
+import io.balsa.machine.snapshot.UnreadableStateException;
 import io.balsa.model.Entries;
 import io.balsa.model.EntryId;
 import io.balsa.model.LogEntry;
@@ -12,10 +13,14 @@ import io.balsa.store.Checkpoint;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.slf4j.Logger;
 
 /**
  * Takes and restores snapshots of the state machine and the sessions (§7). Takes one at a time, when {@link
@@ -33,12 +38,19 @@ final class MachineSnapshots {
     private final PoisonCommands poison;
     private final Digester digester;
     private final StoreHost store;
+    private final Logger log;
     private boolean postponed;
     private boolean inProgress;
     private boolean waitsAfterFailure;
 
     MachineSnapshots(
-            Applier.Parts applier, Sessions sessions, PoisonCommands poison, Digester digester, StoreHost store) {
+            Applier.Parts applier,
+            Sessions sessions,
+            PoisonCommands poison,
+            Digester digester,
+            StoreHost store,
+            Logger log) {
+        this.log = log;
         this.store = store;
         this.poison = poison;
         this.digester = digester;
@@ -68,6 +80,12 @@ final class MachineSnapshots {
 
     boolean isInProgress() {
         return inProgress;
+    }
+
+    /** The digests in progress are done, for which a snapshot may have waited. */
+    void digested() {
+        digester.ended();
+        takeIfDue();
     }
 
     void takeIfDue() {
@@ -100,13 +118,34 @@ final class MachineSnapshots {
         Optional<Checkpoint> checkpoint = store.checkpoint();
         if (machine instanceof Freezable freezable) {
             Consumer<OutputStream> frozen = Interrupts.clearedAfter(freezable::freeze);
-            SnapshotPart later = Interrupts.clearing(frozen::accept);
+            SnapshotPart later = afterReadBack(frozen::accept);
             parts.writer().tell(new SnapshotWriter.Write(snapshot, frozenSessions, later, checkpoint));
         } else {
-            SnapshotPart now = Interrupts.clearing(machine::snapshot);
+            SnapshotPart now = afterReadBack(machine::snapshot);
             SnapshotWriter.Write write = new SnapshotWriter.Write(snapshot, frozenSessions, now, checkpoint);
             SnapshotWriter.writeHere(parts.store(), write, parts.writer()).ifPresent(raft::tell);
         }
+    }
+
+    /** Returns a part that is written only if the present states would come back from it. */
+    private SnapshotPart afterReadBack(SnapshotPart part) {
+        Map<String, Supplier<Optional<String>>> trials = new TreeMap<>();
+        NamedMachines.of(machine).versioned().forEach((name, one) -> {
+            if (one instanceof ReadsBack typed) {
+                trials.put(name, typed.captureReadBack());
+            }
+        });
+        return Interrupts.clearing(out -> {
+            trials.forEach((name, trial) -> trial.get().ifPresent(loss -> refuse(name, loss)));
+            part.write(out);
+        });
+    }
+
+    private void refuse(String name, String loss) {
+        String reason = "the state of the machine " + name + " would not come back from a snapshot: " + loss
+                + ". The log is kept, and grows until a command or a new version of the machine replaces that value";
+        log.error("No snapshot is taken, because {}", reason);
+        throw new UnreadableStateException(reason);
     }
 
     /** Ends the snapshot in progress. If it has failed, the next one waits for {@link #retry}. */

@@ -4,8 +4,11 @@ import io.balsa.InternalApi;
 import io.balsa.model.Decisions;
 import io.balsa.storage.FolderRefusedException;
 import io.balsa.storage.ReplicaFiles;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -25,27 +28,62 @@ public final class PlayedShapes {
     /** The shapes of the code that the file does not have yet. */
     private final Map<Version, SortedSet<String>> unsaved = new LinkedHashMap<>();
 
-    private record Version(String machine, int number) {
+    /** The flaws of the versions that have any. */
+    private final Map<Version, List<String>> flaws = new LinkedHashMap<>();
+
+    private final Map<String, Versioned> machines;
+
+    /** @param ofForms whether it stands for the lines that say how the records are written, which older code ignores */
+    private record Version(String machine, int number, boolean ofForms) {
         /** The beginning of its lines in the file. */
         String prefix() {
-            return machine + " " + number + " ";
+            return (ofForms ? "=" : "") + machine + " " + number + " ";
         }
     }
 
     /** @throws FolderRefusedException when the records of a version have changed since the folder has played it */
     public PlayedShapes(StateMachine all, ReplicaFiles files) {
         this.files = files;
-        NamedMachines.of(all).versioned().forEach((name, machine) -> {
+        this.machines = NamedMachines.of(all).versioned();
+        machines.forEach((name, machine) -> {
             for (int number = machine.oldestVersion(); number <= machine.newestVersion(); number++) {
                 if (machine instanceof Shaped shaped) {
-                    unsaved.put(new Version(name, number), shaped.shapes(number));
+                    Encoding encoding = shaped.encodingOfVersion(number);
+                    unsaved.put(new Version(name, number, false), shaped.shapes(number));
+                    unsaved.put(new Version(name, number, true), encoding.forms());
+                    flaws.put(new Version(name, number, false), encoding.flaws());
                 }
             }
         });
+        flaws.values().removeIf(List::isEmpty);
         if (!unsaved.isEmpty()) {
             saved.addAll(files.shapes());
             unsaved.entrySet().removeIf(version -> isSaved(version.getKey(), version.getValue()));
         }
+    }
+
+    /**
+     * Rejects a newest version whose values would not come back as they were, while it has no data yet. Any other
+     * version must still run, so that the next one can take its data over.
+     *
+     * @param reached the decisions of the log; empty when it has no entries
+     * @param joins whether the server may get the data of a running cluster
+     * @return a warning for each flaw of a version that may be played
+     * @throws IllegalArgumentException naming the field and the next step
+     */
+    public List<String> judgeTypes(Optional<Decisions> reached, boolean joins) {
+        List<String> warnings = new ArrayList<>();
+        flaws.forEach((version, found) -> {
+            int played = reached.map(now -> now.version(version.machine())).orElse(0);
+            boolean isNew = version.number() > played && unsaved.containsKey(version) && !joins;
+            String subject = "version " + version.number() + " of the state machine " + version.machine();
+            if (isNew && version.number() == machines.get(version.machine()).newestVersion()) {
+                throw new IllegalArgumentException(subject + " would lose data: " + String.join("; and ", found));
+            } else if (version.number() >= played) {
+                found.forEach(flaw -> warnings.add(subject + " may lose data: " + flaw + ". Do that in a new version"));
+            }
+        });
+        return warnings;
     }
 
     private boolean isSaved(Version version, Set<String> now) {
@@ -59,7 +97,7 @@ public final class PlayedShapes {
                     + ". Bring the old records back, and make the change a new version; nothing is lost. If this"
                     + " folder has only the data of a test, delete it");
         }
-        return !before.isEmpty();
+        return !before.isEmpty() || now.isEmpty();
     }
 
     /** Returns what only one of two versions has, for people to read. */
@@ -77,13 +115,15 @@ public final class PlayedShapes {
 
     /** Saves the shapes of the versions that the log has reached. On a full disk, a later call does that. */
     public void save(Decisions now) {
-        unsaved.entrySet().removeIf(next -> {
-            Version version = next.getKey();
-            if (version.number() > now.version(version.machine())) {
-                return false;
-            }
-            next.getValue().forEach(shape -> saved.add(version.prefix() + shape));
-            return files.saveShapes(saved);
-        });
+        if (unsaved.isEmpty()) {
+            return;
+        }
+        List<Version> reached = unsaved.keySet().stream()
+                .filter(version -> version.number() <= now.version(version.machine()))
+                .toList();
+        reached.forEach(version -> unsaved.get(version).forEach(shape -> saved.add(version.prefix() + shape)));
+        if (!reached.isEmpty() && files.saveShapes(saved)) {
+            reached.forEach(unsaved::remove);
+        }
     }
 }

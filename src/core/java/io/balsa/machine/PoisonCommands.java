@@ -48,6 +48,7 @@ final class PoisonCommands {
     private final VersionChanges versions;
     private final StoreHost store;
     private final Logger log;
+    private final ReplayCheck replay;
 
     /** The commands to skip that this server has not reached yet. */
     private final Set<Long> announced = new TreeSet<>();
@@ -78,6 +79,7 @@ final class PoisonCommands {
         this.versions = versions;
         this.store = store;
         this.log = log;
+        this.replay = new ReplayCheck(parts, log);
         this.suspect = files.poisonIndex();
         files.deleteState();
     }
@@ -85,6 +87,11 @@ final class PoisonCommands {
     /** Returns the index of the command that must be applied through {@link #retry}; 0 when there is none. */
     long suspect() {
         return suspect;
+    }
+
+    /** Returns the check for commands that a machine refuses in place of failing on them. */
+    ReplayCheck replay() {
+        return replay;
     }
 
     /** Returns whether nothing may be applied. */
@@ -233,6 +240,7 @@ final class PoisonCommands {
         recorded = configuration.decisions().skipped();
         announced.removeIf(skipped -> skipped <= index);
         skippedAhead.clear();
+        replay.restored(index);
         if (suspect != 0 && suspect <= index) {
             release();
         }

@@ -51,6 +51,7 @@ final class ReplicatedState {
         Payload payload = entry.payload();
         if (payload instanceof Payload.Command command) {
             CommandResult result = poison.apply(entry.index(), command);
+            poison.replay().check(entry.index(), command.command(), result);
             replies.command(entry.id(), result, sessions.keepsReplyTo(command));
         } else if (payload instanceof Payload.OpenSession open) {
             long session = open.idAt(entry.index());

@@ -83,7 +83,12 @@ final class Replica {
                     + FormatLevel.FOURTH + ": remove raft.format-level");
         }
         this.shapes = new PlayedShapes(machine, files);
-        shapes.save(node.log().configuration().decisions());
+        Decisions decisions = node.log().configuration().decisions();
+        shapes.judgeTypes(
+                        Optional.of(decisions).filter(any -> node.log().last().index() > 0),
+                        node.settings().membership().join())
+                .forEach(warning -> node.logger().warn("{}: {}", node.id(), warning));
+        shapes.save(decisions);
     }
 
     /** The versions that this server's state machines can play. */

@@ -10,11 +10,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The files in a data folder about its replica of the state. All but the first three exist only while something is
+ * The files in a data folder about its replica of the state. All but the first four exist only while something is
  * wrong. None holds anything that the server has promised, so an operator may delete them while the server is stopped.
  *
  * <pre>
  * shapes-1       a line for each request and state of a typed machine: its name, its version, and the record
+ * applied-1      which commands a typed machine has applied; see {@link AppliedFile}
  * joining        exists while a node of raft.discovery asks for its first vote
  * voter          the storage id, if a configuration without storage ids means this folder
  * suspended      one line of text: why the server answers no reads and does not lead
@@ -45,6 +46,11 @@ public final class ReplicaFiles {
     /** @return false when the disk is full */
     public boolean saveShapes(Collection<String> lines) {
         return write(SHAPES, String.join("\n", lines));
+    }
+
+    /** @param lastIndex of the log */
+    public AppliedFile openApplied(long lastIndex) {
+        return new AppliedFile(disk, lastIndex);
     }
 
     public boolean isJoining() {

@@ -1,12 +1,18 @@
 package io.balsa.typed;
 
+import io.balsa.machine.Encoding;
 import io.balsa.machine.SessionMachine.Origin;
 import io.balsa.typed.Handlers.WithOrigin;
+import io.balsa.typed.json.Verdict;
 import java.io.IOException;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.TreeSet;
 import java.util.function.BiFunction;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -23,12 +29,13 @@ final class RequestTable<S> {
     private final int version;
 
     /** One kind of request with its handler. */
-    private record Case<S, Q, R>(Class<? extends Q> type, RequestFormat<Q, R> format, WithOrigin<S, Q, R> handler) {
+    private record Case<S, Q, R>(
+            Class<? extends Q> type, RequestFormat<Q, R> format, WithOrigin<S, Q, R> handler, LossReport losses) {
         /** Returns the effect with its reply encoded; empty when the request cannot be read. */
         Optional<Effect<? extends S, byte[]>> handle(S state, byte[] request, Origin origin) {
             return decode(request).map(decoded -> {
                 Effect<? extends S, ? extends R> effect = handler.apply(state, decoded, origin);
-                return effect.thenReply(format.encodeReply(effect.replied()));
+                return effect.thenReply(format.encodeReply(effect.replied(), losses));
             });
         }
 
@@ -56,7 +63,11 @@ final class RequestTable<S> {
     <Q, R> RequestTable<S> with(Class<Q> type, WithOrigin<S, Q, R> handler) {
         Map<String, Case<S, ?, ?>> more = new HashMap<>(cases);
         recordsOf(type).forEach(record -> {
-            Case<S, Q, R> next = new Case<>(record.asSubclass(type), RequestFormat.of(record, codecs), handler);
+            Case<S, Q, R> next = new Case<>(
+                    record.asSubclass(type),
+                    RequestFormat.of(record, codecs),
+                    handler,
+                    new LossReport("A reply to " + record.getSimpleName()));
             Case<S, ?, ?> before = more.put(record.getSimpleName(), next);
             if (before != null && before.type() != record) {
                 throw new IllegalArgumentException(
@@ -147,6 +158,41 @@ final class RequestTable<S> {
 
     Stream<String> shapes() {
         return cases.values().stream().map(known -> RequestFormat.shapeOf(known.type()));
+    }
+
+    /** Returns what the codecs do with these requests, their replies, and the values of a state. */
+    Encoding encoding(Stream<Codec<?>> ofState) {
+        List<Verdict> verdicts = Stream.concat(
+                        ofState.map(CodecTrials::verdictOn),
+                        cases.values().stream().flatMap(known -> known.format().verdicts()))
+                .toList();
+        return new Encoding(
+                verdicts.stream().flatMap(one -> one.forms().stream()).collect(Collectors.toCollection(TreeSet::new)),
+                verdicts.stream()
+                        .flatMap(one -> one.flaws().stream())
+                        .distinct()
+                        .sorted()
+                        .toList(),
+                this::whyUnreadable);
+    }
+
+    private String whyUnreadable(byte[] command) {
+        Optional<Case<S, ?, ?>> known = find(command, Command.class);
+        if (known.isEmpty()) {
+            return "it: no handler has its name";
+        }
+        try {
+            known.get().format().decode(command);
+            return "this " + known.get().format().name() + " at each attempt";
+        } catch (IOException e) {
+            return "this " + known.get().format().name() + " (" + CodecTrials.reason(e) + ")";
+        }
+    }
+
+    /** Returns the version that has given this reply to a request that it cannot read. */
+    static OptionalInt versionThatRefused(byte[] reply) {
+        Optional<String> version = RequestFormat.refusedBy(reply);
+        return version.isPresent() ? OptionalInt.of(Integer.parseInt(version.get())) : OptionalInt.empty();
     }
 
     int version() {

@@ -41,6 +41,7 @@ public final class Table<K, V> {
     private final KeyFormat<K> keys;
     private final Class<V> valueType;
     private final Codec<V> values;
+    private final LossReport losses;
 
     /** A key and its value. */
     public record Row<K, V>(K key, V value) {}
@@ -55,6 +56,7 @@ public final class Table<K, V> {
         this.keys = KeyFormat.of(keyType, "the key of the table " + name);
         this.valueType = valueType;
         this.values = codecs.of(valueType, Codecs.Use.STATE);
+        this.losses = new LossReport("A value of the table " + name);
     }
 
     /** Returns the value of a key. */
@@ -72,7 +74,9 @@ public final class Table<K, V> {
         } catch (IOException e) {
             throw new IllegalArgumentException("cannot encode a value of the table " + name, e);
         }
-        store.put(bytesOf(key), out.toByteArray());
+        byte[] bytes = out.toByteArray();
+        losses.check(values, value, bytes, 0);
+        store.put(bytesOf(key), bytes);
     }
 
     /** Removes a key. Returns whether it had a value. */
@@ -214,6 +218,10 @@ public final class Table<K, V> {
     void requireReadable(StoreView view) {
         Stream.of(scan(view), scan(view).descending())
                 .forEach(scan -> scan.rows().limit(1).forEach(Objects::requireNonNull));
+    }
+
+    Codec<?> codec() {
+        return values;
     }
 
     /** Returns all that decides the bytes of the rows. Data folders keep this text; see {@link Shapes}. */

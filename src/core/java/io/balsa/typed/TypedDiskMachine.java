@@ -3,6 +3,7 @@ package io.balsa.typed;
 import io.balsa.InternalApi;
 import io.balsa.LowLevel;
 import io.balsa.machine.DiskMachine;
+import io.balsa.machine.Encoding;
 import io.balsa.store.BufferedStore;
 import io.balsa.store.Space;
 import io.balsa.store.Store;
@@ -12,6 +13,7 @@ import java.io.IOException;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -181,6 +183,19 @@ public abstract class TypedDiskMachine extends DiskMachine implements Typed {
     public final SortedSet<String> shapes(int version) {
         Stream<String> ofTables = playerOf(version).tables.values().stream().map(Table::shape);
         return Stream.concat(ofTables, requestsOf(version).shapes()).collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    @InternalApi
+    @Override
+    public final Encoding encodingOfVersion(int version) {
+        return requestsOf(version)
+                .encoding(playerOf(version).tables.values().stream().map(Table::codec));
+    }
+
+    @InternalApi
+    @Override
+    public final OptionalInt versionThatRefused(byte[] reply) {
+        return RequestTable.versionThatRefused(reply);
     }
 
     private RequestTable<StoreView> requestsOf(int version) {

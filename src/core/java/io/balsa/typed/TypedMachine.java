@@ -3,7 +3,9 @@ package io.balsa.typed;
 import io.balsa.InternalApi;
 import io.balsa.LowLevel;
 import io.balsa.machine.CanonicalSnapshot;
+import io.balsa.machine.Encoding;
 import io.balsa.machine.Freezable;
+import io.balsa.machine.ReadsBack;
 import io.balsa.machine.SessionMachine;
 import io.balsa.machine.Sized;
 import io.balsa.machine.Versioned;
@@ -16,9 +18,11 @@ import java.io.UncheckedIOException;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -38,7 +42,10 @@ import java.util.stream.Stream;
  *
  * @param <S> the type of the state: a record, or a sealed interface of records
  */
-public abstract class TypedMachine<S> implements SessionMachine, Versioned, Typed, Sized, Freezable, CanonicalSnapshot {
+public abstract class TypedMachine<S>
+        implements SessionMachine, Versioned, Typed, Sized, Freezable, CanonicalSnapshot, ReadsBack {
+    private final StateReadBack readBack = new StateReadBack();
+
     /** Made at the first use, because the fields of a subclass are not set in this class's constructor. */
     private volatile Definition<S> definition;
 
@@ -199,6 +206,30 @@ public abstract class TypedMachine<S> implements SessionMachine, Versioned, Type
         }
         String ofState = "the state " + Shapes.of(TypeArguments.of(getClass(), TypedMachine.class));
         return Stream.concat(Stream.of(ofState), requests().shapes()).collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    @InternalApi
+    @Override
+    public final Encoding encodingOfVersion(int version) {
+        return version < newestVersion()
+                ? previous().encodingOfVersion(version)
+                : requests().encoding(Stream.of(definition.states()));
+    }
+
+    @InternalApi
+    @Override
+    public final OptionalInt versionThatRefused(byte[] reply) {
+        return RequestTable.versionThatRefused(reply);
+    }
+
+    @InternalApi
+    @Override
+    public final Supplier<Optional<String>> captureReadBack() {
+        if (playsEarlier()) {
+            return previous().captureReadBack();
+        }
+        S frozen = state;
+        return () -> readBack.loss(definition.states(), frozen);
     }
 
     @Override

@@ -24,6 +24,7 @@ final class ReplicaVerbs {
             footer = {
                 "",
                 "Exit code 0 if all that were compared agree, 9 if they differ or a member is suspended.",
+                "It is also 9 if a state machine has given no digest.",
                 "The answer names the members that were not compared."
             })
     static final class Verify extends Verb {
@@ -47,6 +48,13 @@ final class ReplicaVerbs {
         }
 
         private static Failure found(Verification result) {
+            if (result.differing().isEmpty() && result.suspended().isEmpty()) {
+                return new Failure(
+                        ClientExitCode.FOUND,
+                        "there is no digest of "
+                                + String.join(", ", result.leftOut().keySet()),
+                        "the log of the node says how the machine has failed; if it has not, --wait waits longer");
+            }
             String problem = result.differing().isEmpty()
                     ? "a member is suspended"
                     : "the replicas differ in " + String.join(", ", result.differing());

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The answers to {@code verify}, {@code refill} and {@code log skip}. */
 public final class ReplicaAnswers {
@@ -21,7 +22,10 @@ public final class ReplicaAnswers {
      * @param digests by member, in hexadecimal digits: not every reader of JSON keeps 64 bits of a number
      */
     private record Machine(String name, boolean same, boolean exact, SortedMap<String, String> digests) {
-        String result() {
+        String result(Verification all) {
+            if (!same && !all.differing().contains(name)) {
+                return "not-compared";
+            }
             return same ? "same" : exact ? "differs" : "snapshots-differ";
         }
     }
@@ -33,17 +37,26 @@ public final class ReplicaAnswers {
                 Optional<Long> agreedIndex,
                 List<Machine> machines,
                 List<String> suspended,
-                Map<String, String> notCompared) {}
-        List<Machine> machines = result.digests().values().stream()
-                .flatMap(digests -> digests.parts().stream())
-                .map(Digests.Part::name)
+                Map<String, String> notCompared,
+                Map<String, List<String>> leftOut) {}
+        List<Machine> machines = Stream.concat(
+                        result.leftOut().keySet().stream(),
+                        result.digests().values().stream()
+                                .flatMap(digests -> digests.parts().stream())
+                                .map(Digests.Part::name))
                 .distinct()
                 .sorted()
                 .map(name -> machine(name, result))
                 .toList();
         Optional<Long> agreed = Optional.of(result.agreedIndex()).filter(index -> index > 0);
-        Report json =
-                new Report(result.isSound(), result.index(), agreed, machines, result.suspended(), omitted(result));
+        Report json = new Report(
+                result.isSound(),
+                result.index(),
+                agreed,
+                machines,
+                result.suspended(),
+                omitted(result),
+                result.leftOut());
         return Answer.of(json, title(result, agreed), table(machines, result)).followedBy(remarks(result));
     }
 
@@ -55,13 +68,15 @@ public final class ReplicaAnswers {
         SortedMap<String, String> digests = new TreeMap<>();
         parts.forEach((id, part) -> digests.put(id, HexFormat.of().toHexDigits(part.value())));
         boolean exact = parts.values().stream().allMatch(Digests.Part::exact);
-        return new Machine(name, !result.differing().contains(name), exact, digests);
+        boolean same = !result.differing().contains(name) && !result.leftOut().containsKey(name);
+        return new Machine(name, same, exact, digests);
     }
 
     private static String title(Verification result, Optional<Long> agreed) {
         int compared = result.digests().size();
+        String agreement = result.leftOut().isEmpty() ? "agree" : "were not compared in all machines";
         String verdict = compared + " of " + (compared + result.omitted().size()) + " replicas compared at index "
-                + result.index() + ": they " + (result.differing().isEmpty() ? "agree" : "differ");
+                + result.index() + ": they " + (result.differing().isEmpty() ? agreement : "differ");
         return result.isSound()
                 ? verdict
                 : verdict
@@ -74,7 +89,7 @@ public final class ReplicaAnswers {
         headings.addAll(result.digests().keySet());
         Table table = new Table(headings.toArray(String[]::new));
         for (Machine machine : machines) {
-            List<String> cells = new ArrayList<>(List.of(machine.name(), machine.result()));
+            List<String> cells = new ArrayList<>(List.of(machine.name(), machine.result(result)));
             result.digests().keySet().forEach(id -> cells.add(machine.digests().get(id)));
             table.row(cells.toArray());
         }

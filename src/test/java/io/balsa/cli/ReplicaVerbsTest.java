@@ -32,7 +32,7 @@ final class ReplicaVerbsTest {
         assertThat(client.run("-o", "json", "verify").text())
                 .startsWith("{\"ok\":true,\"index\":10,\"agreedIndex\":10,\"machines\":[{\"name\":\"(main)\","
                         + "\"same\":true,\"exact\":true,\"digests\":{\"n1\":\"ffffffffffffffff\",")
-                .endsWith("\"suspended\":[],\"notCompared\":{\"n3\":\"unreachable\"}}\n");
+                .endsWith("\"suspended\":[],\"notCompared\":{\"n3\":\"unreachable\"},\"leftOut\":{}}\n");
     }
 
     @Test
@@ -50,6 +50,17 @@ final class ReplicaVerbsTest {
                 suspended: n3
                 """);
         assertThat(found.err()).startsWith("error: the replicas differ in (main)\nhint: client.sh refill n3 ");
+    }
+
+    @Test
+    void verifyEndsWith9WhenAMachineHasGivenNoDigest() {
+        members.accept(10).report(ScriptedMembers.leavingOut(10, true), ScriptedMembers.leavingOut(10, true));
+
+        Result found = client.run("verify");
+
+        assertThat(found.code()).isEqualTo(9);
+        assertThat(found.text()).doesNotContain("they agree").containsPattern("\\(main\\) +not-compared");
+        assertThat(found.err()).startsWith("error: there is no digest of (main)\n");
     }
 
     @Test

@@ -101,6 +101,32 @@ final class ReplicaAdminTest {
     }
 
     @Test
+    void aMachineThatWasLeftOutIsNotSound() throws Exception {
+        members.accept(10)
+                .report(
+                        digested(10, 7),
+                        ScriptedMembers.leavingOut(10, true),
+                        ScriptedMembers.leavingOut(10, Optional.empty()));
+
+        Verification result = verified(FOR_EVER);
+
+        assertThat(result.isSound()).isFalse();
+        assertThat(result.leftOut()).containsExactly(entry(Digests.MAIN, List.of("n2", "n3")));
+        assertThat(result.agreedIndex()).isEqualTo(5);
+    }
+
+    @Test
+    void aMachineThatWasBusyIsComparedAgain() throws Exception {
+        members.accept(10)
+                .accept(11)
+                .report(digested(10, 7), ScriptedMembers.leavingOut(10, false))
+                .report(digested(11, 7), digested(11, 7));
+
+        assertThat(verified(FOR_EVER).isSound()).isTrue();
+        assertThat(members.asked()).containsExactly("a1 Verify", "a1 Verify");
+    }
+
+    @Test
     void aNewLeaderIsAskedAgain() throws Exception {
         members.accept(10)
                 .accept(11)

@@ -94,6 +94,16 @@ public final class ScriptedMembers implements ReplicaAdmin.Members {
                 Optional.empty());
     }
 
+    /** Returns a replica that has a digest only of its sessions. */
+    public static Replica leavingOut(long index, Optional<List<Digests.LeftOut>> said) {
+        Digests digests = new Digests(index, List.of(new Digests.Part(Digests.SESSIONS, 15, true)), said);
+        return new Replica(0, 0, 0, 0, digests, 5, 0, false, List.of(), List.of(), Optional.empty());
+    }
+
+    public static Replica leavingOut(long index, boolean failed) {
+        return leavingOut(index, Optional.of(List.of(new Digests.LeftOut(Digests.MAIN, failed))));
+    }
+
     public static Replica raising(Alarm... alarms) {
         return digested(5, 1, alarms);
     }

@@ -91,7 +91,9 @@ final class DigesterTest {
         server.commit(2, Entries.of(entry(1, 1, VERIFY), entry(2, 1, command("a"))));
         server.expectApplied(2);
 
-        assertThat(finish(server).digests().parts()).extracting(Part::name).containsExactly(Digests.SESSIONS);
+        Digests digests = finish(server).digests();
+        assertThat(digests.parts()).extracting(Part::name).containsExactly(Digests.SESSIONS);
+        assertThat(digests.leftOut().orElseThrow()).containsExactly(new Digests.LeftOut(Digests.MAIN, true));
     }
 
     @Test

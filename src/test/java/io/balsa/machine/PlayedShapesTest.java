@@ -22,9 +22,12 @@ final class PlayedShapesTest {
                 .containsExactly(
                         "(main) 1 Balance{account String} answered by Long",
                         "(main) 1 Transfer{amount long, from String, to String} answered by Boolean",
-                        "(main) 1 the state Accounts{balances Map<String, Long>}");
+                        "(main) 1 the state Accounts{balances Map<String, Long>}",
+                        "=(main) 1 Accounts{\"balances\" Map<String, Long>}",
+                        "=(main) 1 Balance{\"account\" String}",
+                        "=(main) 1 Transfer{\"amount\" long, \"from\" String, \"to\" String}");
 
         new PlayedShapes(new BankV2(), files).save(Decisions.NONE.playing(Digests.MAIN, 2));
-        assertThat(files.shapes()).hasSize(7).contains("(main) 2 Freeze{account String} answered by Void");
+        assertThat(files.shapes()).hasSize(15).contains("(main) 2 Freeze{account String} answered by Void");
     }
 }

@@ -26,7 +26,10 @@ final class SampleMessages {
     private static final EntryId LAST = new EntryId(7, 3);
     private static final Target TARGET = new Target("c", "g");
 
-    private static final Digests DIGESTS = new Digests(7, List.of(new Digests.Part("lock", Long.MIN_VALUE, true)));
+    private static final Digests DIGESTS = new Digests(
+            7,
+            List.of(new Digests.Part("lock", Long.MIN_VALUE, true)),
+            Optional.of(List.of(new Digests.LeftOut("kv", true))));
     private static final AdminReply.Replica REPLICA = new AdminReply.Replica(
             1,
             2,

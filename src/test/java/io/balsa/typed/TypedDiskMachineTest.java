@@ -198,7 +198,9 @@ final class TypedDiskMachineTest {
         ReplicaFiles files = new ReplicaFiles(new SimDisk());
         new PlayedShapes(new Custom(Before.Key.class, Before.Value.class), files).save(Decisions.NONE);
         assertThat(files.shapes())
-                .containsExactly("(main) 1 the table sums from Key[owner String, name String] to Value{amount long}");
+                .containsExactly(
+                        "(main) 1 the table sums from Key[owner String, name String] to Value{amount long}",
+                        "=(main) 1 Value{\"amount\" long}");
         new PlayedShapes(new Custom(Before.Key.class, Before.Value.class), files).save(Decisions.NONE);
 
         for (Custom changed : List.of(

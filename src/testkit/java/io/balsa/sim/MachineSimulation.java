@@ -19,6 +19,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -107,15 +108,22 @@ public final class MachineSimulation {
                         + ", and " + next.getClass().getName() + " only " + MachineCopy.oldestVersion(next) + " to "
                         + MachineCopy.newestVersion(next) + ". Let the new code play the old version too.");
             }
-            if (machine instanceof Shaped one
-                    && next instanceof Shaped other
-                    && !one.shapes(version).equals(other.shapes(version))) {
-                throw new AssertionError(
-                        "No node would start with the new code, because it changes the records of version "
-                                + version + ": " + PlayedShapes.difference(one.shapes(version), other.shapes(version))
-                                + ". Make the change a new version, with after(...) in its handlers.");
+            if (machine instanceof Shaped one && next instanceof Shaped other) {
+                requireSame(version, one.shapes(version), other.shapes(version));
+                requireSame(
+                        version,
+                        one.encodingOfVersion(version).forms(),
+                        other.encodingOfVersion(version).forms());
             }
         });
+    }
+
+    private static void requireSame(int version, Set<String> before, Set<String> now) {
+        if (!before.isEmpty() && !before.equals(now)) {
+            throw new AssertionError("No node would start with the new code, because it changes the records of version "
+                    + version + ": " + PlayedShapes.difference(before, now)
+                    + ". Make the change a new version, with after(...) in its handlers.");
+        }
     }
 
     private EventCounts run() {

@@ -64,7 +64,8 @@ public final class Mappers {
 
     /** Has no limits, so that it reads all that it has written. */
     public static ObjectMapper forStatesAndValues(List<Module> modules) {
-        return create(Integer.MAX_VALUE, Integer.MAX_VALUE, modules);
+        ObjectMapper mapper = create(Integer.MAX_VALUE, Integer.MAX_VALUE, modules);
+        return mapper.registerModule(new SimpleModule().setDeserializerModifier(new ComputedFields(mapper)));
     }
 
     private static ObjectMapper create(int depth, int digits, List<Module> modules) {

@@ -29,6 +29,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.SortedMap;
@@ -36,13 +37,13 @@ import java.util.SortedSet;
 import java.util.stream.Stream;
 
 /**
- * Rejects a type whose values could be written, but not be read back as they were. Without it a program would learn
- * that at the first restart after a snapshot, when the log is gone.
+ * Rejects the types and annotations that no version has accepted. Add nothing here, because a data folder with such a
+ * type could no longer be opened. {@link TypeTrial} judges all other types.
  */
 @InternalApi
 public final class TypeCheck {
     private static final String LOSES_TYPE = "would come back as another class: declare a record or a sealed interface";
-    private static final String LOSES_ORDER = "would lose its order: declare a List, or a Map or Set without an order";
+    static final String LOSES_ORDER = "would lose its order: declare a List, or a Map or Set without an order";
     private static final String ASKS_OUTSIDE = "would be looked up by its name: declare a String";
 
     private static final Map<Class<?>, String> REJECTED = Map.ofEntries(
@@ -85,6 +86,21 @@ public final class TypeCheck {
      */
     public static void require(JavaType type, ObjectMapper mapper, boolean exact) {
         new TypeCheck(mapper, exact).check(type, type.getRawClass().getSimpleName());
+    }
+
+    /** Returns whether a type has none of the annotations that only a reply may have. */
+    static boolean isExact(JavaType type, ObjectMapper mapper) {
+        try {
+            require(type, mapper, true);
+            return true;
+        } catch (IllegalArgumentException annotated) {
+            return false;
+        }
+    }
+
+    /** Says why a class is rejected. {@link #require} does not ask that for the fields of a class with a creator. */
+    static Optional<String> objectionTo(Class<?> type) {
+        return Optional.ofNullable(REJECTED.get(type));
     }
 
     private void check(JavaType type, String path) {
@@ -180,8 +196,7 @@ public final class TypeCheck {
     }
 
     private static boolean hasCreator(Class<?> type) {
-        return Stream.concat(Stream.of(type.getDeclaredConstructors()), Stream.of(type.getDeclaredMethods()))
-                .anyMatch(creator -> creator.isAnnotationPresent(JsonCreator.class));
+        return Classes.creatorOf(type).isPresent();
     }
 
     private static IllegalArgumentException rejected(JavaType type, String path, String why) {

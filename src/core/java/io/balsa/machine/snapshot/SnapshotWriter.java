@@ -153,7 +153,7 @@ public final class SnapshotWriter {
     private static Optional<Local> attempt(SnapshotStore store, Write write, Step step) {
         try {
             return step.run();
-        } catch (StorageFullException | CorruptionException | CancellationException e) {
+        } catch (StorageFullException | CorruptionException | CancellationException | UnreadableStateException e) {
             write.checkpoint().ifPresent(Checkpoint::close);
             store.discard();
             return Optional.of(new Local.SnapshotFailed(e.getMessage()));

@@ -4,6 +4,7 @@ import io.balsa.model.Configuration;
 import io.balsa.model.NodeId;
 import io.balsa.protocol.Hello;
 import io.balsa.protocol.reply.Digests;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -12,6 +13,8 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Compares the digests of this server with those that other members have made at the same index.
@@ -39,6 +42,14 @@ public final class Comparison {
         SortedMap<NodeId, SortedSet<String>> differences = new TreeMap<>();
         others.forEach((member, other) -> differences.put(member, differing(own, other.digests(), part -> true)));
         return differences;
+    }
+
+    /** The machines that this server or a member that was compared says it has no digest of. */
+    Set<String> leftOutWith(NodeId member) {
+        return Stream.of(own, others.get(member).digests())
+                .flatMap(digests -> digests.leftOut().orElse(List.of()).stream())
+                .map(Digests.LeftOut::name)
+                .collect(Collectors.toSet());
     }
 
     /**

@@ -3,6 +3,7 @@ package io.balsa.role.replica;
 import static java.util.stream.Collectors.joining;
 
 import io.balsa.model.NodeId;
+import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -20,11 +21,15 @@ public final class Differences {
     /** Takes the results of a comparison, and forgets the servers that are not among these members. */
     public void update(Comparison comparison, Set<NodeId> members) {
         comparison.differences().forEach((member, parts) -> {
-            if (parts.isEmpty()) {
+            Set<String> leftOut = comparison.leftOutWith(member);
+            if (!parts.isEmpty()) {
+                differing.put(member, new Difference(comparison.index(), parts));
+            } else if (leftOut.isEmpty()) {
                 differing.remove(member);
                 agreedAt.put(member, comparison.index());
             } else {
-                differing.put(member, new Difference(comparison.index(), parts));
+                differing.computeIfPresent(
+                        member, (same, known) -> Collections.disjoint(known.parts(), leftOut) ? null : known);
             }
         });
         differing.keySet().retainAll(members);

@@ -10,6 +10,7 @@ import io.balsa.protocol.reply.Digests;
 import io.balsa.protocol.reply.Digests.Part;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -104,6 +105,20 @@ final class ComparisonTest {
         differences.update(compare(own, own, own), members);
         assertThat(differences.describe(N1)).isEmpty();
         assertThat(differences.agreedIndex()).isEqualTo(9);
+    }
+
+    @Test
+    void aMachineThatIsLeftOutNeitherAgreesNorEndsItsDifference() {
+        Differences differences = new Differences();
+        Set<NodeId> members = THREE.members().keySet();
+        differences.update(compare(exact(1, 5), exact(1, 5), exact(1, 6)), members);
+        Digests own =
+                new Digests(9, List.of(new Part("a", 1, true)), Optional.of(List.of(new Digests.LeftOut("b", true))));
+
+        differences.update(compare(own, own, own), members);
+
+        assertThat(differences.isIn("b")).isTrue();
+        assertThat(differences.agreedIndex()).isZero();
     }
 
     @Test

@@ -1,0 +1,34 @@
+package io.balsa.typed;
+
+import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Logs the replies or rows of one kind that do not come back from their bytes. The command goes on: refusing it would
+ * differ from what older nodes do with it, and from what this node has done with it before a restart.
+ */
+final class LossReport {
+    private static final Logger LOG = LoggerFactory.getLogger(LossReport.class);
+
+    private final String subject;
+    private final AtomicLong count = new AtomicLong();
+
+    LossReport(String subject) {
+        this.subject = subject;
+    }
+
+    /** Logs the first loss, the second, the fourth and so on. */
+    <T> void check(Codec<T> codec, T value, byte[] bytes, int from) {
+        CodecTrials.lossIfDoubtful(codec, value, bytes, from).ifPresent(loss -> {
+            long number = count.incrementAndGet();
+            if (Long.bitCount(number) == 1) {
+                LOG.error(
+                        "{} is not kept as it is ({} so far): {}. Use plain records in a new version of the machine",
+                        subject,
+                        number,
+                        loss);
+            }
+        });
+    }
+}

@@ -1,0 +1,16 @@
+package io.balsa.machine;
+
+import io.balsa.InternalApi;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.function.Function;
+
+/**
+ * What the codecs of one version of a {@link Shaped} machine do with its requests, replies and state.
+ *
+ * @param forms a line for each class that says how it is written
+ * @param flaws why values would not come back as they were, each with the field and the next step
+ * @param reading names a command, and says why this version cannot read it
+ */
+@InternalApi
+public record Encoding(SortedSet<String> forms, List<String> flaws, Function<byte[], String> reading) {}

@@ -1,0 +1,107 @@
+package io.balsa.machine;
+
+import io.balsa.protocol.reply.ClientReply.Status;
+import io.balsa.storage.AppliedFile;
+import io.balsa.storage.FolderRefusedException;
+import java.util.Optional;
+import org.slf4j.Logger;
+
+/**
+ * Stops a server whose typed machine judges a command differently than before the restart.
+ *
+ * <p>A typed machine refuses a command that it cannot read, and the log keeps such commands too. So a replay alone
+ * cannot tell them from acknowledged commands that changed code no longer reads. The {@link AppliedFile} can. It is
+ * written before any client gets an answer, and only if there is a typed machine.
+ */
+final class ReplayCheck {
+    private static final int MOST_WARNINGS = 10;
+
+    private final NamedMachines machines;
+    private final Shaped[] typed;
+    private final Applier.Parts parts;
+    private final Logger log;
+    private Optional<AppliedFile> applied = Optional.empty();
+    private int warnings;
+
+    ReplayCheck(Applier.Parts parts, Logger log) {
+        this.log = log;
+        this.machines = NamedMachines.of(parts.machine());
+        this.typed = machines.all(Shaped.class).toArray(Shaped[]::new);
+        this.parts = parts;
+    }
+
+    void start() {
+        if (typed.length > 0) {
+            applied = Optional.of(parts.snapshots()
+                    .replicaFiles()
+                    .openApplied(parts.recovered().index()));
+        }
+    }
+
+    /** @throws FolderRefusedException when the command has had another fate before */
+    void check(long index, byte[] command, CommandResult result) {
+        if (applied.isEmpty() || result.status() != Status.DONE || result.index() != index) {
+            return;
+        }
+        AppliedFile before = applied.get();
+        Shaped refusing = refusing(command, result.reply());
+        if (!before.has(index)) {
+            if (refusing != null) {
+                before.refused(index);
+                warnIfOld(index, refusing, command, result);
+            }
+        } else if (refusing != null && !before.wasRefused(index)) {
+            throw stop(index, "was applied before, and now " + reading(refusing, command, result));
+        } else if (refusing == null && before.wasRefused(index)) {
+            throw stop(index, "was refused before, because it could not be read, and this code would apply it");
+        }
+    }
+
+    /** Returns the machine that could not read the command; null if there is none. */
+    private Shaped refusing(byte[] command, byte[] reply) {
+        for (Shaped machine : typed) {
+            if (machine.versionThatRefused(reply).isPresent() && machines.machineFor(command) == machine) {
+                return machine;
+            }
+        }
+        return null;
+    }
+
+    private String reading(Shaped machine, byte[] command, CommandResult result) {
+        int version = machine.versionThatRefused(result.reply()).orElseThrow();
+        return "version " + version + " of " + machine.getClass().getName() + " cannot read "
+                + machine.encodingOfVersion(version).reading().apply(machines.contentOf(command));
+    }
+
+    /** Such an entry is in the folder of an older release, or in one that a backup has filled. */
+    private void warnIfOld(long index, Shaped machine, byte[] command, CommandResult result) {
+        if (index <= parts.recovered().index() && warnings++ < MOST_WARNINGS) {
+            log.warn(
+                    "The command at index {} is refused, and this node does not know whether it was applied once: {}."
+                            + " If the records have changed since, stop the node and bring the old ones back",
+                    index,
+                    reading(machine, command, result));
+        }
+    }
+
+    private static FolderRefusedException stop(long index, String problem) {
+        return new FolderRefusedException("the command at index " + index + " " + problem
+                + ". Bring the old records, constructors and codecs back, and make the change a new version; nothing"
+                + " is lost");
+    }
+
+    /** Must be called before the answers to these entries are sent. */
+    void appliedThrough(long index) {
+        if (applied.isPresent()) {
+            applied.get().appliedThrough(index);
+        }
+    }
+
+    void restored(long index) {
+        applied.ifPresent(file -> file.restored(index));
+    }
+
+    void close() {
+        applied.ifPresent(AppliedFile::close);
+    }
+}

@@ -1,0 +1,10 @@
+package io.balsa.machine.snapshot;
+
+/** A state would not come back from its snapshot. It fails only that snapshot, so the log stays. */
+public final class UnreadableStateException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    public UnreadableStateException(String message) {
+        super(message);
+    }
+}
