@@ -130,7 +130,7 @@ final class NoSilentLossTest {
     interface First {
         record Deposit(@JsonProperty("c") long cents) implements Command<Void> {}
 
-        record Insert(Coins coins) implements Command<Void> {}
+        record Insert(First.Coins coins) implements Command<Void> {}
 
         final class Coins {
             public final long cents;
@@ -147,7 +147,7 @@ final class NoSilentLossTest {
     interface Second {
         record Deposit(@JsonProperty("value") long cents) implements Command<Void> {}
 
-        record Insert(Coins coins) implements Command<Void> {}
+        record Insert(Second.Coins coins) implements Command<Void> {}
 
         final class Coins {
             public final long cents;

@@ -300,8 +300,9 @@ final class TypeTrialTest {
     @Test
     void keysWithoutEqualsAndANullOptionalAreNoLoss() {
         record Blobs(Map<byte[], Long> sizes, Optional<String> note) {}
+        Map<String, Optional<String>> notes = Map.of();
 
-        assertThat(loss(Blobs.class, new Blobs(Map.of(new byte[] {1}, 1L, new byte[] {2}, 2L), null)))
+        assertThat(loss(Blobs.class, new Blobs(Map.of(new byte[] {1}, 1L, new byte[] {2}, 2L), notes.get("absent"))))
                 .isEmpty();
     }
 

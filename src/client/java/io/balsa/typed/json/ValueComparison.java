@@ -3,7 +3,6 @@ package io.balsa.typed.json;
 import io.balsa.InternalApi;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -93,7 +92,7 @@ public final class ValueComparison {
         } else if (one instanceof AtomicReference<?> held && other instanceof AtomicReference<?> back) {
             return compare(held.get(), back.get());
         } else if (one instanceof Date date && other instanceof Date back) {
-            return sameIf(instantOf(date).equals(instantOf(back)));
+            return sameIf(isTimestamp(one) ? date.toInstant().equals(back.toInstant()) : other.equals(one));
         } else if (parts.hasEquals() || one.getClass().isArray()) {
             return sameIf(Objects.deepEquals(one, other));
         }
@@ -105,10 +104,8 @@ public final class ValueComparison {
     }
 
     /** Goes by the name, because a client may run without the module {@code java.sql}. */
-    private static Instant instantOf(Date date) {
-        return date.getClass().getName().equals("java.sql.Timestamp")
-                ? date.toInstant()
-                : Instant.ofEpochMilli(date.getTime());
+    private static boolean isTimestamp(Object value) {
+        return value.getClass().getName().equals("java.sql.Timestamp");
     }
 
     /** A library's {@code equals} is trusted, because the same value may have other fields, as a balanced tree has. */
@@ -156,10 +153,15 @@ public final class ValueComparison {
                 return Optional.of("[]" + change.get());
             }
         }
-        Iterable<List<?>> rest = other.entrySet().stream()
-                .filter(entry -> !one.containsKey(entry.getKey()))
-                .<List<?>>map(ValueComparison::pair)::iterator;
-        return unmatched.isEmpty() ? SAME : inAnyOrder(unmatched, rest);
+        if (unmatched.isEmpty()) {
+            return SAME;
+        }
+        return inAnyOrder(
+                unmatched,
+                other.entrySet().stream()
+                        .filter(entry -> !one.containsKey(entry.getKey()))
+                        .map(ValueComparison::pair)
+                        .toList());
     }
 
     private static List<?> pair(Map.Entry<?, ?> entry) {
@@ -175,8 +177,12 @@ public final class ValueComparison {
         if (one instanceof Set<?> && other instanceof Set<?>) {
             return inAnyOrder(notIn(other, one), notIn(one, other));
         }
-        boolean isEqualBag = !(one instanceof List<?>) && one.equals(other);
-        return isEqualBag ? SAME : inOrder(one, other);
+        return isEqualBag(one, other) ? SAME : inOrder(one, other);
+    }
+
+    /** A library may have a collection that is neither a list nor a set, and whose order means nothing. */
+    private static boolean isEqualBag(Object one, Object other) {
+        return !(one instanceof List<?>) && one.equals(other);
     }
 
     /** Elements and keys that are equal count as the same, so a large set needs no index of its own. */
