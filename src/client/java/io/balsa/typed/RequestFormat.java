@@ -121,15 +121,10 @@ record RequestFormat<Q, R>(String name, Codec<Q> requests, Optional<Codec<R>> re
         return decoded;
     }
 
-    byte[] encodeReply(R reply, LossReport losses) {
+    byte[] encodeReply(R reply) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         out.write(REPLY);
-        if (replies.isEmpty()) {
-            return out.toByteArray();
-        }
-        byte[] bytes = write(replies.get(), reply, out);
-        losses.check(replies.get(), reply, bytes, 1);
-        return bytes;
+        return replies.isPresent() ? write(replies.get(), reply, out) : out.toByteArray();
     }
 
     R decodeReply(byte[] reply) throws IOException {

@@ -35,7 +35,7 @@ final class RequestTable<S> {
         Optional<Effect<? extends S, byte[]>> handle(S state, byte[] request, Origin origin) {
             return decode(request).map(decoded -> {
                 Effect<? extends S, ? extends R> effect = handler.apply(state, decoded, origin);
-                return effect.thenReply(format.encodeReply(effect.replied(), losses));
+                return effect.thenReply(losses.encodeReply(format, effect.replied()));
             });
         }
 

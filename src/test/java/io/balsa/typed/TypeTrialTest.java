@@ -212,8 +212,8 @@ final class TypeTrialTest {
         lines.start();
         logger.addAppender(lines);
         try {
-            format.encodeReply(Date.from(Instant.EPOCH), losses);
-            assertThat(format.encodeReply(Timestamp.from(Instant.ofEpochSecond(1, 1)), losses))
+            losses.encodeReply(format, Date.from(Instant.EPOCH));
+            assertThat(losses.encodeReply(format, Timestamp.from(Instant.ofEpochSecond(1, 1))))
                     .startsWith('+');
         } finally {
             logger.detachAppender(lines);

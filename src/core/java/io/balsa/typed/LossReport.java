@@ -18,6 +18,15 @@ final class LossReport {
         this.subject = subject;
     }
 
+    /** Returns the bytes of a reply, after a {@link #check}. */
+    <R> byte[] encodeReply(RequestFormat<?, R> format, R reply) {
+        byte[] bytes = format.encodeReply(reply);
+        if (format.replies().isPresent()) {
+            check(format.replies().get(), reply, bytes, 1);
+        }
+        return bytes;
+    }
+
     /** Logs the first loss, the second, the fourth and so on. */
     <T> void check(Codec<T> codec, T value, byte[] bytes, int from) {
         CodecTrials.lossIfDoubtful(codec, value, bytes, from).ifPresent(loss -> {
