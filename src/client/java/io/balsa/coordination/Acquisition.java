@@ -2,7 +2,6 @@ package io.balsa.coordination;
 
 import io.balsa.client.KeptSession;
 import io.balsa.client.OutcomeUnknownException;
-import io.balsa.client.RefusedException;
 import io.balsa.client.SessionLostException;
 import io.balsa.client.UnavailableException;
 import io.balsa.lock.LockQuery;
@@ -208,7 +207,10 @@ final class Acquisition {
         void begin() {
             claim.session().addListener(onLoss);
             claim.acquire(patience != Patience.NONE).whenComplete((reply, failure) -> {
-                claimed.complete(failure != null || reply.status() != LockReply.Status.TAKEN);
+                claimed.complete(
+                        failure == null
+                                ? reply.status() != LockReply.Status.TAKEN
+                                : !Operation.isClientRefused(failure));
                 onAnswer(reply, failure, System.nanoTime() - PAUSE.toNanos());
             });
         }
@@ -283,10 +285,7 @@ final class Acquisition {
 
         /** A waiter keeps its place while the client is refused. If that lasts, it loses its session and is told. */
         private boolean mayPass(RuntimeException failure) {
-            return failure instanceof UnavailableException
-                    || (queued
-                            && failure instanceof RefusedException refused
-                            && refused.refusal().isOfClient());
+            return failure instanceof UnavailableException || (queued && Operation.isClientRefused(failure));
         }
 
         private void askSoon(long askedAt) {

@@ -2,6 +2,7 @@ package io.balsa.coordination;
 
 import io.balsa.client.Connection;
 import io.balsa.client.OutcomeUnknownException;
+import io.balsa.client.RefusedException;
 import io.balsa.client.UnavailableException;
 import io.balsa.threads.Log;
 import java.util.concurrent.CompletableFuture;
@@ -127,6 +128,13 @@ final class Operation<T> {
             LOG.error("a call was refused", mistake);
             throw mistake;
         }
+    }
+
+    /** Returns whether a stage has failed because the client is refused. Its request was not carried out then. */
+    static boolean isClientRefused(Throwable failure) {
+        return failure != null
+                && unchecked(failure) instanceof RefusedException refused
+                && refused.refusal().isOfClient();
     }
 
     /** Returns the failure of a stage without its wrapper. */

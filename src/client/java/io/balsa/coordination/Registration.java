@@ -99,11 +99,12 @@ public final class Registration implements AutoCloseable {
             after(PAUSE, this, gone ? Registration.this::storeAgain : () -> watch(page.next()));
         }
 
-        /** Completes when no command of this round is under way, with its session if it has had one. */
+        /** Completes when no command of this round is under way, with its session if it may have stored the value. */
         CompletionStage<Optional<KeptSession>> end() {
             return stored.handle((done, failure) -> {
-                Optional<KeptSession> own =
-                        session.isCompletedExceptionally() ? Optional.empty() : Optional.of(session.join());
+                Optional<KeptSession> own = session.isCompletedExceptionally() || Operation.isClientRefused(failure)
+                        ? Optional.empty()
+                        : Optional.of(session.join());
                 own.ifPresent(used -> used.removeListener(onLoss));
                 return own;
             });

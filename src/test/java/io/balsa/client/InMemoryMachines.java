@@ -135,6 +135,11 @@ public final class InMemoryMachines {
         serve();
     }
 
+    /** Returns how many refused requests {@link #serveAfterRefusals} has not waited for. */
+    public int refusals() {
+        return refused.availablePermits();
+    }
+
     public synchronized void serve() {
         refusal = Optional.empty();
     }

@@ -133,6 +133,32 @@ final class PassingRefusalTest extends TwoPrograms {
         assertThat(one.lock("l").tryAcquire()).isPresent();
     }
 
+    /** Each release would be repeated as long as the refusal lasts, and a program may ask in a loop. */
+    @Test
+    void aRefusedRequestForALockLeavesNoReleaseBehind() {
+        one.lock("first").acquire(LONG);
+        cluster.refuse(Refusal.DENIED);
+
+        assertThatThrownBy(() -> one.lock("l").tryAcquire()).isInstanceOf(RefusedException.class);
+        assertThatThrownBy(() -> one.lock("l").tryAcquire()).isInstanceOf(RefusedException.class);
+        cluster.serve();
+
+        assertThat(cluster.refusals()).isEqualTo(2);
+    }
+
+    /** A late removal could hit the equal value of the next attempt. */
+    @Test
+    void aRefusedRegistrationLeavesNoRemovalBehind() {
+        one.lock("first").acquire(LONG);
+        cluster.refuse(Refusal.DENIED);
+
+        assertThatThrownBy(() -> one.map("m").register("k", "up")).isInstanceOf(RefusedException.class);
+        assertThatThrownBy(() -> one.map("m").register("k", "up")).isInstanceOf(RefusedException.class);
+        cluster.serve();
+
+        assertThat(cluster.refusals()).isEqualTo(2);
+    }
+
     @Test
     void aRefusalThatLastsIsNamedInTheLossOfTheSession() {
         CompletableFuture<String> lost = new CompletableFuture<>();
