@@ -222,6 +222,19 @@ final class HttpTransportTest {
         assertThat(((Frame.Subscribe) node.next().frame()).from()).isEqualTo(8);
     }
 
+    /** The watches of a program ask again and again while it is refused, and each attempt costs a connection. */
+    @Test
+    void aClientThatIsRefusedAgainAndAgainConnectsLessOften() throws Exception {
+        node.refuse("HTTP/1.1 401 Unauthorized\r\n\r\n");
+        long begin = System.nanoTime();
+
+        while (node.lines().size() < 8) {
+            assertThat(failureOf(client.read(new byte[1]))).isInstanceOf(RefusedException.class);
+        }
+
+        assertThat(Duration.ofNanos(System.nanoTime() - begin)).isGreaterThan(Duration.ofSeconds(1));
+    }
+
     @Test
     void anotherClusterIsRefusedAtOnce() throws Exception {
         node.belongTo("other");

@@ -34,6 +34,9 @@ final class NodeSearch {
     /** The head start also doubles with so many attempts that were given up, because the nodes may be slow. */
     private static final int MOST_GIVEN_UP = 1;
 
+    /** The pause between two searches doubles with so many that were refused. New requests wait for its end. */
+    private static final int MOST_REFUSED = 5;
+
     private final HttpClientSettings settings;
     private final TunnelSocket.Listener listener;
     private final Deque<TunnelSocket> attempts = new ArrayDeque<>();
@@ -46,6 +49,7 @@ final class NodeSearch {
     private int next;
     private int tried;
     private int givenUp;
+    private int refused;
     private long due = System.nanoTime();
 
     NodeSearch(HttpClientSettings settings, TunnelSocket.Listener listener) {
@@ -96,12 +100,13 @@ final class NodeSearch {
     /** Ends all attempts. The next search begins without a long pause. */
     void stop(long now) {
         if (tried > 0) {
+            refused = refusal().isPresent() ? Math.min(refused + 1, MOST_REFUSED) : 0;
             attempts.forEach(TunnelSocket::close);
             attempts.clear();
             failures.clear();
             tried = 0;
             givenUp = 0;
-            due = now + SHORTEST_PAUSE;
+            due = now + (SHORTEST_PAUSE << refused);
         }
     }
 
