@@ -1,7 +1,5 @@
 package io.balsa.client.tunnel;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
-
 import io.balsa.client.delivery.Outcome.Refusal;
 import io.balsa.config.HttpEndpoint;
 import io.balsa.model.HostName;
@@ -33,6 +31,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntSupplier;
 import javax.net.ssl.SNIHostName;
+import javax.net.ssl.SNIServerName;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
@@ -203,12 +202,19 @@ public final class TunnelSocket {
         SSLParameters parameters = secure.getSSLParameters();
         parameters.setEndpointIdentificationAlgorithm("HTTPS");
         parameters.setApplicationProtocols(new String[] {"http/1.1"});
-        if (!host.matches("[0-9.]+|.*:.*")) {
-            parameters.setServerNames(List.of(new SNIHostName(host.getBytes(US_ASCII))));
-        }
+        parameters.setServerNames(serverNames(host));
         secure.setSSLParameters(parameters);
         secure.startHandshake();
         return secure;
+    }
+
+    /** TLS has no place for an IP address, or for a name with an underscore (RFC 6066 §3). */
+    static List<SNIServerName> serverNames(String host) {
+        try {
+            return host.matches("[0-9.]+") ? List.of() : List.of(new SNIHostName(host));
+        } catch (IllegalArgumentException noName) {
+            return List.of();
+        }
     }
 
     private void read(InputStream in, ClientCredentials.Shown shown) throws IOException {
