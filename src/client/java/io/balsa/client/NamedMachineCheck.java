@@ -1,5 +1,7 @@
 package io.balsa.client;
 
+import io.balsa.client.delivery.Outcome.Refusal;
+import io.balsa.model.FormatLevel;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -21,7 +23,7 @@ final class NamedMachineCheck {
         if (!last.compareAndSet(known, asked)) {
             return require(direct);
         }
-        direct.openSession(Duration.ofSeconds(1)).whenComplete((opened, failure) -> {
+        ask(direct).whenComplete((supported, failure) -> {
             if (failure == null) {
                 asked.complete(null);
             } else if (failure.getCause() instanceof OutcomeUnknownException unknown) {
@@ -31,5 +33,28 @@ final class NamedMachineCheck {
             }
         });
         return asked;
+    }
+
+    /** The leader opens such a session only at a format level with named machines, and waits if that is near. */
+    private static CompletionStage<Void> ask(Connection direct) {
+        return direct.openSession(Duration.ofSeconds(1))
+                .thenAccept(opened -> {})
+                .exceptionallyCompose(failure ->
+                        failure.getCause() instanceof RefusedException refused && refused.refusal() == Refusal.DENIED
+                                ? askAsReader(direct)
+                                : CompletableFuture.failedFuture(failure));
+    }
+
+    /** A client that may only read gets no session. */
+    private static CompletionStage<Void> askAsReader(Connection direct) {
+        return direct.servers()
+                .thenCompose(nodes -> new ConnectionNodeAdmin(direct).status(nodes.get(0)))
+                .thenAccept(status -> {
+                    if (status.formats()
+                            .filter(levels -> levels.cluster() >= FormatLevel.THIRD)
+                            .isEmpty()) {
+                        throw Connection.tooOld();
+                    }
+                });
     }
 }

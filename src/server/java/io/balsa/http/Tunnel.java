@@ -3,6 +3,7 @@ package io.balsa.http;
 import io.balsa.client.delivery.Outcome.Refusal;
 import io.balsa.client.tunnel.Frame;
 import io.balsa.client.tunnel.TunnelReader;
+import io.balsa.client.tunnel.WebSocket;
 import io.balsa.protocol.Request;
 import io.balsa.protocol.Urgency;
 import java.net.ProtocolException;
@@ -63,6 +64,7 @@ final class Tunnel implements TunnelReader.Receiver {
         try {
             return reader.read(bytes, bytes.length);
         } catch (ProtocolException malformed) {
+            outbox.close(WebSocket.PROTOCOL_ERROR);
             return false;
         }
     }

@@ -57,8 +57,13 @@ final class TunnelOutbox {
     }
 
     /** Ends the WebSocket after what it has got so far. */
-    synchronized void close() {
-        add(WebSocket.close(WebSocket.NORMAL_CLOSURE, Optional.empty()), false);
+    void close() {
+        close(WebSocket.NORMAL_CLOSURE);
+    }
+
+    /** Only the first call counts. */
+    synchronized void close(short code) {
+        add(WebSocket.close(code, Optional.empty()), false);
         closing = true;
     }
 

@@ -33,7 +33,7 @@ public final class WebSocket {
     /** Codes of a Close (§7.4.1). */
     public static final short NORMAL_CLOSURE = 1000;
 
-    static final short PROTOCOL_ERROR = 1002;
+    public static final short PROTOCOL_ERROR = 1002;
 
     static final int FINAL = 0x80;
     static final int MASKED = 0x80;

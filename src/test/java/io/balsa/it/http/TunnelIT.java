@@ -91,6 +91,34 @@ final class TunnelIT {
     }
 
     @Test
+    void aReaderReadsAndWatchesMaps() throws Exception {
+        startWithTokens();
+        CompletableFuture<String> seen = new CompletableFuture<>();
+        try (Coordination writer = Coordination.of(as(WRITER));
+                Coordination reader = Coordination.of(as(READER))) {
+            reader.map("m").watch("k", change -> change.value().ifPresent(seen::complete));
+
+            writer.map("m").put("k", "v");
+
+            assertThat(join(seen)).isEqualTo("v");
+            assertThat(reader.map("m").get("k")).contains("v");
+            assertThat(refusalOf(reader.map("m").putAsync("k", "w"))).isEqualTo(Refusal.DENIED);
+        }
+    }
+
+    @Test
+    void aReaderIsToldOfAClusterWithoutNamedMachines() throws Exception {
+        settings.put("raft.format-level", 2);
+        settings.put("raft.http.token-file", tokens().toString());
+        nodes = new HttpNodes(folder.resolve("data"), 1, settings);
+        nodes.start(1);
+        nodes.awaitReady(1);
+
+        assertThat(refusalOf(as(READER).machine(CoordinationMachines.KEYS).read(new byte[1])))
+                .isEqualTo(Refusal.UNSUPPORTED);
+    }
+
+    @Test
     void onlyAnAdministratorSeesTheIdsOfSessions() throws Exception {
         startWithTokens();
         Connection writer = as(WRITER);
@@ -238,6 +266,7 @@ final class TunnelIT {
         assertThat(join(listener.pong)).isEqualTo((byte) 7);
         join(socket.sendText("nonsense", true));
         assertThat(join(listener.closed)).contains(nodes.address(1));
+        assertThat(join(listener.status)).as("a protocol error").isEqualTo(1002);
         Waiting.await("its place is free", () -> nodes.waitingRequests(1) == 0);
         assertThatThrownBy(() -> join(nodes.client()
                         .newWebSocketBuilder()
@@ -302,11 +331,14 @@ final class TunnelIT {
         }
     }
 
-    private void startWithTokens() throws Exception {
-        Path file = Files.writeString(
+    private Path tokens() throws Exception {
+        return Files.writeString(
                 folder.resolve("tokens"),
                 "admin alice " + ADMIN + "\nwrite bob " + WRITER + "\nread eve " + READER + "\n");
-        settings.put("raft.http.token-file", file.toString());
+    }
+
+    private void startWithTokens() throws Exception {
+        settings.put("raft.http.token-file", tokens().toString());
         settings.put("raft.http.token-reload-interval", "100 ms");
         start();
     }
