@@ -139,10 +139,7 @@ final class SnapshotRetention {
         if (!disk.exists(EXPECTED)) {
             return List.of();
         }
-        ByteBuffer content = disk.content(EXPECTED);
-        List<StoreFile> files = content.limit() > Long.BYTES && content.getLong(0) > passed
-                ? decode(Arrays.copyOfRange(content.array(), Long.BYTES, content.limit()))
-                : List.of();
+        List<StoreFile> files = readExpected();
         if (files.isEmpty()) {
             disk.delete(EXPECTED);
         }
@@ -150,9 +147,12 @@ final class SnapshotRetention {
     }
 
     /** A damaged list costs only the files that have arrived. */
-    private static List<StoreFile> decode(byte[] list) {
+    private List<StoreFile> readExpected() throws IOException {
         try {
-            return StoreFile.decode(EXPECTED, list);
+            ByteBuffer content = disk.content(EXPECTED);
+            return content.limit() > Long.BYTES && content.getLong(0) > passed
+                    ? StoreFile.decode(EXPECTED, Arrays.copyOfRange(content.array(), Long.BYTES, content.limit()))
+                    : List.of();
         } catch (CorruptionException damaged) {
             return List.of();
         }

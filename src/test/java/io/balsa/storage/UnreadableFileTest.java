@@ -66,6 +66,21 @@ final class UnreadableFileTest {
     }
 
     @Test
+    void theListOfAnInterruptedTransferIsDroppedAndEndsNoStart() throws IOException {
+        SnapshotFolder leader = new SnapshotFolder();
+        List<StoreFile> arriving = leader.publish(9, 2);
+        folder.publish(5, 1);
+        leader.send(store.receive(SnapshotFolder.id(9)), 10, SnapshotFolder.startOf(arriving) + 20);
+        disk.unreadable.add("store/expected");
+        assertThat(disk.exists("store/expected")).isTrue();
+
+        store.restored(SnapshotFolder.id(5));
+
+        assertThat(disk.exists("store/expected")).isFalse();
+        folder.checkNewest(5, 1);
+    }
+
+    @Test
     void theFileOfAnOldSegmentIsDeletedInsteadOfReused() throws IOException {
         WatchedDisk own = new WatchedDisk(new SimDisk());
         try (Disk.File old = own.open(Segment.name(1).replace(".log", ".old"))) {
