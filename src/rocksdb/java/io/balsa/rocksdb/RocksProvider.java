@@ -9,11 +9,14 @@ import io.balsa.store.Engine;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
+import java.util.List;
 
 /** Opens RocksDB in a data folder. A node finds this class as a service. */
 public final class RocksProvider implements Engine.Provider {
     private static final String LIBRARY = "store/lib";
-    private static final String TRIAL = "store/link-trial";
+
+    /** An empty file and its link. They have no folder of their own, for which a quota might have no block left. */
+    private static final List<String> TRIAL = List.of("store/trial-file", "store/trial-link");
 
     /** For the service loader. */
     public RocksProvider() {}
@@ -32,17 +35,24 @@ public final class RocksProvider implements Engine.Provider {
 
     /** Without links all members would take writes, and end together at their first snapshot. */
     private static void tryLink(Disk disk) throws IOException {
-        disk.clear(TRIAL);
-        disk.open(TRIAL + "/file").close();
+        deleteTrial(disk);
+        disk.open(TRIAL.get(0)).close();
         try {
-            disk.link(TRIAL + "/file", TRIAL + "/link");
+            disk.link(TRIAL.get(0), TRIAL.get(1));
         } catch (FileSystemException | UnsupportedOperationException e) {
             throw new FolderRefusedException("state on disk needs hard links, and the file system of " + pathOf(disk)
                     + " makes none (" + e.getMessage() + "): move the folder to one that does, such as ext4 or XFS,"
                     + " and set raft.data-dir; nothing is lost");
         } finally {
-            disk.clear(TRIAL);
-            disk.delete(TRIAL);
+            deleteTrial(disk);
+        }
+    }
+
+    private static void deleteTrial(Disk disk) throws IOException {
+        for (String name : TRIAL) {
+            if (disk.exists(name)) {
+                disk.delete(name);
+            }
         }
     }
 

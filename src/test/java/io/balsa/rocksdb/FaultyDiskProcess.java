@@ -58,6 +58,7 @@ final class FaultyDiskProcess {
     private void play() throws IOException {
         switch (name) {
             case "links" -> withoutLinks();
+            case "blocks" -> withoutBlocks();
             case "table" -> unreadableTable();
             case "log" -> unreadable("log/00000000000000000001.log");
             case "ballot" -> unreadable("ballot");
@@ -80,6 +81,12 @@ final class FaultyDiskProcess {
     private void withoutLinks() throws IOException {
         Files.createFile(faults.resolve("no-links"));
         say("start", () -> new RocksProvider().prepare(disk));
+    }
+
+    private void withoutBlocks() throws IOException {
+        new RocksProvider().prepare(disk);
+        Files.createFile(faults.resolve("no-blocks"));
+        say("restore", () -> new RocksProvider().prepare(disk));
     }
 
     private void unreadableTable() throws IOException {

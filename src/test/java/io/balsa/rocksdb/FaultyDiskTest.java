@@ -41,6 +41,7 @@ final class FaultyDiskTest {
                 System.getProperty("java.class.path"),
                 FaultyDiskProcess.class.getName(),
                 "links",
+                "blocks",
                 "table",
                 "log",
                 "ballot",
@@ -71,6 +72,11 @@ final class FaultyDiskTest {
     @Test
     void aFileSystemWithoutHardLinksIsRefusedAtTheStart() {
         assertSaid("links start: FolderRefusedException state on disk needs hard links");
+    }
+
+    @Test
+    void theTrialOfLinksEndsNoNodeWhoseQuotaIsUsedUp() {
+        assertSaid("blocks restore: done");
     }
 
     @Test

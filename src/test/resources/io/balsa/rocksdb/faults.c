@@ -68,6 +68,12 @@ int link(const char *from, const char *to) {
   return on("no-links", &fault) ? fail(EPERM) : syscall(SYS_linkat, AT_FDCWD, from, AT_FDCWD, to, 0);
 }
 
+/* "no-blocks" is a quota that is used up: an empty file needs no block, but a folder does. */
+int mkdir(const char *path, mode_t mode) {
+  struct stat fault;
+  return on("no-blocks", &fault) ? fail(EDQUOT) : syscall(SYS_mkdirat, AT_FDCWD, path, mode);
+}
+
 /* "full" also reports 512 KiB of free space. */
 int statvfs64(const char *path, struct statvfs64 *space) {
   struct stat fault;
