@@ -30,6 +30,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -295,6 +296,13 @@ final class TypeTrialTest {
         assertThat(loss(Parcels.class, new Parcels(Collections.singletonMap(null, null), two, null))
                         .orElseThrow())
                 .startsWith("it cannot be written");
+    }
+
+    @Test
+    void aPatternThatLosesItsFlagsIsALoss() {
+        assertThat(loss(Pattern.class, Pattern.compile("(?i)a"))).isEmpty();
+        assertThat(loss(Pattern.class, Pattern.compile("a", Pattern.CASE_INSENSITIVE)))
+                .isPresent();
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.balsa.typed.json;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonMappingException;
@@ -77,6 +78,9 @@ public final class TypeTrial {
                     .or(() -> flaws.isEmpty() && !changesByIntent ? tried(type) : Optional.empty());
         } catch (JsonProcessingException | IllegalArgumentException e) {
             flaw = Optional.of("Jackson cannot handle: " + firstLine(e));
+        } catch (RuntimeException ofAModule) {
+            checksEachValue = true; // a serializer may need the field that it writes
+            return;
         }
         flaw.ifPresent(why -> flaws.add(path + " has the type " + type.toCanonical() + ", which " + why));
         checksEachValue |= flaw.isPresent();
@@ -116,13 +120,20 @@ public final class TypeTrial {
         view.written().stream().filter(view::reads).forEach(field -> visit(field.getType(), path + "." + name(field)));
         view.value().filter(value -> !raw.isEnum() && !value.isJavaLangObject()).ifPresent(value -> visit(value, path));
         checksEachValue |= !Classes.isOfJdk(raw) && !raw.isEnum() && !(raw.isRecord() && view.isWrittenAsBean());
-        return view.lossOfTime(type).or(() -> changesByIntent ? Optional.empty() : flawOfClass(raw, view));
+        return view.lossOfTime(type).or(() -> changesByIntent ? Optional.empty() : flawOfClass(type, view));
     }
 
-    private Optional<String> flawOfClass(Class<?> raw, JacksonView view) {
-        return view.isAbstract()
+    private Optional<String> flawOfClass(JavaType type, JacksonView view) {
+        return view.isAbstract() && !namesItsSubtypes(type)
                 ? Optional.of("cannot be read: declare a record or a sealed interface")
-                : TypeCheck.objectionTo(raw).or(() -> view.mismatch(ofRequest));
+                : TypeCheck.objectionTo(type.getRawClass()).or(() -> view.mismatch(ofRequest));
+    }
+
+    private boolean namesItsSubtypes(JavaType type) {
+        return mapper.getDeserializationConfig()
+                .introspectClassAnnotations(type)
+                .getClassAnnotations()
+                .has(JsonTypeInfo.class);
     }
 
     private static Optional<String> flawOfContainer(Class<?> raw) {

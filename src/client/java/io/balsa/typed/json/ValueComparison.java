@@ -1,8 +1,11 @@
 package io.balsa.typed.json;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.NullNode;
 import io.balsa.InternalApi;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
+import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -30,7 +33,7 @@ import java.util.regex.Pattern;
  * and others compare only an id.
  *
  * <p>The class of a collection does not count, nor the order of a map or set that is not sorted, nor a transient field.
- * An empty {@code Optional} counts as the null that it was written for.
+ * An empty {@code Optional} counts as the null that it was written for. A {@code JsonNode} counts by its JSON.
  */
 @InternalApi
 public final class ValueComparison {
@@ -70,7 +73,7 @@ public final class ValueComparison {
         if (one == other) {
             return SAME;
         } else if (one == null || other == null) {
-            return sameIf(one == null && EMPTY.contains(other));
+            return sameIf(one == null && (other instanceof JsonNode tree ? tree.isNull() : EMPTY.contains(other)));
         } else if (one instanceof String || one instanceof Long || one instanceof Enum<?>) {
             return sameIf(one.equals(other));
         } else if (one instanceof Record) {
@@ -81,9 +84,20 @@ public final class ValueComparison {
             return collections(all, back);
         } else if (one instanceof Object[] all && other instanceof Object[] back) {
             return inOrder(Arrays.asList(all), Arrays.asList(back));
+        } else if (one instanceof JsonNode tree && other instanceof JsonNode back) {
+            return sameIf(tree.equals((leaf, read) -> isSameLeaf(leaf, read) ? 0 : 1, back));
         }
         Parts parts = PARTS.get(one.getClass());
         return parts.ofJdk() ? ofJdk(one, other, parts) : objects(one, other, parts);
+    }
+
+    private static boolean isSameLeaf(JsonNode one, JsonNode other) {
+        if (one.equals(other) || one.toString().equals(other.toString())) {
+            return true;
+        }
+        return one.isNumber()
+                && other.isNumber()
+                && new BigDecimal(one.asText()).compareTo(new BigDecimal(other.asText())) == 0;
     }
 
     private Optional<String> ofJdk(Object one, Object other, Parts parts) {
@@ -93,6 +107,8 @@ public final class ValueComparison {
             return compare(held.get(), back.get());
         } else if (one instanceof Date date && other instanceof Date back) {
             return sameIf(isTimestamp(one) ? date.toInstant().equals(back.toInstant()) : other.equals(one));
+        } else if (one instanceof Pattern pattern && other instanceof Pattern back && pattern.flags() != back.flags()) {
+            return CHANGED;
         } else if (parts.hasEquals() || one.getClass().isArray()) {
             return sameIf(Objects.deepEquals(one, other));
         }
@@ -233,7 +249,7 @@ public final class ValueComparison {
 
     /** Is the same for values that count as the same. It looks only a few levels deep, so a cycle does no harm. */
     private static int hash(Object value, int depth) {
-        if (value == null || depth > 4) {
+        if (value == null || value instanceof NullNode || depth > 4) {
             return 0;
         } else if (value instanceof Optional<?> held) {
             return hash(held.orElse(null), depth);
@@ -243,6 +259,8 @@ public final class ValueComparison {
             return hash(map.keySet(), depth) + 31 * hash(map.values(), depth);
         } else if (value instanceof Object[] all) {
             return hash(Arrays.asList(all), depth);
+        } else if (value instanceof JsonNode tree) {
+            return hashOfTexts(tree);
         } else if (value.getClass().isArray()) {
             return Arrays.deepHashCode(new Object[] {value});
         }
@@ -254,6 +272,15 @@ public final class ValueComparison {
         for (Field field : parts.fields()) {
             boolean counts = !parts.hasEquals() || Modifier.isFinal(field.getModifiers());
             hash = 31 * hash + (counts ? hash(valueOf(field, value), depth + 1) : 0);
+        }
+        return hash;
+    }
+
+    /** A tree's own hash code depends on the classes of its leaves. */
+    private static int hashOfTexts(JsonNode tree) {
+        int hash = tree.isNumber() ? (int) tree.floatValue() : tree.asText().hashCode();
+        for (JsonNode part : tree) {
+            hash += hashOfTexts(part);
         }
         return hash;
     }
