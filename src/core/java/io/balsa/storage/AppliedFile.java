@@ -50,7 +50,7 @@ public final class AppliedFile implements AutoCloseable {
         this.disk = disk;
         try {
             if (disk.exists(NAME)) {
-                load(disk.content(NAME));
+                loadOrDelete();
             }
         } catch (IOException e) {
             throw new StorageException("cannot read the file " + NAME, e);
@@ -59,6 +59,15 @@ public final class AppliedFile implements AutoCloseable {
         after = Math.min(after, through);
         refused.tailSet(through, false).clear();
         save();
+    }
+
+    /** Writing over a sector that cannot be read may fail too. */
+    private void loadOrDelete() throws IOException {
+        try {
+            load(disk.content(NAME));
+        } catch (CorruptionException unreadable) {
+            disk.delete(NAME);
+        }
     }
 
     private void load(ByteBuffer content) {

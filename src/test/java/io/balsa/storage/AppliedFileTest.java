@@ -52,6 +52,17 @@ final class AppliedFileTest {
     }
 
     @Test
+    void aFileThatCannotBeReadKnowsNothing() {
+        applyFiveAndRefuseTwo();
+        WatchedDisk failing = new WatchedDisk(disk);
+        failing.unreadable.add(AppliedFile.NAME);
+
+        try (AppliedFile file = new AppliedFile(failing, 9)) {
+            assertThat(file.has(1)).isFalse();
+        }
+    }
+
+    @Test
     void entriesOfALeadersSnapshotAreUnknown() {
         applyFiveAndRefuseTwo();
         try (AppliedFile file = new AppliedFile(disk, 5)) {
