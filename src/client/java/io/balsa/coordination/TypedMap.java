@@ -3,6 +3,7 @@ package io.balsa.coordination;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.balsa.typed.Codec;
+import io.balsa.typed.CodecTrials;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -22,7 +23,8 @@ import java.util.function.Predicate;
  * the one of its name does there.
  *
  * <p>A read fails with an {@link IllegalStateException} that names the key when a stored text is no such value. A watch
- * logs that exception in place of the change.
+ * logs that exception in place of the change. A write throws an {@link IllegalArgumentException} when its value would
+ * come back as another one.
  *
  * @param <V> the type of the values
  */
@@ -139,8 +141,8 @@ public final class TypedMap<V> {
     }
 
     private Predicate<String> meaning(String key, V expected) {
-        String wanted = encode(expected);
-        return found -> encode(decode(key, found)).equals(wanted);
+        String wanted = textOf(expected);
+        return found -> textOf(decode(key, found)).equals(wanted);
     }
 
     private Consumer<SharedMap.Change> decoding(Consumer<Change<V>> listener) {
@@ -150,6 +152,15 @@ public final class TypedMap<V> {
     }
 
     private String encode(V value) {
+        String text = textOf(value);
+        CodecTrials.lossIfDoubtful(codec, value, text.getBytes(UTF_8), 0).ifPresent(loss -> {
+            throw new IllegalArgumentException("not sent: " + loss
+                    + "; use plain records and the types of java.time, and mark a field that is a cache as transient");
+        });
+        return text;
+    }
+
+    private String textOf(V value) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         try {
             codec.write(Objects.requireNonNull(value, "value"), out);

@@ -1,5 +1,6 @@
 package io.balsa.typed;
 
+import io.balsa.InternalApi;
 import io.balsa.typed.json.ValueComparison;
 import io.balsa.typed.json.Verdict;
 import java.io.ByteArrayInputStream;
@@ -10,7 +11,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Finds out whether a codec gives back what it has written. */
-final class CodecTrials {
+@InternalApi
+public final class CodecTrials {
     private static final int DEEPEST_CAUSE = 20;
     private static final int LONGEST_MESSAGE = 400;
 
@@ -21,7 +23,7 @@ final class CodecTrials {
     }
 
     /** Says how a value is lost in its bytes, which begin at {@code from}. Most types need no look at them. */
-    static <T> Optional<String> lossIfDoubtful(Codec<T> codec, T value, byte[] bytes, int from) {
+    public static <T> Optional<String> lossIfDoubtful(Codec<T> codec, T value, byte[] bytes, int from) {
         return verdictOn(codec).checksEachValue()
                 ? loss(codec, value, new ByteArrayInputStream(bytes, from, bytes.length - from))
                 : Optional.empty();

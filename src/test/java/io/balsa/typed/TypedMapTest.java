@@ -11,6 +11,8 @@ import io.balsa.testkit.TestClusterExtension;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.sql.Timestamp;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -55,6 +57,18 @@ final class TypedMapTest {
         assertThat(users.entries()).isEqualTo(Map.of("ann", ANN, "bob", BOB));
         assertThat(users.remove("ann")).isTrue();
         assertThat(users.get("ann")).isEmpty();
+    }
+
+    @Test
+    void aValueThatWouldComeBackAsAnotherIsNotStored() {
+        TypedMap<Timestamp> times = texts.as(Timestamp.class);
+        Timestamp whole = Timestamp.from(Instant.ofEpochMilli(1));
+        times.put("at", whole);
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> times.put("at", Timestamp.from(Instant.ofEpochSecond(1, 1))))
+                .withMessageContaining("not sent: Timestamp comes back as another value");
+        assertThat(times.get("at")).contains(whole);
     }
 
     /** Otherwise a loop of get and replace would never end. */
