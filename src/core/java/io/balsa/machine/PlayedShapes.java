@@ -2,6 +2,7 @@ package io.balsa.machine;
 
 import io.balsa.InternalApi;
 import io.balsa.model.Decisions;
+import io.balsa.protocol.reply.Digests;
 import io.balsa.storage.FolderRefusedException;
 import io.balsa.storage.ReplicaFiles;
 import java.util.ArrayList;
@@ -84,6 +85,15 @@ public final class PlayedShapes {
             }
         });
         return warnings;
+    }
+
+    /** Returns the names of the typed machines that a folder has played, and that are not among these. */
+    static Set<String> missingIn(NamedMachines machines, ReplicaFiles files) {
+        return files.shapes().stream()
+                .filter(line -> !line.startsWith("="))
+                .map(line -> line.split(" ", 2)[0])
+                .filter(name -> !name.equals(Digests.MAIN) && !machines.names().contains(name))
+                .collect(Collectors.toSet());
     }
 
     private boolean isSaved(Version version, Set<String> now) {

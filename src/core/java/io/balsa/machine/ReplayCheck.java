@@ -1,9 +1,11 @@
 package io.balsa.machine;
 
+import io.balsa.model.MachineAddress;
 import io.balsa.protocol.reply.ClientReply.Status;
 import io.balsa.storage.AppliedFile;
 import io.balsa.storage.FolderRefusedException;
 import java.util.Optional;
+import java.util.Set;
 import org.slf4j.Logger;
 
 /**
@@ -11,7 +13,7 @@ import org.slf4j.Logger;
  *
  * <p>A typed machine refuses a command that it cannot read, and the log keeps such commands too. So a replay alone
  * cannot tell them from acknowledged commands that changed code no longer reads. The {@link AppliedFile} can. It is
- * written before any client gets an answer, and only if there is a typed machine.
+ * written before any client gets an answer, and only if there is or was a typed machine.
  */
 final class ReplayCheck {
     private static final int MOST_WARNINGS = 10;
@@ -23,6 +25,9 @@ final class ReplayCheck {
     private Optional<AppliedFile> applied = Optional.empty();
     private int warnings;
 
+    /** The names of the typed machines that the folder has played, and that this code lacks. */
+    private Set<String> missing = Set.of();
+
     ReplayCheck(Applier.Parts parts, Logger log) {
         this.log = log;
         this.machines = NamedMachines.of(parts.machine());
@@ -31,7 +36,8 @@ final class ReplayCheck {
     }
 
     void start() {
-        if (typed.length > 0) {
+        missing = PlayedShapes.missingIn(machines, parts.snapshots().replicaFiles());
+        if (typed.length > 0 || !missing.isEmpty()) {
             applied = Optional.of(parts.snapshots()
                     .replicaFiles()
                     .openApplied(parts.recovered().index()));
@@ -44,6 +50,10 @@ final class ReplayCheck {
             return;
         }
         AppliedFile before = applied.get();
+        if (isForMissingMachine(command)) {
+            requireNeverApplied(index, command, before);
+            return;
+        }
         Shaped refusing = refusing(command, result.reply());
         if (!before.has(index)) {
             if (refusing != null) {
@@ -55,6 +65,20 @@ final class ReplayCheck {
         } else if (refusing == null && before.wasRefused(index)) {
             throw stop(index, "was refused before, because it could not be read, and this code would apply it");
         }
+    }
+
+    private boolean isForMissingMachine(byte[] command) {
+        return !missing.isEmpty()
+                && machines.machineFor(command) == null
+                && missing.contains(MachineAddress.name(command));
+    }
+
+    private static void requireNeverApplied(long index, byte[] command, AppliedFile before) {
+        if (before.has(index) && !before.wasRefused(index)) {
+            throw new FolderRefusedException("the command at index " + index + " was applied before, and now there is"
+                    + " no machine \"" + MachineAddress.name(command) + "\". Start the node with it; nothing is lost");
+        }
+        before.refused(index);
     }
 
     /** Returns the machine that could not read the command; null if there is none. */
