@@ -65,6 +65,13 @@ groups:
         annotations:
           summary: "The state of group {{ $labels.group }} of cluster {{ $labels.cluster }} has reached 80 % of its quota"
           description: "Delete what is not needed, or raise the quota, before writes are refused."
+      - alert: BalsaSnapshotRefused
+        expr: max by (job, cluster, group) (raft_alarm{alarm="snapshot-refused"}) == 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: 'A state of {{ $labels.cluster }} would not come back from a snapshot'
+          description: 'The log grows. Run bin/client.sh diagnose.'
       - alert: BalsaQuotaExceeded
         expr: max by (job, cluster, group) (raft_alarm{alarm="quota-exceeded"}) == 1
         labels: {severity: critical}

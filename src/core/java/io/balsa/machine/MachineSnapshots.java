@@ -145,6 +145,7 @@ final class MachineSnapshots {
         String reason = "the state of the machine " + name + " would not come back from a snapshot: " + loss
                 + ". The log is kept, and grows until a command or a new version of the machine replaces that value";
         log.error("No snapshot is taken, because {}", reason);
+        raft.tell(new Local.StateUnreadable(name));
         throw new UnreadableStateException(reason);
     }
 

@@ -136,6 +136,9 @@ public sealed interface Local extends RaftMessage {
     /** A file that only a snapshot has is damaged. The state is sound, and the next snapshot is due. */
     record SnapshotDamaged(String problem) implements Finding {}
 
+    /** No snapshot is taken, because the state of this machine would not come back from it. */
+    record StateUnreadable(String machine) implements Finding {}
+
     /** The disk has too little room for the state on disk and its compactions, or has enough again. */
     record StoreFull(boolean full) implements Finding {}
 

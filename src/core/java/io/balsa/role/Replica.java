@@ -64,6 +64,11 @@ final class Replica {
     private boolean storeFull;
     private long damagedSnapshot = -1;
 
+    /** The machine that has kept a snapshot from being taken, and the index of the newest snapshot at that time. */
+    private String unreadableMachine = "";
+
+    private long unreadableAfter = -1;
+
     /** The index of the last snapshot from a leader. Late findings about the state before it do not count. */
     private long replacedAt;
 
@@ -196,6 +201,9 @@ final class Replica {
             onDamage(found.damage());
         } else if (finding instanceof Local.StoreFull room) {
             onRoom(room.full());
+        } else if (finding instanceof Local.StateUnreadable found) {
+            unreadableMachine = found.machine();
+            unreadableAfter = node.logCompaction().last().index();
         } else if (finding instanceof Local.SnapshotDamaged found && damagedSnapshot() < 0) {
             damages++;
             damagedSnapshot = node.logCompaction().last().index();
@@ -374,7 +382,21 @@ final class Replica {
         if (held.index() != 0) {
             alarms.add(new Alarm(Alarm.POISON_COMMAND, true, held.problem(), poisonHint()));
         }
+        snapshotAlarm().ifPresent(alarms::add);
         return alarms;
+    }
+
+    /** It ends with the next snapshot. Anybody may read it, so only the log has the cause, which may quote a value. */
+    private Optional<Alarm> snapshotAlarm() {
+        if (unreadableAfter != node.logCompaction().last().index()) {
+            return Optional.empty();
+        }
+        return Optional.of(new Alarm(
+                Alarm.SNAPSHOT_REFUSED,
+                false,
+                node.id() + " keeps its whole log, because the state of the machine " + unreadableMachine
+                        + " would not come back from a snapshot",
+                "the log of the node names the field: replace its value, or mark it as transient if it is a cache"));
     }
 
     private String whySuspended() {

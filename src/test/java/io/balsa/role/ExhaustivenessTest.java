@@ -142,6 +142,7 @@ final class ExhaustivenessTest {
                 new Local.SkippedCommandApplied(0, 0),
                 new Local.StoreDamaged(-1, new IllegalStateException("of a state that was replaced")),
                 new Local.SnapshotDamaged("a file"),
+                new Local.StateUnreadable("bank"),
                 new Local.StoreFull(false));
     }
 

@@ -7,8 +7,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.balsa.client.UnavailableException;
+import io.balsa.example.Counter;
+import io.balsa.machine.NamedMachines;
 import io.balsa.machine.PlayedShapes;
+import io.balsa.machine.StateMachine;
 import io.balsa.model.Decisions;
+import io.balsa.protocol.reply.Alarm;
 import io.balsa.sim.SimDisk;
 import io.balsa.storage.FolderRefusedException;
 import io.balsa.storage.ReplicaFiles;
@@ -23,6 +27,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
@@ -103,8 +108,12 @@ final class NoSilentLossTest {
 
     private static Throwable failureWith(long largest, TestCluster cluster, TestNode node) {
         LARGEST.set(largest);
+        return failureOf(Till::plain, cluster, node);
+    }
+
+    private static Throwable failureOf(Supplier<? extends StateMachine> machines, TestCluster cluster, TestNode node) {
         try {
-            node.restart(Till::plain);
+            node.restart(machines);
         } catch (FolderRefusedException beforeTheStartHasReturned) {
             return beforeTheStartHasReturned;
         }
@@ -121,9 +130,35 @@ final class NoSilentLossTest {
             assertThatThrownBy(() -> join(cluster.client().admin().snapshot(node)))
                     .hasCauseInstanceOf(UnavailableException.class)
                     .hasMessageContainingAll("Drawer.opened comes back as another value", "The log is kept");
+            cluster.await("the alarm is raised", () -> alarms(cluster).equals(List.of("snapshot-refused")));
 
             submit(cluster, new Open(0));
             join(cluster.client().admin().snapshot(node));
+            cluster.await("the alarm has ended", () -> alarms(cluster).isEmpty());
+        }
+    }
+
+    private static List<String> alarms(TestCluster cluster) {
+        return join(cluster.client().admin().status()).members().get(0).alarms().stream()
+                .map(Alarm::name)
+                .toList();
+    }
+
+    @Test
+    void aReplayWithoutTheMachineOfAnAppliedCommandStopsTheNode() {
+        LARGEST.set(100);
+        Supplier<NamedMachines> both = () -> NamedMachines.of(new Counter()).with("till", Till.plain());
+        try (TestCluster cluster = TestCluster.of(both).nodes(1).allowFailures().start()) {
+            TestNode node = cluster.leader();
+            TypedClient till = TypedClient.of(cluster.client().machine("till"));
+            join(till.submit(new Pay(42)));
+            node.crash();
+
+            assertThat(failureOf(() -> NamedMachines.of(new Counter()), cluster, node))
+                    .hasMessageContainingAll("was applied before", "no machine \"till\"");
+
+            node.restart(both);
+            assertThat(join(till.submit(new Pay(0)))).isEqualTo(42);
         }
     }
 

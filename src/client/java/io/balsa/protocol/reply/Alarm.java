@@ -34,6 +34,9 @@ public record Alarm(String name, boolean critical, String problem, String nextSt
     /** The disk has too little room for the state on disk, so this server takes no more entries. */
     public static final String STORE_FULL = "store-full";
 
+    /** The state of a typed machine would not come back from a snapshot, so this server keeps its whole log. */
+    public static final String SNAPSHOT_REFUSED = "snapshot-refused";
+
     /** The names of all alarms of this version. */
     public static final List<String> NAMES = List.of(
             QUOTA_WARNING,
@@ -42,5 +45,6 @@ public record Alarm(String name, boolean critical, String problem, String nextSt
             REPLICAS_DIFFER,
             REPLICA_SUSPENDED,
             POISON_COMMAND,
-            STORE_FULL);
+            STORE_FULL,
+            SNAPSHOT_REFUSED);
 }

@@ -37,6 +37,7 @@ public record Finding(Kind kind, String where, Optional<Duration> since, String 
         STORE_FULL,
         STALLED,
         QUOTA_WARNING,
+        SNAPSHOT_REFUSED,
         SLOW_DISK,
         LAGGING,
         APPLY_LAG,
