@@ -227,10 +227,12 @@ public final class FileDisk implements Disk {
 
     /**
      * Returns whether the inodes or a quota are used up: another file of this size cannot be written either, but what
-     * is there can still be changed and synced. A broken disk refuses both.
+     * is there can still be changed and synced. A broken disk refuses both. Only a locked folder is tried: in any
+     * other, such as that of a backup, a file with the name of the probe is the user's.
      */
     private boolean refusesOnlyGrowth(int bytes) {
-        return !hasRoomFor(bytes)
+        return held.isPresent()
+                && !hasRoomFor(bytes)
                 && canSync()
                 && (bytes == 0 || held.filter(HeldLock::overwrite).isPresent());
     }

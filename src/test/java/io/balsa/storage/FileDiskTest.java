@@ -198,6 +198,20 @@ final class FileDiskTest {
         assertThat(failureOfAWrite(Path.of("/dev/full"), "file", "trial")).isInstanceOf(StorageFullException.class);
     }
 
+    /** The folder of a backup is not locked, and its other files are the user's. */
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void aFailureChangesNothingInAFolderThatIsNotLocked() throws IOException {
+        Path mine = Files.writeString(parent.resolve("trial"), "mine");
+        Path link = Files.createSymbolicLink(parent.resolve("file"), Path.of("/dev/full"));
+        try (Disk.File file = new FileDisk(parent).open("file")) {
+            assertThatThrownBy(() -> file.write(ByteBuffer.allocate(1), 0)).isInstanceOf(IOException.class);
+        }
+        Files.delete(link);
+
+        assertThat(mine).hasContent("mine");
+    }
+
     /** The system reports no room for a folder that it cannot reach. */
     @Test
     @EnabledOnOs(OS.LINUX)
