@@ -36,6 +36,8 @@ descriptors=$(
 
 exported=$1 locale=$2
 shift 2
+# A log that JAVA_OPTS sends to standard output, such as -Xlog:gc, would get into a backup.
+case " $* " in *" backup "*"save "*) quiet=-Xlog:all=off:stdout ;; *) quiet= ;; esac
 # Starts fast: a verb ends before the C2 compiler would have warmed up, before inlining pays off, and before the
 # first garbage collection. It loads only the classes of the distribution, so it does not verify them at each start.
 # The JVM would print its own warnings to standard output, into an answer or a backup.
@@ -48,7 +50,7 @@ set -- "$java" \
     -Dbalsa.home="$home" -Dbalsa.stdin.terminal=$stdin -Dbalsa.stdout.terminal=$stdout \
     -Dbalsa.stdout.pipe=$pipe -Dbalsa.caller.locale="$locale" -Dbalsa.caller.descriptors="$descriptors" \
     -Dlogback.configurationFile="$home/conf/logback-client.xml" \
-    ${JAVA_OPTS:-} \
+    ${JAVA_OPTS:-} $quiet \
     -cp "$lib/*" io.balsa.cli.ClientMain "$@"
 
 # Some shells drop variables with names such as a.b, among them the exported functions of bash. Linux still has them.

@@ -43,7 +43,16 @@ record BackupFile(Path path, Type type) {
         if (file.type == Type.MISSING && Files.isSymbolicLink(path)) {
             throw usage("the link " + path + " leads to nothing", "remove it, or name the file itself");
         }
-        return file;
+        return file.isStandardOutput() ? new BackupFile(path, Type.STANDARD) : file;
+    }
+
+    /** After {@code 3>&1}, the answer of the verb would get into the backup at {@code /dev/fd/3}. */
+    private boolean isStandardOutput() {
+        try {
+            return (type == Type.PIPE || type == Type.OPENED) && Files.isSameFile(path, DESCRIPTORS.resolve("1"));
+        } catch (IOException noDescriptors) {
+            return false;
+        }
     }
 
     /** @throws OfflineFailure when there is nothing to read */

@@ -39,15 +39,16 @@ final class BackupScriptsIT {
     @Test
     void bothKindsOfClientWriteIntoPipesAndOnlyAWholeBackupIsASuccess() throws Exception {
         Shell.Result result = bash("""
-                JAVA_OPTS=-XX:+UseLargePages client backup save - --endpoints $ARTERY | gzip > shop.gz
+                JAVA_OPTS="-XX:+UseLargePages -Xlog:gc" client backup save - --endpoints $ARTERY | gzip > shop.gz
                 client backup restore <(gzip -dc shop.gz) --data new --node node-1 --new-cluster-id new \\
                     --peers node-1=127.0.0.1:7061
                 client backup save /dev/stdout --endpoints $HTTP | client backup inspect /dev/stdin
+                client backup save /dev/fd/3 --endpoints $HTTP 3>&1 | client backup inspect -
                 client backup save >(head -c 10 > /dev/null) --endpoints $HTTP || echo "code $?"
                 """);
 
         assertThat(result.code()).as(result.err()).isZero();
-        assertThat(result.text()).containsSubsequence("restored", "intact", "code 8");
+        assertThat(result.text()).containsSubsequence("restored", "intact", "intact", "code 8");
     }
 
     private Shell.Result bash(String script) throws Exception {
