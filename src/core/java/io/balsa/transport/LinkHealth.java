@@ -100,6 +100,9 @@ final class LinkHealth {
         } else if (answeredAt.isPresent() && used - answeredAt.getAsLong() > READING) {
             unanswered = Math.min(unanswered + 1, MOST_PATIENCE);
         }
+        if (answered.isEmpty() && askedInVain > 0) {
+            askedInVain++; // Artery ends its control connection when it gives up, and asks on another one
+        }
         if (unanswered == 0 && ticks % CALM == 0) {
             patience = Math.max(patience - 1, FIRST_PATIENCE);
         }

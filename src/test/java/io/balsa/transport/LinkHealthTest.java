@@ -109,6 +109,20 @@ final class LinkHealthTest {
         assertThat(use()).isEqualTo(Verdict.KEEP);
     }
 
+    /** Artery's twenty requests are fewer than twenty repetitions. */
+    @Test
+    void aProcessThatHasGivenUpItsHandshakeIsDialledAgainAlthoughNothingIsSentToIt() {
+        onlyAsks = true;
+        for (int tick = 0; tick < LinkHealth.LONGEST_HANDSHAKE - 2; tick++) {
+            answered = OptionalLong.of(now + SECOND);
+            tick();
+        }
+        onlyAsks = false;
+        answered = OptionalLong.empty();
+
+        assertThat(List.of(tick(), tick())).containsExactly(Verdict.KEEP, Verdict.REDIAL);
+    }
+
     @Test
     void anUnusedLinkIsPingedAndThenForgotten() {
         answer();
