@@ -65,6 +65,11 @@ final class LinkWatch extends AbstractActorWithTimers {
             return address.getHost().orElse("");
         }
 
+        InetSocketAddress unresolved() {
+            int port = address.getPort().orElse(0);
+            return InetSocketAddress.createUnresolved(host(), port & 0xffff); // a request may claim any number
+        }
+
         /** A socket knows the name that was dialled only with Pekko's default resolver, so the address counts too. */
         boolean endsAt(InetSocketAddress to) {
             return address.getPort().orElse(0) == to.getPort()
@@ -113,18 +118,30 @@ final class LinkWatch extends AbstractActorWithTimers {
         Map<Long, InboundConnection> controls = port.controlConnections();
         Map<Association, Link> before = links;
         links = new HashMap<>();
-        Set<NameCheck.Host> confirmed = new HashSet<>();
         for (Association association : associations.all()) {
             Link link = before.computeIfAbsent(association, fresh -> new Link(fresh.remoteAddress()));
             links.put(association, link);
             Optional<InboundConnection> control = Associations.uid(association).map(controls::get);
             judge(association, link, control);
-            control.filter(open -> !link.health.isUnanswered())
-                    .ifPresent(open -> confirmed.add(new NameCheck.Host(link.host(), open.source())));
         }
         if (++ticks % CHECK_NAMES_EVERY == 0) {
-            names.begin(sockets, confirmed);
+            checkNames(controls);
         }
+    }
+
+    /** A process that exchanges system messages with this one, or heartbeats of a cluster, also talks unasked. */
+    private void checkNames(Map<Long, InboundConnection> controls) {
+        Set<NameCheck.Host> confirmed = new HashSet<>();
+        Set<InetSocketAddress> answering = new HashSet<>();
+        links.forEach((association, link) -> {
+            Optional<InboundConnection> control =
+                    Associations.uid(association).map(controls::get).filter(open -> !link.health.isUnanswered());
+            control.ifPresent(open -> confirmed.add(new NameCheck.Host(link.host(), open.source())));
+            if (control.filter(open -> !open.onlyAsks()).isPresent() && associations.mayForget(link.address)) {
+                answering.add(link.unresolved());
+            }
+        });
+        names.begin(sockets, confirmed, answering);
     }
 
     private void judge(Association association, Link link, Optional<InboundConnection> control) {

@@ -3,12 +3,14 @@ package io.balsa.transport;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.io.Dns;
@@ -48,12 +50,16 @@ final class NameCheck {
      * Looks up the names that these sockets were opened for, each at most once at a time.
      *
      * @param confirmed where processes are known to be, whatever a name server says
+     * @param answering the names and ports of processes that this one is known to reach
      */
-    void begin(Map<ActorRef, InetSocketAddress> sockets, Set<Host> confirmed) {
+    void begin(Map<ActorRef, InetSocketAddress> sockets, Set<Host> confirmed, Set<InetSocketAddress> answering) {
+        Set<InetSocketAddress> sound = withOneAddress(sockets.values());
+        sound.retainAll(answering);
         Map<String, Map<ActorRef, InetAddress>> doubtful = new HashMap<>();
         sockets.forEach((socket, to) -> {
             Host host = new Host(to.getHostString(), to.getAddress());
-            if (!to.getHostString().equals(host.address().getHostAddress()) && !confirmed.contains(host)) {
+            boolean named = !to.getHostString().equals(host.address().getHostAddress());
+            if (named && !confirmed.contains(host) && !sound.contains(unresolved(to))) {
                 doubtful.computeIfAbsent(to.getHostString(), name -> new HashMap<>())
                         .put(socket, host.address());
             }
@@ -63,6 +69,20 @@ final class NameCheck {
                 lookUp(name, open);
             }
         });
+    }
+
+    /** Returns the names and ports whose connections all lead to one address. If any of them works, it is right. */
+    private static Set<InetSocketAddress> withOneAddress(Collection<InetSocketAddress> dialled) {
+        Map<InetSocketAddress, Long> addresses = dialled.stream()
+                .map(to -> Map.entry(unresolved(to), to.getAddress()))
+                .distinct()
+                .collect(Collectors.groupingBy(Map.Entry::getKey, HashMap::new, Collectors.counting()));
+        addresses.values().removeIf(count -> count > 1);
+        return addresses.keySet();
+    }
+
+    private static InetSocketAddress unresolved(InetSocketAddress to) {
+        return InetSocketAddress.createUnresolved(to.getHostString(), to.getPort());
     }
 
     /** Returns the sockets to close. */

@@ -135,6 +135,27 @@ final class LinkWatchTest {
         way.awaitDelivery();
     }
 
+    /** As behind a balancer: the name has one of several addresses at a time, and the answers come from another. */
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void connectionsThatAreAnsweredOutliveTheAddressOfTheirName() throws IOException {
+        ActorSystem peer = start("pekko.remote.artery { canonical { hostname = peer.test, port = " + Ports.free()
+                + " }, bind.hostname = 127.0.0.3 }");
+        ActorSystem sender = start("");
+        Way way = Way.between(sender, peer);
+        name(sender, "peer.test", 3);
+        way.awaitDelivery();
+        InboundConnection before = PeerPort.of(peer).controlConnections().get(uid(sender));
+
+        name(sender, "peer.test", 2);
+        for (int i = 0; i < 9; i++) {
+            tick(sender);
+            way.awaitDelivery();
+        }
+
+        assertThat(PeerPort.of(peer).controlConnections()).containsEntry(uid(sender), before);
+    }
+
     /** Gives a host name an address on loopback, for one actor system. */
     private static void name(ActorSystem system, String host, int last) throws IOException {
         InetAddress address = InetAddress.getByAddress(host, new byte[] {127, 0, 0, (byte) last});
