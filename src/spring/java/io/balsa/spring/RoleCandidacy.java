@@ -2,6 +2,7 @@ package io.balsa.spring;
 
 import io.balsa.coordination.Candidacy;
 import io.balsa.coordination.Election;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -92,15 +93,20 @@ final class RoleCandidacy {
         /** Each step follows even when the one before it fails. */
         void revoke() {
             leader = false;
-            try {
-                endpoints.stop();
-            } catch (RuntimeException failure) {
-                LOG.warn("the endpoints of the role {} could not be stopped", getRole(), failure);
-            }
+            CompletableFuture<Void> stopped = stopEndpoints();
             try {
                 candidate.onRevoked(this);
             } finally {
                 publish(() -> events.publishOnRevoked(candidate, this, getRole()));
+                endpoints.await(stopped);
+            }
+        }
+
+        private CompletableFuture<Void> stopEndpoints() {
+            try {
+                return endpoints.stop();
+            } catch (RuntimeException failure) {
+                return CompletableFuture.failedFuture(failure);
             }
         }
 

@@ -2,7 +2,6 @@ package io.balsa.spring;
 
 import io.balsa.threads.Waits;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -25,6 +24,9 @@ final class RoleEndpoints {
 
     /** How long the endpoints may take to stop in the order of their phases. */
     private static final Duration IN_ORDER = Duration.ofMillis(100);
+
+    /** How much longer a slow endpoint may keep the candidate from hearing that its term has ended. */
+    private static final Duration AT_ONCE = Duration.ofSeconds(1);
 
     private final String role;
     private final ListableBeanFactory beans;
@@ -50,7 +52,7 @@ final class RoleEndpoints {
     /** An explicit {@code start} of the context starts endpoints without {@code autoStartup} too. */
     void stopIfRunning() {
         if (all(AbstractEndpoint.class).anyMatch(AbstractEndpoint::isRunning)) {
-            stop();
+            await(stop());
         }
     }
 
@@ -64,19 +66,20 @@ final class RoleEndpoints {
         held.clear();
     }
 
-    /** Returns when the endpoints have stopped, or this thread is interrupted. A handler may still run. */
-    void stop() {
+    /** Waits about a second at most. The result completes when the endpoints have stopped; a handler may still run. */
+    CompletableFuture<Void> stop() {
         all(AbstractPollingEndpoint.class).forEach(this::hold);
         CompletableFuture<Void> stopped = inOwnThread(() -> beans.getBeanProvider(SmartLifecycleRoleController.class)
                 .forEach(controller -> controller.stopLifecyclesInRole(role)));
-        if (!Waits.uninterruptibly(stopped, IN_ORDER)) {
-            // An endpoint that is slow to stop must not keep the other sources of messages running.
-            List<CompletableFuture<Void>> sources = all(MessageProducerSupport.class)
-                    .map(source -> inOwnThread(source::stop))
-                    .toList();
-            sources.forEach(this::await);
+        if (Waits.uninterruptibly(stopped, IN_ORDER)) {
+            return stopped;
         }
-        await(stopped);
+        // An endpoint that is slow to stop must not keep the other sources of messages running.
+        CompletableFuture<Void> all = all(MessageProducerSupport.class)
+                .map(source -> inOwnThread(source::stop))
+                .reduce(stopped, CompletableFuture::allOf);
+        Waits.uninterruptibly(all, AT_ONCE);
+        return all;
     }
 
     /** A stopped poller goes on to its {@code maxMessagesPerPoll}, and its executor runs the polls that it has. */
@@ -102,7 +105,7 @@ final class RoleEndpoints {
     }
 
     /** An endpoint may take as long as {@code onRevoked} may: a lost session or a shutdown does not wait for it. */
-    private void await(CompletableFuture<Void> stop) {
+    void await(CompletableFuture<Void> stop) {
         try {
             stop.get();
         } catch (InterruptedException closing) {

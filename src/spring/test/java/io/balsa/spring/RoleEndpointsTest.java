@@ -165,7 +165,31 @@ final class RoleEndpointsTest {
         next(granted).yield();
 
         await(stopped);
-        assertThat(revoking).isNotDone();
+        assertThat(slow.isRunning()).isTrue();
+    }
+
+    /** The candidate may have work of its own to end, and the endpoint may wait for just that. */
+    @Test
+    void anEndpointThatIsSlowToStopDelaysTheNextTermButNotOnRevoked() throws Exception {
+        Source slow = new Source("slow", 0);
+        CompletableFuture<Void> mayStop = new CompletableFuture<>();
+        slow.atStop = () -> Waits.uninterruptibly(mayStop, Apps.LIMIT);
+        BlockingQueue<Object> events = keepEvents();
+        goOn.complete(null);
+        start();
+        context.publishEvent(next(events));
+
+        next(granted).yield();
+
+        try {
+            await(revoking);
+            next(events);
+            assertThat(granted.poll(1, SECONDS)).isNull();
+        } finally {
+            mayStop.complete(null);
+        }
+        next(granted);
+        assertThat(slow.isRunning()).isFalse();
     }
 
     /** Without a limit on the messages of a poll, which is the default for a queue. */
