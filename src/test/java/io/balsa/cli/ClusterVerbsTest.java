@@ -6,18 +6,23 @@ import io.balsa.cli.ClientProcess.Result;
 import org.junit.jupiter.api.Test;
 
 final class ClusterVerbsTest {
+    /** A member that was heard while the verb ran is not down. */
+    private static final long LONG_AGO = 600_000;
+
     private final InMemoryCluster cluster = new InMemoryCluster();
     private final ClientProcess clientProcess = new ClientProcess(cluster);
 
     @Test
     void diagnosePrintsALineForEachProblemAndEndsWith9() {
+        cluster.lastContact = LONG_AGO;
+
         Result found = clientProcess.run("diagnose");
 
         assertThat(found.code()).isEqualTo(9);
         assertThat(found.text().lines().skip(1))
                 .hasSize(2)
                 .anyMatch(line -> line.matches("no-quorum +cluster .*1 of 2 voters answer.*"))
-                .anyMatch(line -> line.matches("node-down +n2 +0 s +it does not answer at a2 .*start it with .*"));
+                .anyMatch(line -> line.matches("node-down +n2 +10 min +it does not answer at a2 .*start it with .*"));
         assertThat(found.err()).startsWith("error: 2 things look wrong\nhint: begin with no-quorum: ");
         assertThat(clientProcess.run("diagnose", "--json").text())
                 .startsWith("{\"clusterId\":\"demo\",\"group\":\"main\",\"ok\":false,\"findings\":[{");
@@ -25,9 +30,11 @@ final class ClusterVerbsTest {
 
     @Test
     void diagnoseLeavesOutExceptedFindings() {
+        cluster.lastContact = LONG_AGO;
+
         Result fine = clientProcess.run("diagnose", "--except", "no-quorum,node-down");
 
-        assertThat(fine.code()).isZero();
+        assertThat(fine.code()).as(fine.text()).isZero();
         assertThat(fine.text()).startsWith("nothing looks wrong");
         assertThat(clientProcess.run("diagnose", "--except", "bad-weather").code())
                 .isEqualTo(2);

@@ -58,6 +58,9 @@ final class InMemoryCluster implements Cluster, NodeAdmin {
     /** The entries from index 2 up to the one before this are left out, as those of a damaged segment are. */
     long readableFrom = 1;
 
+    /** How long ago n1 has heard n2, which answers no client, in ms. */
+    long lastContact = 15;
+
     private final Map<String, Applied> answered = new HashMap<>();
     private final Queue<Runnable> events = new ArrayDeque<>();
     private final ScriptedMembers scripted = new ScriptedMembers();
@@ -272,7 +275,7 @@ final class InMemoryCluster implements Cluster, NodeAdmin {
 
     private Status status() {
         Peer self = new Peer("n1", "a1", true, false, log.size() + 1L, log.size(), 0, 0, "self");
-        Peer peer = new Peer("n2", "a2", true, false, log.size() + 1L, log.size(), 15, 0, "replicating");
+        Peer peer = new Peer("n2", "a2", true, false, log.size() + 1L, log.size(), lastContact, 0, "replicating");
         return new Status(
                 1,
                 "demo",
