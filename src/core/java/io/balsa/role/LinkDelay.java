@@ -12,11 +12,15 @@ import java.util.concurrent.TimeUnit;
  * round trip, or the time by which a {@link Hello} came later than announced. Both include the queues and pauses of the
  * two processes.
  *
- * <p>The delay is the highest sample, and fades while quicker ones follow. It does not change while the peer is silent,
- * so a peer that dies is noticed as quickly as it answered before. All moments are nanoseconds on this server's clock.
+ * <p>The delay is the highest sample, and fades while quicker ones follow: quickly while it is long, because outages
+ * give long samples too, and then slowly. It does not change while the peer is silent, so a peer that dies is noticed
+ * as quickly as it answered before. All moments are nanoseconds on this server's clock.
  */
 final class LinkDelay {
-    /** The delay halves within this many of the shortest election timeouts. */
+    /** Only a delay that stretches the timeout by at most this factor fades slowly. Locks outlast such a failover. */
+    private static final int REMEMBERED = 4;
+
+    /** It halves within this many of the shortest election timeouts. */
     private static final int HALF_LIFE = 20;
 
     /** The latest delay halves this many times in one half-life of the delay. */
@@ -43,17 +47,17 @@ final class LinkDelay {
 
     /** The delay in nanoseconds; 0 for a peer whose version sends no stamps. */
     long nanos() {
-        return delay;
+        return Math.max(delay, latest);
     }
 
-    /** The same delay, but fading ten times as quickly: what the next few messages will probably need. */
+    /** The same delay, but always fading quickly: what the next few messages will probably need. */
     long latestNanos() {
         return latest;
     }
 
     /** Whether the peer's greetings show that it does not hear this server. The delay then lacks the round trips. */
     boolean isOneWay() {
-        return last.isPresent() && (echoedAt.isEmpty() || lastAt - echoedAt.getAsLong() > delay);
+        return last.isPresent() && (echoedAt.isEmpty() || lastAt - echoedAt.getAsLong() > nanos());
     }
 
     /** The delay, in nanoseconds, with which the peer reaches a majority, as it has said last. */
@@ -102,6 +106,7 @@ final class LinkDelay {
         if (now - lastAt > timing.firstWord().toNanos()) {
             last = Optional.empty();
             delay = 0;
+            latest = 0;
         }
     }
 
@@ -124,13 +129,13 @@ final class LinkDelay {
         double halvings =
                 (double) (now - lastAt) / (double) timing.electionMin().toNanos() / HALF_LIFE;
         long faded = Math.round((double) delay * StrictMath.pow(0.5, halvings));
-        delay = Math.max(faded, Math.min(sample, ceiling));
+        delay = Math.max(faded, Math.min(sample, REMEMBERED * ElectionTimeout.harmlessDelay(timing)));
         long latestFaded = Math.round((double) latest * StrictMath.pow(0.5, halvings * QUICKER));
         latest = Math.max(latestFaded, Math.min(sample, ceiling));
     }
 
     private void setCeiling(long now) {
-        long grown = GROWTH * Math.max(delay, ElectionTimeout.harmlessDelay(timing));
+        long grown = GROWTH * Math.max(nanos(), ElectionTimeout.harmlessDelay(timing));
         ceiling = Math.min(grown, ElectionTimeout.longestDelay(timing));
         ceilingSetAt = now;
     }

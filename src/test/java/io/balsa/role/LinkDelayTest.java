@@ -91,6 +91,18 @@ final class LinkDelayTest {
         assertThat(timeout().min().toMillis()).isBetween(1_900L, 2_000L);
     }
 
+    /** A longer failover would cost locks with the default time to live. */
+    @Test
+    void threeSecondsAfterSeveralOutagesTheTimeoutIsAtMostFourTimesAsLong() {
+        for (int outage = 0; outage < 3; outage++) {
+            run(1_000, 10);
+            runAlone(4_000);
+        }
+        run(3_000, 10);
+
+        assertThat(timeout().min().toMillis()).isBetween(1_000L, 2_000L);
+    }
+
     @Test
     void aPeerThatWasDownIsNotSlow() {
         run(3_000, 10);

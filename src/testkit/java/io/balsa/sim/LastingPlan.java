@@ -147,7 +147,7 @@ record LastingPlan(int voters, List<Fault> faults, boolean coldStart, boolean wa
         return Duration.ofSeconds(watchedLong ? 66 : 6).plus(round().multipliedBy(4));
     }
 
-    /** How long after the faults the timeouts may still be longer: they halve in ten seconds, five times at most. */
+    /** How long after the faults the timeouts may still be longer. */
     Duration timeToBecomeQuick() {
         return Duration.ofSeconds(Math.min(60, 25 + round().multipliedBy(15).toSeconds()));
     }
