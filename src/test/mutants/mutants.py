@@ -12,6 +12,7 @@ what bin/sim.sh has compiled; runs that first.
 """
 import argparse
 import concurrent.futures
+import os
 import pathlib
 import re
 import shutil
@@ -21,6 +22,9 @@ import sys
 HOME = pathlib.Path(__file__).resolve().parents[3]
 SOURCES = [HOME / "src/core/java/io/balsa", HOME / "src/client/java/io/balsa"]
 WORK = HOME / "target/mutants"
+# Most bugs are caught within so many seeds, before the optimizing compiler would have earned what it costs.
+FEW_SEEDS = 15
+SHORT_RUN = ["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"]
 
 
 def source(path):
@@ -94,7 +98,7 @@ def build(mutant):
     files = mutant.apply(folder / "src")
     classes = folder / "classes"
     classes.mkdir(parents=True)
-    javac = ["javac", "-nowarn", "-parameters", "-proc:none", "--release", "17", "-d", str(classes)]
+    javac = ["javac", *("-J" + flag for flag in SHORT_RUN), "-nowarn", "-parameters", "-proc:none", "-d", str(classes)]
     path = classpath()
     run = subprocess.run(javac + ["-cp", path] + [str(f) for f in files], capture_output=True, text=True)
     if run.returncode:
@@ -102,24 +106,37 @@ def build(mutant):
     return classes
 
 
-def run(mutant, *command):
+def run(mutant, flags, *command):
+    """The flags also reach the JVMs that the command starts."""
     path = f"{build(mutant)}:{HOME}/target/tests/test-classes:{classpath()}"
-    run = subprocess.run(["java", "-cp", path, *command], capture_output=True, text=True, cwd=HOME)
+    environment = dict(os.environ, JAVA_TOOL_OPTIONS=" ".join(flags))
+    run = subprocess.run(["java", "-cp", path, *command], capture_output=True, text=True, cwd=HOME, env=environment)
     shutil.rmtree(WORK / mutant.name, ignore_errors=True)
-    return run.stdout + run.stderr
+    return run.stdout + re.sub(r"Picked up JAVA_TOOL_OPTIONS.*\n", "", run.stderr)
 
 
-def simulate(mutant, *options):
-    return run(
-        mutant, "io.balsa.sim.Simulate", "--jobs", "1", "--again", "0", "--profile", mutant.profile, *options
-    )
+def simulate(mutant, flags, *options):
+    common = ["--jobs", "1", "--again", "0", "--profile", mutant.profile]
+    return run(mutant, flags, "io.balsa.sim.Simulate", *common, *options)
+
+
+def first_failure(mutant, flags, first, last):
+    """Seed, events and reason of the first of these seeds that fails, or None."""
+    count = last - first + 1
+    if count <= 0:
+        return None
+    out = simulate(mutant, flags, "--seed", str(first), "--seeds", str(count), "--until-failure")
+    caught = re.search(r"^failed (\d+) events (\d+) (.*)$", out, re.M)
+    if caught is None and f"simulator: seeds={count} " not in out:
+        sys.exit(f"mutants: {mutant.name}: the simulator did not run to its end\n{out}")
+    return caught and caught.groups()
 
 
 def test(mutant):
     """Runs the test that is to fail with the bug."""
     launcher = "org.junit.platform.console.ConsoleLauncher"
     chosen = f"io.balsa.{mutant.test}"
-    out = run(mutant, launcher, "execute", "--disable-banner", "--details=tree", "--select-method", chosen)
+    out = run(mutant, SHORT_RUN, launcher, "execute", "--disable-banner", "--details=tree", "--select-method", chosen)
     found = re.search(r"(\d+) tests found", out)
     failed = re.search(r"(\d+) tests failed", out)
     if not found or found.group(1) == "0":
@@ -132,13 +149,11 @@ def test(mutant):
 def hunt(mutant, seeds):
     if mutant.test:
         return test(mutant)
-    out = simulate(mutant, "--seeds", str(seeds), "--until-failure")
-    caught = re.search(r"^failed (\d+) events (\d+) (.*)$", out, re.M)
+    few = min(seeds, FEW_SEEDS)
+    caught = first_failure(mutant, SHORT_RUN, 1, few) or first_failure(mutant, [], few + 1, seeds)
     if caught is None:
-        if f"simulator: seeds={seeds} " not in out:
-            sys.exit(f"mutants: {mutant.name}: the simulator did not run to its end\n{out}")
         return f"| {mutant.name} | {mutant.why} | **survives {seeds}** | | |", False
-    seed, events, reason = caught.groups()
+    seed, events, reason = caught
     check = reason.split(":")[0].split(" (")[0][:70]
     seed += "" if mutant.profile == "all" else f" of {mutant.profile}"
     return f"| {mutant.name} | {mutant.why} | {seed} | {int(events):,} | {check} |", True
@@ -148,7 +163,7 @@ def show(mutant):
     row, caught = hunt(mutant, 2000)
     first = re.search(r"\| (\d+)( of \w+)? \|", row)
     if caught:
-        print(simulate(mutant, "--seeds", "1", "--seed", first.group(1), "--shrink", "60"))
+        print(simulate(mutant, [], "--seeds", "1", "--seed", first.group(1), "--shrink", "60"))
 
 
 def main():
