@@ -73,7 +73,7 @@
     <palantir-java-format.version>2.80.0</palantir-java-format.version>
     <checkstyle.version>11.1.0</checkstyle.version>
     <jacoco.version>0.8.14</jacoco.version>
-    <!-- The profile checks puts Error Prone here. -->
+    <!-- The profile lint puts Error Prone here. -->
     <linter>-Xdiags:compact</linter>
   </properties>
 
@@ -299,7 +299,7 @@
   </build>
 
   <profiles>
-    <!-- Tests and linters. With -Dmaven.test.skip, Maven neither runs nor downloads them. -->
+    <!-- Tests, format and limits. With -Dmaven.test.skip, Maven neither runs nor downloads them. -->
     <profile>
       <id>checks</id>
       <activation>
@@ -311,13 +311,8 @@
       <modules>
         <module>src/build</module>
         <module>src/spring/test</module>
-        <!-- The last one: .ci/run keeps the class path of the module that is built last. -->
         <module>src/test</module>
       </modules>
-      <properties>
-        <!-- One argument: javac takes a plugin together with its options. InlineMe would be one more dependency. -->
-        <linter>-Xplugin:ErrorProne -Xep:ArrayRecordComponent:OFF -Xep:ByteBufferBackingArray:OFF -Xep:InlineMeSuggester:OFF -Xep:MissingSummary:OFF -Xep:DefaultLocale:WARN</linter>
-      </properties>
       <build>
         <plugins>
           <!-- In the order of the lifecycle. Nothing here edits a source file; mvn spotless:apply is the only fixer. -->
@@ -374,6 +369,22 @@
               </execution>
             </executions>
           </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!--
+      mvn test-compile -Plint: with Error Prone, which takes three times as long as the compiler. It has a folder of its
+      own, because Maven would not compile again what an earlier build has compiled without it.
+    -->
+    <profile>
+      <id>lint</id>
+      <properties>
+        <!-- One argument: javac takes a plugin together with its options. InlineMe would be one more dependency. -->
+        <linter>-Xplugin:ErrorProne -Xep:ArrayRecordComponent:OFF -Xep:ByteBufferBackingArray:OFF -Xep:InlineMeSuggester:OFF -Xep:MissingSummary:OFF -Xep:DefaultLocale:WARN</linter>
+        <build.folder>${maven.multiModuleProjectDirectory}/target/lint</build.folder>
+      </properties>
+      <build>
+        <plugins>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-compiler-plugin</artifactId>
@@ -390,13 +401,12 @@
         </plugins>
       </build>
     </profile>
-    <!-- mvn test -Pquick: without Error Prone, the checks of format and limits, and longer tests (see src/test/pom.xml). -->
+    <!-- mvn test -Pquick: without the checks of format and limits, and longer tests (see src/test/pom.xml). -->
     <profile>
       <id>quick</id>
       <properties>
         <spotless.check.skip>true</spotless.check.skip>
         <checkstyle.skip>true</checkstyle.skip>
-        <linter>-Xdiags:compact</linter>
       </properties>
     </profile>
     <!-- For bin/release.sh: attaches sources and Javadoc. The profile of this name in the BOM signs. -->

@@ -17,6 +17,7 @@
         <exclude>fuzz.sh</exclude>
         <exclude>release.sh</exclude>
         <exclude>sim.sh</exclude>
+        <exclude>soak.sh</exclude>
         <exclude>tests.sh</exclude>
       </excludes>
       <fileMode>0755</fileMode>

@@ -18,22 +18,24 @@
   <properties>
     <!-- Shared by Surefire and Failsafe; argLine is the JaCoCo agent, which -Pall adds. -->
     <argLine/>
-    <linter.of.tests>${linter} -XepExcludedPaths:.*/generated-test-sources/.*</linter.of.tests>
-    <!-- Seconds for each JVM of tests: then one that hangs is killed. Process tests can take over 40 minutes. -->
-    <surefire.timeout>2700</surefire.timeout>
-    <failsafe.timeout>4200</failsafe.timeout>
+    <linter.of.tests>${linter}</linter.of.tests>
+    <!-- Seconds for each JVM of tests: then one that hangs is killed. -->
+    <surefire.timeout>1800</surefire.timeout>
+    <failsafe.timeout>2400</failsafe.timeout>
+    <failsafe.forks>2</failsafe.forks>
     <!-- Of single tests; the limits stand in junit-platform.properties. -->
     <test.timeouts>disabled_on_debug</test.timeouts>
     <!--
-      Tags of tests that do not run here. "long" ones run in .ci/run, by -Pall; "slow" ones not in -Pquick. Jazzer's tests
-      change all classes that a JVM loads after them, so bin/fuzz.sh runs them alone.
+      Tags of tests that do not run here. "long" ones run in .ci/run, by -Pall; "soak" ones in bin/soak.sh; "slow" ones not
+      in -Pquick. Jazzer's tests change all classes that a JVM loads after them, so bin/fuzz.sh runs them alone.
     -->
-    <excludedGroups>jazzer,long</excludedGroups>
-    <!-- Of each JVM that runs seeds; 0 runs only a few. See Seeds. -->
-    <sim.seconds>0</sim.seconds>
+    <excludedGroups>jazzer,soak,long</excludedGroups>
+    <!-- Whether so many seeds run that every rare event must happen. See Seeds. -->
+    <sim.many>false</sim.many>
     <!-- The folder for what each class of tests costs, which src/test/costs.py prints. Empty: nothing is recorded. -->
     <balsa.costs/>
-    <coverage.minimum>0.60</coverage.minimum>
+    <failIfNoTests>true</failIfNoTests>
+    <coverage.minimum>0.94</coverage.minimum>
     <test.jvm>-Xmx1g -XX:+UseSerialGC -Djava.net.preferIPv4Stack=true</test.jvm>
     <!-- Without the better compiler, on which short tests would spend half of their time. -->
     <surefire.compiler>-XX:TieredStopAtLevel=1</surefire.compiler>
@@ -215,12 +217,12 @@
           <!-- Tests read the project's own files. -->
           <workingDirectory>${maven.multiModuleProjectDirectory}</workingDirectory>
           <argLine>@{argLine} ${test.jvm} ${surefire.compiler}</argLine>
-          <failIfNoTests>true</failIfNoTests>
+          <failIfNoTests>${failIfNoTests}</failIfNoTests>
           <!-- One more than cores, because many tests only wait. -->
           <forkCount>3</forkCount>
           <runOrder>reversealphabetical</runOrder>
           <systemPropertyVariables>
-            <sim.seconds>${sim.seconds}</sim.seconds>
+            <sim.many>${sim.many}</sim.many>
             <balsa.costs>${balsa.costs}</balsa.costs>
             <junit.jupiter.execution.timeout.mode>${test.timeouts}</junit.jupiter.execution.timeout.mode>
           </systemPropertyVariables>
@@ -262,7 +264,7 @@
             <include>io/balsa/it/**/*IT.java</include>
           </includes>
           <!-- These tests keep both cores busy with starting nodes. With a third JVM, clients and leaders time out. -->
-          <forkCount>2</forkCount>
+          <forkCount>${failsafe.forks}</forkCount>
           <!-- In this order the last classes are short, so no JVM works alone for long. -->
           <runOrder>reversealphabetical</runOrder>
           <systemPropertyVariables>
@@ -288,19 +290,36 @@
   </build>
 
   <profiles>
-    <!-- With mvn test: everything that takes a moment. The parent leaves Error Prone out. -->
+    <!-- With mvn test: everything that takes a moment. -->
     <profile>
       <id>quick</id>
       <properties>
-        <excludedGroups>jazzer,long,slow</excludedGroups>
-        <linter.of.tests>${linter}</linter.of.tests>
+        <excludedGroups>jazzer,soak,long,slow</excludedGroups>
+      </properties>
+    </profile>
+    <profile>
+      <id>lint</id>
+      <properties>
+        <linter.of.tests>${linter} -XepExcludedPaths:.*/generated-test-sources/.*</linter.of.tests>
+      </properties>
+    </profile>
+    <!-- For bin/soak.sh: any test may run, and one JVM of tests at a time has the machine. -->
+    <profile>
+      <id>soak</id>
+      <properties>
+        <excludedGroups>jazzer</excludedGroups>
+        <failsafe.forks>1</failsafe.forks>
+        <surefire.compiler/>
+        <surefire.timeout>14400</surefire.timeout>
+        <failsafe.timeout>28800</failsafe.timeout>
+        <test.timeouts>disabled</test.timeouts>
       </properties>
     </profile>
     <profile>
       <id>all</id>
       <properties>
-        <excludedGroups>jazzer</excludedGroups>
-        <sim.seconds>60</sim.seconds>
+        <excludedGroups>jazzer,soak</excludedGroups>
+        <sim.many>true</sim.many>
         <balsa.costs>${build.folder}/tests/costs</balsa.costs>
         <!-- So many seeds need the better compiler. It takes what has run ten times as often, and inlines less. -->
         <surefire.compiler>-XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000

@@ -1,14 +1,15 @@
 #!/usr/bin/env python3
 """Plants the bugs of mutants.txt, one at a time, into a copy of the classes, and lets the simulator look for each.
 
-    src/test/mutants/mutants.py [--seeds N] [--jobs J] [--table FILE] [NAME...]
+    src/test/mutants/mutants.py [--seeds N | --quick] [--jobs J] [--table FILE] [NAME...]
     src/test/mutants/mutants.py --show NAME
     src/test/mutants/mutants.py --check
 
 Prints a row of a Markdown table for each: seed and events at which it was caught, and by which check; or the test that
-fails, for the few bugs for which more has to coincide than a seed has room for. Ends with 1 when one survives. With
---show, prints the report of the first failed seed. With --check, only checks that each bug can still be planted. Needs
-what bin/sim.sh has compiled; runs that first.
+fails, for the few bugs for which more has to coincide than a seed has room for. Ends with 1 when one survives. Some
+bugs take hundreds of seeds, and all together take hours. With --quick, a test stands in for the simulator where
+mutants.txt names one. With --show, prints the report of the first failed seed. With --check, only checks that each bug
+can still be planted. Needs what bin/sim.sh has compiled; runs that first.
 """
 import argparse
 import concurrent.futures
@@ -65,7 +66,7 @@ def replaced(text, old, new, where):
     return "\n".join(lines)
 
 
-def load():
+def load(quick):
     mutants = []
     for line in (HOME / "src/test/mutants/mutants.txt").read_text().split("\n"):
         mark, rest = line[:2], line[2:].lstrip(" ") if line[:1] != ">" else line[2:]
@@ -77,6 +78,8 @@ def load():
             mutants[-1].profile = rest
         elif mark == "? ":
             mutants[-1].test = rest
+        elif mark == "! ":
+            mutants[-1].test = rest if quick else None
         elif mark == "@ ":
             mutants[-1].changes.append((rest, [], []))
         elif mark == "< ":
@@ -171,11 +174,12 @@ def main():
     parser.add_argument("--seeds", type=int, default=2000)
     parser.add_argument("--jobs", type=int, default=2)
     parser.add_argument("--table", type=pathlib.Path)
+    parser.add_argument("--quick", action="store_true")
     parser.add_argument("--show", action="store_true")
     parser.add_argument("--check", action="store_true")
     parser.add_argument("names", nargs="*")
     options = parser.parse_args()
-    chosen = [mutant for mutant in load() if not options.names or mutant.name in options.names]
+    chosen = [mutant for mutant in load(options.quick) if not options.names or mutant.name in options.names]
     for mutant in chosen:
         mutant.changed()
     if options.check:

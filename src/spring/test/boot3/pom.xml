@@ -16,4 +16,22 @@
   <properties>
     <spring-boot.version>${spring-boot-3.version}</spring-boot.version>
   </properties>
+
+  <build>
+    <pluginManagement>
+      <plugins>
+        <!-- It takes a minute, and the module for Boot 4 runs it. bin/soak.sh runs it in both. -->
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-failsafe-plugin</artifactId>
+          <configuration>
+            <excludes>
+              <exclude>**/ScheduledJobIT.java</exclude>
+              <exclude>**/*$*</exclude>
+            </excludes>
+          </configuration>
+        </plugin>
+      </plugins>
+    </pluginManagement>
+  </build>
 </project>

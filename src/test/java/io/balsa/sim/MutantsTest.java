@@ -4,9 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The bugs of {@code src/test/mutants} can be planted into the sources as they are. */
+/** The bugs of {@code src/test/mutants} can be planted into the sources as they are. Needs Python. */
+@Tag("long")
 final class MutantsTest {
 
     @Test

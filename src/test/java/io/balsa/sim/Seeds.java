@@ -10,13 +10,12 @@ import java.util.stream.LongStream;
 /**
  * Runs seeds one after another, each with faults and with all checks.
  *
- * <p>Always begins with the same seeds, and by default runs only a few. {@code -Dsim.seconds=S} runs as many as fit
- * into S seconds, but at least 50 in each half. Only then are there enough seeds to ask that every rare event has
+ * <p>Always begins with the same seeds, and by default runs only a few. {@code -Dsim.many=true} runs 50 in
+ * each half. Only then are there enough seeds to ask that every rare event has
  * happened. While one is still too rare, up to twice as many run.
  */
 final class Seeds {
-    private static final int SECONDS = Integer.getInteger("sim.seconds", 0);
-    private static final boolean FEW = SECONDS == 0;
+    private static final boolean FEW = !Boolean.getBoolean("sim.many");
     private static final int AT_LEAST = FEW ? 8 : 50;
     private static final Duration SHRINKING = Duration.ofSeconds(60);
 
@@ -54,13 +53,12 @@ final class Seeds {
     }
 
     /**
-     * Runs as many seeds as fit into {@code -Dsim.seconds}.
+     * Runs seeds from {@code first} on, and returns what has happened in them.
      *
      * @param step from one seed to the next
      * @param atLeast how many seeds to run in any case
      */
     private static EventCounts run(FaultProfile profile, long first, long step, long atLeast) {
-        long until = System.nanoTime() + Duration.ofSeconds(SECONDS).toNanos();
         EventCounts total = new EventCounts();
         long seed = first;
         long wanted;
@@ -69,7 +67,7 @@ final class Seeds {
             total.add(run(RunPlan.of(seed, profile)).counts());
             seed += step;
             wanted = tooRare(total, profile, atLeast).isEmpty() ? atLeast : 2 * atLeast;
-        } while (System.nanoTime() < until || total.get("seeds") < wanted);
+        } while (total.get("seeds") < wanted);
 
         System.out.println("simulator: " + total + " violations=0");
         assertThat(total.get("committed")).isPositive();

@@ -1,0 +1,115 @@
+#!/bin/sh
+# Runs the checks that are too long for .ci/run: bin/soak.sh [PART ...]. It takes hours, and needs an idle machine.
+# Parts: seeds (the simulator), bugs (all planted ones), tests (those with the tag soak), rounds (long forms of other
+# tests), fuzz. Without PART all run. The output of each step is in target/soak, and a failure does not end the run.
+# The tests need root, and the programs that .ci/run installs. Exit codes: 0 all has passed, 1 a step has failed, 2 usage.
+set -eu
+
+home=$(readlink -f "$0")
+home=${home%/bin/*}
+cd "$home"
+
+parts='seeds bugs tests rounds fuzz'
+for part; do
+    case " $parts --help -h " in
+        *" $part "*) ;;
+        *)
+            echo "there is no part $part" >&2
+            echo "hint: one of $parts" >&2
+            exit 2
+            ;;
+    esac
+    case $part in -*) sed -n '2,5s/^# //p' bin/soak.sh && exit 0 ;; esac
+done
+# shellcheck disable=SC2086
+[ $# -gt 0 ] || set -- $parts
+
+mkdir -p target/soak
+failed=
+
+# step NAME COMMAND...: runs the command for eight hours at most, and prints one line.
+step() {
+    name=$1 began=$(date +%s) verdict=passed
+    shift
+    timeout --foreground 8h "$@" >"target/soak/$name.log" 2>&1 || verdict=FAILED failed="$failed $name"
+    echo "$name: $verdict after $(($(date +%s) - began)) s"
+}
+
+# verify NAME OPTION...: runs the tests of src/test that the options choose. Those that would be skipped fail.
+verify() {
+    name=$1
+    shift
+    step "$name" mvn -B -ntp -Psoak -pl src/test -am -Dspotless.check.skip -Dcheckstyle.skip -DfailIfNoTests=false \
+        -Dsurefire.failIfNoSpecifiedTests=false -Dbalsa.browser=required -Dbalsa.machines=required "$@" verify
+}
+
+# longer CLASSES PROPERTY...: runs classes with these system properties; their Javadoc explains them.
+longer() {
+    class=$1
+    shift
+    for property; do
+        set -- "$@" "-D$property"
+        shift
+    done
+    case $class in
+        *IT) verify "$class" -Dtest=none -Dit.test="$class" "$@" ;;
+        *) verify "$class" -Dtest="$class" -DskipITs "$@" ;;
+    esac
+}
+
+seeds() {
+    step seeds bin/sim.sh --seeds 5000
+    step seeds-lasting bin/sim.sh --seeds 2000 --profile lasting
+    step seeds-store bin/sim.sh --seeds 1000 --profile store
+    step seeds-locks bin/sim.sh --seeds 1000 --profile locks
+}
+
+bugs() {
+    step bugs src/test/mutants/mutants.py --table target/soak/bugs.md
+}
+
+tests() {
+    verify tests -Dgroups=soak
+}
+
+rounds() {
+    longer CrashIT balsa.crash.rounds=100
+    longer LinearizableIT balsa.linear.rounds=100
+    longer MembershipIT balsa.member.rounds=100
+    longer TransferIT balsa.transfer.rounds=200
+    longer OverwriteIT balsa.overwrites=2000000
+    longer LargeSnapshotIT balsa.snapshot.mib=1024
+    longer StoreFaultsIT balsa.store.kills=100 balsa.store.cuts=30 balsa.store.flips=100
+    longer StoreFullDiskIT balsa.store.fills=20
+    longer QuotaIT balsa.quota.heaps=96m,256m,2g
+    longer LockHoldersIT balsa.holders.rounds=200 balsa.holders.ttl=2000
+    longer HostileHostIT balsa.hostile.seconds=1800
+    longer NatAndProxyIT balsa.proxy.silence=60
+    longer SplitBrainIT balsa.splits.rounds=20
+    longer SplitHistoryIT balsa.histories.rounds=10
+    longer SingletonLeaseIT balsa.singleton.rounds=50 balsa.singleton.ttl=3000
+    longer CrowdIT balsa.crowd.sessions=10000 balsa.crowd.watchers=5000
+    longer HttpCrowdIT balsa.http.waiting=10000
+    longer PekkoClusterIT balsa.cluster.rounds=50
+    longer DiscoveryIT balsa.discovery.late=60
+    longer SecurityIT security.blobs=10000 security.connections=2000
+    longer DiscoverySeedsTest,DivergenceTest,PoisonCommandTest,QuotaSeedsTest,RestoreSeedsTest sim.incidents=100
+    longer PlantedBugsTest,SoundMachinesTest simulation.runs=100 simulation.seeds=1000
+    longer RocksEngineTest,SimEngineContractTest balsa.engine.flips=300
+    longer CodecPropertiesTest balsa.types.seeds=10000
+    step ScheduledJobIT mvn -B -ntp -Pall -pl src/spring/test/boot3,src/spring/test/boot4 -am -Dtest=none \
+        -Dit.test=ScheduledJobIT -Dfailsafe.failIfNoSpecifiedTests=false -Dbalsa.spring.rounds=20 verify
+}
+
+fuzz() {
+    step fuzz bin/fuzz.sh 600
+}
+
+for part; do
+    "$part"
+done
+[ -z "$failed" ] || {
+    echo "failed:$failed" >&2
+    echo "hint: target/soak has the output of each" >&2
+    exit 1
+}

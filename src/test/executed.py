@@ -1,0 +1,48 @@
+#!/usr/bin/env python3
+"""Counts the tests that the last mvn verify -Pall has executed, and names the classes in which some were skipped.
+
+Ends with 1 if a module has executed none, or if no test has run for a "Held by" of decisions.md.
+"""
+import collections
+import pathlib
+import re
+import sys
+import xml.etree.ElementTree as xml
+
+HOME = pathlib.Path(__file__).resolve().parents[2]
+MODULES = ["tests", "balsa-spring-tests-boot3", "balsa-spring-tests-boot4"]
+
+
+def cases(module):
+    """Yields the name of the outer class of each test, and whether it has run."""
+    for report in (HOME / "target" / module).glob("*-reports/TEST-*.xml"):
+        for case in xml.parse(report).iter("testcase"):
+            yield case.get("classname").split(".")[-1].split("$")[0], case.find("skipped") is None
+
+
+def unheld(executed):
+    """Yields the rules none of whose tests has run."""
+    text = (HOME / "src/site/markdown/decisions.md").read_text()
+    rules = re.findall(r"Held by:.*?(?=\n\n|\n- |\Z)", text, re.S) or sys.exit("decisions.md has no Held by")
+    for held in rules:
+        if not any(executed[name] for name in re.findall(r"`(\w+(?:Test|IT))\b", held)):
+            yield " ".join(held.split())
+
+
+def main():
+    executed, skipped, faults = collections.Counter(), collections.Counter(), []
+    for module in MODULES:
+        found = list(cases(module))
+        executed.update(name for name, ran in found if ran)
+        skipped.update(name for name, ran in found if not ran)
+        if not any(ran for _, ran in found):
+            faults.append(f"no test has run in target/{module}; run mvn verify -Pall")
+    print(f"{sum(executed.values())} tests executed in {len(executed)} classes")
+    for name, count in sorted(skipped.items()):
+        print(f"skipped: {count} in {name}")
+    faults = faults or [f"no test has run for this rule of decisions.md: {held}" for held in unheld(executed)]
+    sys.exit("\n".join(faults) or None)
+
+
+if __name__ == "__main__":
+    main()
