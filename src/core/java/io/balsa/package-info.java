@@ -150,6 +150,7 @@
  *
  * Changes; src/site/markdown/contributing.md has the steps
  *   add a verb to the command line              cli.Verbs has the list; cli.KeyValueVerbs is an example
+ *   add an admin request                        protocol.AdminQuestion has the list
  *   add a key-value operation                   kv.KvCommand
  *   add a metric                                monitor.RaftMeters; measure.Measures if the core must measure it
  *   the wire format, or a new message           the package-info of protocol; balsa-pekko.conf binds Jackson's CBOR

@@ -152,7 +152,7 @@ public final class Admin {
 
         @Override
         public CompletionStage<Begun> ask(String address, AdminQuestion request) {
-            return new ConnectionNodeAdmin(connection).change(address, request, Begun.class);
+            return new ConnectionNodeAdmin(connection).ask(address, request, Begun.class);
         }
     }
 

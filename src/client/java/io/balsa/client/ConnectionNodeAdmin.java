@@ -10,37 +10,38 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 
 /** Sends the requests of a {@link NodeAdmin} through the transport of a connection. */
 record ConnectionNodeAdmin(Connection connection) implements NodeAdmin {
     @Override
     public CompletionStage<AdminReply.Status> status(String address) {
-        return inquire(address, Plain.STATUS, AdminReply.Status.class);
+        return ask(address, Plain.STATUS, AdminReply.Status.class);
     }
 
     @Override
     public CompletionStage<AdminReply.Condition> condition(String address) {
-        return inquire(address, Plain.CONDITION, AdminReply.Condition.class);
+        return ask(address, Plain.CONDITION, AdminReply.Condition.class);
     }
 
     @Override
     public CompletionStage<AdminReply.LogPage> log(String address, long from, long to) {
-        return inquire(address, new AdminQuestion.Log(from, to), AdminReply.LogPage.class);
+        return ask(address, new AdminQuestion.Log(from, to), AdminReply.LogPage.class);
     }
 
     @Override
     public CompletionStage<AdminReply.Transferred> transfer(String address, Optional<String> to) {
-        return change(address, new AdminQuestion.Transfer(to), AdminReply.Transferred.class);
+        return ask(address, new AdminQuestion.Transfer(to), AdminReply.Transferred.class);
     }
 
     @Override
     public CompletionStage<AdminReply.SnapshotTaken> snapshot(String address) {
-        return inquire(address, Plain.TAKE_SNAPSHOT, AdminReply.SnapshotTaken.class);
+        return ask(address, Plain.TAKE_SNAPSHOT, AdminReply.SnapshotTaken.class);
     }
 
     @Override
     public CompletionStage<AdminReply.Snapshots> snapshots(String address) {
-        return inquire(address, Plain.SNAPSHOTS, AdminReply.Snapshots.class);
+        return ask(address, Plain.SNAPSHOTS, AdminReply.Snapshots.class);
     }
 
     @Override
@@ -49,34 +50,30 @@ record ConnectionNodeAdmin(Connection connection) implements NodeAdmin {
         add.replaceAll((id, added) -> PeerAddress.expand(added));
         Members change = new Members(
                 add, members.promote(), members.demote(), members.remove(), members.renew(), members.withoutQuorum());
-        return change(address, new AdminQuestion.ChangeMembers(change), AdminReply.MembersChanged.class);
+        return ask(address, new AdminQuestion.ChangeMembers(change), AdminReply.MembersChanged.class);
     }
 
     @Override
-    public CompletionStage<AdminReply.BackupPiece> backup(String address, long backup, long piece) {
-        return inquire(address, new AdminQuestion.Backup(backup, piece), AdminReply.BackupPiece.class);
-    }
-
-    <T extends AdminReply> CompletionStage<T> change(String address, AdminQuestion question, Class<T> kind) {
+    public <T extends AdminReply> CompletionStage<T> ask(String address, AdminQuestion question, Class<T> kind) {
         String node = PeerAddress.checked(address);
-        return connection.change(answer -> ask(node, question, kind, answer));
+        Consumer<OutcomeFuture<T>> send =
+                answer -> connection.transport().ask(node, question, expecting(kind, node, answer));
+        return question.changesCluster() ? connection.change(send) : connection.inquire(send);
     }
 
-    private <T extends AdminReply> CompletionStage<T> inquire(String address, AdminQuestion question, Class<T> kind) {
-        String node = PeerAddress.checked(address);
-        return connection.inquire(answer -> ask(node, question, kind, answer));
-    }
-
-    private <T extends AdminReply> void ask(
-            String node, AdminQuestion question, Class<T> kind, OutcomeFuture<T> answer) {
-        connection.transport().ask(node, question, outcome -> {
-            if (!(outcome instanceof Outcome.Done<AdminReply> done)) {
-                answer.completeExceptionally(OutcomeFuture.failure(outcome));
-            } else if (kind.isInstance(done.value())) {
-                answer.complete(kind.cast(done.value()));
+    /** Passes an outcome on, unless the node has answered with another kind of reply. */
+    static <T extends AdminReply> Consumer<Outcome<AdminReply>> expecting(
+            Class<T> kind, String node, Consumer<? super Outcome<T>> answer) {
+        return outcome -> {
+            if (outcome instanceof Outcome.Refused<AdminReply> refused) {
+                answer.accept(new Outcome.Refused<>(refused.refusal(), refused.reason()));
+            } else if (outcome instanceof Outcome.Unavailable<AdminReply> unavailable) {
+                answer.accept(new Outcome.Unavailable<>(unavailable.reason()));
+            } else if (outcome instanceof Outcome.Done<AdminReply> done && kind.isInstance(done.value())) {
+                answer.accept(new Outcome.Done<>(kind.cast(done.value())));
             } else {
-                answer.completeExceptionally(new UnavailableException(node + " sent an unexpected answer"));
+                answer.accept(new Outcome.Unavailable<>(node + " sent an unexpected answer"));
             }
-        });
+        };
     }
 }

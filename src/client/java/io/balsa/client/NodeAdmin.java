@@ -2,6 +2,7 @@ package io.balsa.client;
 
 import io.balsa.InternalApi;
 import io.balsa.LowLevel;
+import io.balsa.protocol.AdminQuestion;
 import io.balsa.protocol.AdminRequest.Members;
 import io.balsa.protocol.reply.AdminReply;
 import java.util.Optional;
@@ -51,7 +52,7 @@ public interface NodeAdmin {
     /** Returns a piece of a backup, as {@code AdminRequest.GetBackup} describes. */
     @InternalApi
     default CompletionStage<AdminReply.BackupPiece> backup(String address, long backup, long piece) {
-        return CompletableFuture.completedFuture(AdminReply.BackupPiece.refused(0, "this client fetches no backups"));
+        return ask(address, new AdminQuestion.Backup(backup, piece), AdminReply.BackupPiece.class);
     }
 
     /**
@@ -60,4 +61,10 @@ public interface NodeAdmin {
      * @return the node's answer, when the new configuration is committed or the change is refused
      */
     CompletionStage<AdminReply.MembersChanged> changeMembers(String address, Members members);
+
+    /** Asks any question. The stage fails if the answer is of another kind. */
+    @InternalApi
+    default <T extends AdminReply> CompletionStage<T> ask(String address, AdminQuestion question, Class<T> kind) {
+        return CompletableFuture.failedFuture(Admin.refused("only the NodeAdmin of a connection asks " + question));
+    }
 }

@@ -1,10 +1,20 @@
 package io.balsa.protocol;
 
 import io.balsa.InternalApi;
+import io.balsa.machine.codec.ByteReader;
+import io.balsa.machine.codec.ByteWriter;
 import io.balsa.protocol.AdminRequest.Members;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
-/** What an operator asks of one server, whichever way it travels. {@code AdminRequest} explains each request. */
+/**
+ * The list of what an operator can ask of one server: each question with who may ask it, whether it may be repeated,
+ * and its bytes in a tunnel. Programs, verbs and routes pass it to {@code NodeAdmin#ask}, and neither transport looks
+ * at its kind. {@code AdminRequest#of} addresses it to an actor, and explains what the server does.
+ */
 @InternalApi
 public sealed interface AdminQuestion {
     /** Returns whether only an administrator may ask this. */
@@ -15,6 +25,36 @@ public sealed interface AdminQuestion {
     /** Returns whether it does no harm when the server gets it twice, as two requests. */
     default boolean isRepeatable() {
         return !isPrivileged();
+    }
+
+    /** Returns whether its outcome is unknown when the client is closed before the answer. */
+    default boolean changesCluster() {
+        return !isRepeatable();
+    }
+
+    /** Returns whether the answer needs the connection for large messages. */
+    default boolean hasLargeAnswer() {
+        return false;
+    }
+
+    /** Writes the name and the arguments. Released nodes read these bytes, so they may only grow at the end. */
+    void write(ByteWriter out);
+
+    /** Reads what {@link #write} has written. Returns nothing for the question of a later version. */
+    static Optional<AdminQuestion> read(ByteReader<RuntimeException> in) {
+        String name = in.text();
+        return switch (name) {
+            case "LOG" -> Optional.of(new Log(in.number(), in.number()));
+            case "BACKUP" -> Optional.of(new Backup(in.number(), in.number()));
+            case "SKIP" -> Optional.of(new Skip(in.number()));
+            case "TRANSFER" -> Optional.of(new Transfer(in.flagged(ByteReader::text)));
+            case "MEMBERS" -> Optional.of(ChangeMembers.read(in));
+            default ->
+                Arrays.stream(Plain.values())
+                        .filter(plain -> plain.name().equals(name))
+                        .findFirst()
+                        .map(AdminQuestion.class::cast);
+        };
     }
 
     /** The questions without arguments. */
@@ -30,6 +70,16 @@ public sealed interface AdminQuestion {
         public boolean isPrivileged() {
             return this != STATUS && this != CONDITION && this != SNAPSHOTS;
         }
+
+        @Override
+        public boolean changesCluster() {
+            return isPrivileged() && this != TAKE_SNAPSHOT;
+        }
+
+        @Override
+        public void write(ByteWriter out) {
+            out.text(name());
+        }
     }
 
     /** Asks for a page of the log. */
@@ -37,6 +87,16 @@ public sealed interface AdminQuestion {
         @Override
         public boolean isPrivileged() {
             return false;
+        }
+
+        @Override
+        public boolean hasLargeAnswer() {
+            return true;
+        }
+
+        @Override
+        public void write(ByteWriter out) {
+            out.text("LOG").number(from).number(to);
         }
     }
 
@@ -49,14 +109,57 @@ public sealed interface AdminQuestion {
         public boolean isRepeatable() {
             return true;
         }
+
+        @Override
+        public boolean hasLargeAnswer() {
+            return true;
+        }
+
+        @Override
+        public void write(ByteWriter out) {
+            out.text("BACKUP").number(backup).number(piece);
+        }
     }
 
     /** Has a command skipped. */
-    record Skip(long index) implements AdminQuestion {}
+    record Skip(long index) implements AdminQuestion {
+        @Override
+        public void write(ByteWriter out) {
+            out.text("SKIP").number(index);
+        }
+    }
 
     /** Asks for another leader. */
-    record Transfer(Optional<String> to) implements AdminQuestion {}
+    record Transfer(Optional<String> to) implements AdminQuestion {
+        @Override
+        public void write(ByteWriter out) {
+            out.text("TRANSFER").flagged(to, ByteWriter::text);
+        }
+    }
 
     /** Asks for other members. */
-    record ChangeMembers(Members members) implements AdminQuestion {}
+    record ChangeMembers(Members members) implements AdminQuestion {
+        @Override
+        public void write(ByteWriter out) {
+            Map<String, String> add = members.add();
+            out.text("MEMBERS");
+            List.of(add.keySet(), add.values(), members.promote(), members.demote(), members.remove(), members.renew())
+                    .forEach(texts -> out.list(texts, ByteWriter::text));
+            out.flag(members.withoutQuorum());
+        }
+
+        private static ChangeMembers read(ByteReader<RuntimeException> in) {
+            List<String> ids = texts(in);
+            List<String> addresses = texts(in);
+            Map<String, String> add = new LinkedHashMap<>();
+            for (int i = 0; i < ids.size(); i++) {
+                add.put(ids.get(i), addresses.get(i));
+            }
+            return new ChangeMembers(new Members(add, texts(in), texts(in), texts(in), texts(in), in.flag()));
+        }
+
+        private static List<String> texts(ByteReader<RuntimeException> in) {
+            return in.list(in.count(Integer.BYTES), ByteReader::text);
+        }
+    }
 }

@@ -92,12 +92,12 @@ public class ActorTransport implements Transport {
 
     @Override
     public void ask(String address, AdminQuestion question, Consumer<? super Outcome<AdminReply>> answer) {
-        client.tell(new RaftClient.AskServer(address, new AdminMessage(question, Optional.empty()), answer));
+        client.tell(new RaftClient.Ask(address, question, Optional.empty(), answer));
     }
 
     /** Asks a server for another client, which has a timeout of its own. */
     public void ask(
             String address, AdminQuestion question, Duration timeout, Consumer<? super Outcome<AdminReply>> answer) {
-        client.tell(new RaftClient.AskServer(address, new AdminMessage(question, Optional.of(timeout)), answer));
+        client.tell(new RaftClient.Ask(address, question, Optional.of(timeout), answer));
     }
 }

@@ -6,7 +6,10 @@ import io.balsa.client.link.ActorEndpoint;
 import io.balsa.client.link.Endpoint;
 import io.balsa.client.link.Endpoints;
 import io.balsa.client.link.PendingAdminRequests;
+import io.balsa.client.link.PendingAdminRequests.Inquiry;
 import io.balsa.model.PeerAddress;
+import io.balsa.protocol.AdminQuestion;
+import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.AdminRequest.GetStatus;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.AdminReply;
@@ -15,6 +18,7 @@ import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import org.apache.pekko.actor.typed.ActorRef;
 
@@ -61,7 +65,7 @@ final class AdminRequests implements RequestDispatcher.Context {
         ActorEndpoint endpoint = (ActorEndpoint) server;
         long now = nanos();
         if (endpoint.mayBeProbed(now) && asked.add(endpoint)) {
-            PendingAdminRequests.Inquiry inquiry = new PendingAdminRequests.Inquiry(
+            Inquiry inquiry = new Inquiry(
                     endpoint,
                     now + LEADER_TIMEOUT,
                     request -> new GetStatus(target, request, inbound.small()),
@@ -70,25 +74,44 @@ final class AdminRequests implements RequestDispatcher.Context {
         }
     }
 
-    /**
-     * A request to one server.
-     *
-     * @param kind the type of its answer
-     * @param bulk whether the answer may be large
-     * @param answer receives the outcome
-     */
-    record Question<T extends AdminReply>(
-            Class<T> kind, boolean bulk, RaftClient.AskServer.Question message, Consumer<? super Outcome<T>> answer) {}
+    static RaftClient.Ask asQuestion(RaftClient.AskStatus ask) {
+        return expecting(AdminReply.Status.class, ask.endpoint(), AdminQuestion.Plain.STATUS, ask.answer());
+    }
 
-    <T extends AdminReply> void ask(String address, long deadline, Question<T> question) {
+    static RaftClient.Ask asQuestion(RaftClient.AskLog ask) {
+        AdminQuestion question = new AdminQuestion.Log(ask.from(), ask.to());
+        return expecting(AdminReply.LogPage.class, ask.endpoint(), question, ask.answer());
+    }
+
+    static RaftClient.Ask asQuestion(RaftClient.AskTransfer ask) {
+        AdminQuestion question = new AdminQuestion.Transfer(ask.to());
+        return expecting(AdminReply.Transferred.class, ask.endpoint(), question, ask.answer());
+    }
+
+    private static <T extends AdminReply> RaftClient.Ask expecting(
+            Class<T> kind, String address, AdminQuestion question, Consumer<? super Outcome<T>> answer) {
+        String node = PeerAddress.expand(address);
+        return new RaftClient.Ask(node, question, Optional.empty(), ConnectionNodeAdmin.expecting(kind, node, answer));
+    }
+
+    void ask(String address, AdminQuestion question, long deadline, Consumer<? super Outcome<AdminReply>> answer) {
+        ActorRef<AdminReply> replyTo = question.hasLargeAnswer() ? inbound.bulk() : inbound.small();
+        send(address, request -> AdminRequest.of(question, target, request, replyTo), deadline, answer);
+    }
+
+    /** Sends a message that a program creates itself. */
+    void ask(RaftClient.AskServer ask, long deadline, Consumer<? super Outcome<AdminReply>> answer) {
+        send(ask.endpoint(), request -> ask.question().of(target, request, inbound.small()), deadline, answer);
+    }
+
+    private void send(
+            String address,
+            LongFunction<AdminRequest> message,
+            long deadline,
+            Consumer<? super Outcome<AdminReply>> answer) {
         ActorEndpoint endpoint = endpoints.at(PeerAddress.expand(address));
-        ActorRef<AdminReply> replyTo = question.bulk() ? inbound.bulk() : inbound.small();
-        PendingAdminRequests.Inquiry inquiry = new PendingAdminRequests.Inquiry(
-                endpoint,
-                deadline,
-                request -> question.message().of(target, request, replyTo),
-                reply -> question.answer().accept(outcome(question.kind(), endpoint, reply)));
-        pendingAdminRequests.ask(inquiry, nanos());
+        pendingAdminRequests.ask(
+                new Inquiry(endpoint, deadline, message, reply -> answer.accept(outcome(endpoint, reply))), nanos());
     }
 
     void learnMembers() {
@@ -152,7 +175,7 @@ final class AdminRequests implements RequestDispatcher.Context {
         }
     }
 
-    private <T extends AdminReply> Outcome<T> outcome(Class<T> kind, Endpoint endpoint, Optional<AdminReply> reply) {
+    private Outcome<AdminReply> outcome(Endpoint endpoint, Optional<AdminReply> reply) {
         if (reply.isEmpty()) {
             return new Outcome.Unavailable<>(endpoint + " does not answer");
         }
@@ -161,9 +184,7 @@ final class AdminRequests implements RequestDispatcher.Context {
                     + "\", not to \"" + target.cluster() + "\" \"" + target.group() + "\"";
             return new Outcome.Refused<>(Outcome.Refusal.FOREIGN, reason);
         }
-        return kind.isInstance(reply.get())
-                ? new Outcome.Done<>(kind.cast(reply.get()))
-                : new Outcome.Unavailable<>(endpoint + " sent an unexpected answer");
+        return new Outcome.Done<>(reply.get());
     }
 
     private static Optional<String> address(AdminReply.Status status, String node) {

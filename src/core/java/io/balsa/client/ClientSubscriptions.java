@@ -4,7 +4,7 @@ import io.balsa.client.delivery.Outcome;
 import io.balsa.client.link.ActorEndpoint;
 import io.balsa.client.link.Endpoints;
 import io.balsa.model.Entries;
-import io.balsa.protocol.AdminRequest;
+import io.balsa.protocol.AdminQuestion.Plain;
 import io.balsa.protocol.Client;
 import io.balsa.protocol.ClientRequest;
 import io.balsa.protocol.Subscription.Deliver;
@@ -244,14 +244,13 @@ final class ClientSubscriptions {
         if (state.appliedElsewhere >= state.next) {
             state.server.ifPresent(server -> unsubscribe(server, state));
         }
-        AdminRequests.Question<AdminReply.Status> question =
-                new AdminRequests.Question<>(AdminReply.Status.class, false, AdminRequest.GetStatus::new, outcome -> {
-                    if (outcome instanceof Outcome.Done<AdminReply.Status> status) {
-                        state.appliedElsewhere =
-                                Math.max(state.appliedElsewhere, status.value().applied());
-                    }
-                });
-        servers().forEach(server -> adminRequests.ask(server, adminRequests.nanos() + STATUS_TIMEOUT, question));
+        Consumer<Outcome<AdminReply>> answer = outcome -> {
+            if (outcome instanceof Outcome.Done<AdminReply> done && done.value() instanceof AdminReply.Status status) {
+                state.appliedElsewhere = Math.max(state.appliedElsewhere, status.applied());
+            }
+        };
+        long deadline = adminRequests.nanos() + STATUS_TIMEOUT;
+        servers().forEach(server -> adminRequests.ask(server, Plain.STATUS, deadline, answer));
     }
 
     private void resume(State state) {

@@ -157,6 +157,14 @@ public final class RaftClient extends AbstractBehavior<RaftClient.Command> {
     public record Subscribe(long from, Consumer<Delivered> subscriber, Consumer<? super Outcome<Void>> ended)
             implements Command {}
 
+    /** Asks the server at an address. Without a timeout, that of the client applies. */
+    record Ask(
+            String address,
+            AdminQuestion question,
+            Optional<Duration> timeout,
+            Consumer<? super Outcome<AdminReply>> answer)
+            implements Command {}
+
     record SubscribeAsync(Subscriber subscriber) implements Command {}
 
     record Relay(RelayedRequest request) implements Command {}
@@ -261,9 +269,10 @@ public final class RaftClient extends AbstractBehavior<RaftClient.Command> {
                 .onMessage(CloseSession.class, this::onCloseSession)
                 .onMessage(Leave.class, this::onLeave)
                 .onMessage(ReleaseSession.class, request -> closeSessionWhenIdle(request.answer()))
-                .onMessage(AskStatus.class, this::onAskStatus)
-                .onMessage(AskLog.class, this::onAskLog)
-                .onMessage(AskTransfer.class, this::onAskTransfer)
+                .onMessage(AskStatus.class, ask -> onAsk(AdminRequests.asQuestion(ask)))
+                .onMessage(AskLog.class, ask -> onAsk(AdminRequests.asQuestion(ask)))
+                .onMessage(AskTransfer.class, ask -> onAsk(AdminRequests.asQuestion(ask)))
+                .onMessage(Ask.class, this::onAsk)
                 .onMessage(AskServer.class, this::onAskServer)
                 .onMessage(AdminReplied.class, this::onAdminReplied)
                 .onMessage(Subscribe.class, this::onSubscribe)
@@ -376,32 +385,16 @@ public final class RaftClient extends AbstractBehavior<RaftClient.Command> {
         return sendPending();
     }
 
-    private Behavior<Command> onAskStatus(AskStatus ask) {
-        return ask(ask.endpoint(), AdminReply.Status.class, AdminRequest.GetStatus::new, ask.answer());
-    }
-
-    private Behavior<Command> onAskLog(AskLog ask) {
-        AdminMessage message = new AdminMessage(new AdminQuestion.Log(ask.from(), ask.to()), Optional.empty());
-        return ask(ask.endpoint(), AdminReply.LogPage.class, message, ask.answer());
-    }
-
-    private Behavior<Command> onAskTransfer(AskTransfer ask) {
-        AdminMessage message = new AdminMessage(new AdminQuestion.Transfer(ask.to()), Optional.empty());
-        return ask(ask.endpoint(), AdminReply.Transferred.class, message, ask.answer());
+    private Behavior<Command> onAsk(Ask ask) {
+        long deadline = ask.timeout()
+                .map(time -> adminRequests.nanos() + time.toNanos())
+                .orElseGet(requestQueue::deadline);
+        adminRequests.ask(ask.address(), ask.question(), deadline, guarded(ask.answer()));
+        return sendPending();
     }
 
     private Behavior<Command> onAskServer(AskServer ask) {
-        return ask(ask.endpoint(), AdminReply.class, ask.question(), ask.answer());
-    }
-
-    private <T extends AdminReply> Behavior<Command> ask(
-            String endpoint, Class<T> kind, AskServer.Question question, Consumer<? super Outcome<T>> answer) {
-        boolean bulk = question instanceof AdminMessage message && message.hasLargeAnswer();
-        long deadline =
-                question instanceof AdminMessage message && message.timeout().isPresent()
-                        ? adminRequests.nanos() + message.timeout().get().toNanos()
-                        : requestQueue.deadline();
-        adminRequests.ask(endpoint, deadline, new AdminRequests.Question<>(kind, bulk, question, guarded(answer)));
+        adminRequests.ask(ask, requestQueue.deadline(), guarded(ask.answer()));
         return sendPending();
     }
 

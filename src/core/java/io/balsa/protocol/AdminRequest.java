@@ -1,6 +1,7 @@
 package io.balsa.protocol;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
+import io.balsa.InternalApi;
 import io.balsa.LowLevel;
 import io.balsa.protocol.reply.AdminReply;
 import java.util.Collection;
@@ -22,6 +23,30 @@ public sealed interface AdminRequest extends RaftMessage {
     long request();
 
     ActorRef<AdminReply> replyTo();
+
+    /** Returns the message that asks this question. */
+    @InternalApi
+    static AdminRequest of(AdminQuestion question, Target target, long request, ActorRef<AdminReply> replyTo) {
+        if (question instanceof AdminQuestion.Log log) {
+            return new GetLog(target, request, replyTo, log.from(), log.to());
+        } else if (question instanceof AdminQuestion.Backup backup) {
+            return new GetBackup(target, request, replyTo, backup.backup(), backup.piece());
+        } else if (question instanceof AdminQuestion.Skip skip) {
+            return new Skip(target, request, replyTo, skip.index());
+        } else if (question instanceof AdminQuestion.Transfer transfer) {
+            return new Transfer(target, request, replyTo, transfer.to());
+        } else if (question instanceof AdminQuestion.ChangeMembers change) {
+            return new ChangeMembers(target, request, replyTo, change.members());
+        }
+        return switch ((AdminQuestion.Plain) question) {
+            case STATUS -> new GetStatus(target, request, replyTo);
+            case CONDITION -> new GetCondition(target, request, replyTo);
+            case SNAPSHOTS -> new ListSnapshots(target, request, replyTo);
+            case TAKE_SNAPSHOT -> new TriggerSnapshot(target, request, replyTo);
+            case VERIFY -> new Verify(target, request, replyTo);
+            case REFILL -> new Refill(target, request, replyTo);
+        };
+    }
 
     /** Answered by {@link AdminReply.Status}, in any role. */
     record GetStatus(Target target, long request, ActorRef<AdminReply> replyTo) implements AdminRequest {}

@@ -149,19 +149,7 @@ final class TunnelRequests {
     }
 
     private static String describe(AdminReply reply) {
-        Optional<?> refusal = Optional.empty();
-        if (reply instanceof AdminReply.MembersChanged changed) {
-            refusal = changed.refusal();
-        } else if (reply instanceof AdminReply.Transferred transferred) {
-            refusal = transferred.refusal();
-        } else if (reply instanceof AdminReply.Begun begun) {
-            refusal = begun.refusal();
-        } else if (reply instanceof AdminReply.SnapshotTaken taken) {
-            refusal = taken.refusal();
-        } else if (reply instanceof AdminReply.BackupPiece piece) {
-            refusal = piece.refusal();
-        }
-        return refusal.map(why -> "refused, " + why).orElse("ok");
+        return reply.refusal().map(why -> "refused, " + why).orElse("ok");
     }
 
     private AdminReply visible(AdminReply reply) {

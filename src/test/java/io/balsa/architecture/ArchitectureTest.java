@@ -50,7 +50,7 @@ final class ArchitectureTest {
      */
     private static final Map<String, List<String>> ALLOWED_IMPORTS = Map.ofEntries(
             Map.entry("model", List.of()),
-            Map.entry("protocol", List.of()),
+            Map.entry("protocol", List.of("machine.codec")),
             Map.entry("storage", List.of()),
             Map.entry("config", List.of("tls")),
             Map.entry("config.file", List.of()),
@@ -79,7 +79,8 @@ final class ArchitectureTest {
                             "tls",
                             "transport",
                             "measure")),
-            Map.entry("client", List.of("protocol", "config", "tls", "transport")),
+            Map.entry("machine.codec", List.of("storage")),
+            Map.entry("client", List.of("protocol", "config", "tls", "transport", "machine.codec")),
             Map.entry("kv", List.of("machine", "protocol", "storage", "store")),
             Map.entry("lock", List.of("machine")),
             Map.entry("warmup", List.of("client", "config", "kv", "protocol", "role", "storage", "store", "trace")),

@@ -181,8 +181,8 @@ final class AdminTest {
     private void receive(RaftClient.Command message) {
         if (message instanceof RaftClient.ListServers request) {
             request.answer().accept(new Outcome.Done<>(List.of(address("n1"))));
-        } else if (message instanceof RaftClient.AskServer request) {
-            request.answer().accept(answer(request.endpoint(), ((AdminMessage) request.question()).question()));
+        } else if (message instanceof RaftClient.Ask request) {
+            request.answer().accept(answer(request.address(), request.question()));
         }
     }
 

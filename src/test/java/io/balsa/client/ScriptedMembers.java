@@ -68,7 +68,7 @@ public final class ScriptedMembers implements ReplicaAdmin.Members {
     /** A request without a prepared answer is not answered. */
     @Override
     public CompletionStage<Begun> ask(String address, AdminQuestion question) {
-        AdminRequest request = new AdminMessage(question, Optional.empty()).of(new Target("c", "main"), 1, null);
+        AdminRequest request = AdminRequest.of(question, new Target("c", "main"), 1, null);
         String index = request instanceof AdminRequest.Skip skip ? " " + skip.index() : "";
         asked.add(address + " " + request.getClass().getSimpleName() + index);
         return answers.isEmpty()

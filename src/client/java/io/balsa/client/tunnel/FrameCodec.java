@@ -2,6 +2,9 @@ package io.balsa.client.tunnel;
 
 import io.balsa.Consistency;
 import io.balsa.client.delivery.Outcome.Refusal;
+import io.balsa.machine.codec.ByteReader;
+import io.balsa.machine.codec.ByteWriter;
+import io.balsa.protocol.AdminQuestion;
 import io.balsa.protocol.Request;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.ClientReply;
@@ -54,29 +57,29 @@ final class FrameCodec {
 
     private FrameCodec() {}
 
-    static void write(Frame frame, FieldWriter out) {
+    static void write(Frame frame, ByteWriter out) {
         int start = out.written().position();
-        out.count(0).code(0).number(frame.id());
+        out.integer(0).octet(0).number(frame.id());
         int type = writeFields(frame, out);
         ByteBuffer written = out.written();
         written.putInt(start, written.position() - start - Integer.BYTES).put(start + Integer.BYTES, (byte) type);
     }
 
     /** Returns the type. */
-    private static int writeFields(Frame frame, FieldWriter out) {
+    private static int writeFields(Frame frame, ByteWriter out) {
         if (frame instanceof Frame.Relay relay) {
             return write(relay.request(), out.number(relay.timeoutMillis()));
         } else if (frame instanceof Frame.Replied replied) {
             return write(replied.reply(), out.flag(replied.doubt()));
         } else if (frame instanceof Frame.Ask ask) {
-            AdminCodec.write(ask.question(), out.number(ask.timeoutMillis()).text(ask.address()));
+            ask.question().write(out.number(ask.timeoutMillis()).text(ask.address()));
             return ASK;
         } else if (frame instanceof Frame.Answered answered) {
-            AdminCodec.write(answered.reply(), out);
+            AdminReplyCodec.write(answered.reply(), out);
             return ANSWERED;
         } else if (frame instanceof Frame.Failed failed) {
             out.flag(failed.doubt())
-                    .optionalText(failed.refusal().map(Enum::name))
+                    .flagged(failed.refusal().map(Enum::name), ByteWriter::text)
                     .text(failed.reason());
             return FAILED;
         } else if (frame instanceof Frame.State state) {
@@ -89,7 +92,7 @@ final class FrameCodec {
         return frame instanceof Frame.Ping ? PING : writeOfSubscription(frame, out);
     }
 
-    private static int writeOfSubscription(Frame frame, FieldWriter out) {
+    private static int writeOfSubscription(Frame frame, ByteWriter out) {
         if (frame instanceof Frame.Deliver deliver) {
             out.number(deliver.commitIndex()).number(deliver.generation()).bytes(deliver.block());
             return DELIVER;
@@ -103,37 +106,38 @@ final class FrameCodec {
         return frame instanceof Frame.Unsubscribe ? UNSUBSCRIBE : 0;
     }
 
-    private static int write(Request request, FieldWriter out) {
+    private static int write(Request request, ByteWriter out) {
         if (request instanceof Request.Submit submit) {
             out.number(submit.session()).number(submit.firstSequence()).number(submit.firstUnacknowledged());
-            out.blocks(submit.commands());
+            out.list(Arrays.asList(submit.commands()), ByteWriter::bytes);
             return SUBMIT;
         } else if (request instanceof Request.Query query) {
-            out.code(CONSISTENCIES.indexOf(query.consistency())).number(query.maxAgeMillis());
-            out.flag(query.anyServer()).blocks(query.queries()).optionalNumber(query.waitMillis());
+            out.octet(CONSISTENCIES.indexOf(query.consistency())).number(query.maxAgeMillis());
+            out.flag(query.anyServer()).list(Arrays.asList(query.queries()), ByteWriter::bytes);
+            out.flagged(query.waitMillis(), ByteWriter::number);
             return QUERY;
         } else if (request instanceof Request.OpenSession open) {
-            out.optionalNumber(open.expireAfterMillis());
+            out.flagged(open.expireAfterMillis(), ByteWriter::number);
             return OPEN_SESSION;
         }
         out.number(((Request.CloseSession) request).session());
         return CLOSE_SESSION;
     }
 
-    private static int write(ClientReply reply, FieldWriter out) {
+    private static int write(ClientReply reply, ByteWriter out) {
         if (reply instanceof ClientReply.Submitted submitted) {
-            out.count(submitted.statuses().length);
+            out.integer(submitted.statuses().length);
             for (int i = 0; i < submitted.statuses().length; i++) {
-                out.code(STATUSES.indexOf(submitted.statuses()[i]));
+                out.octet(STATUSES.indexOf(submitted.statuses()[i]));
                 out.number(submitted.indexes()[i]).bytes(submitted.replies()[i]);
             }
             return SUBMITTED;
         } else if (reply instanceof ClientReply.Queried queried) {
-            out.code(CONSISTENCIES.indexOf(queried.consistency())).number(queried.appliedIndex());
-            out.blocks(queried.answers());
+            out.octet(CONSISTENCIES.indexOf(queried.consistency())).number(queried.appliedIndex());
+            out.list(Arrays.asList(queried.answers()), ByteWriter::bytes);
             return QUERIED;
         } else if (reply instanceof ClientReply.SessionOpened opened) {
-            out.number(opened.session()).optionalNumber(opened.expireAfterMillis());
+            out.number(opened.session()).flagged(opened.expireAfterMillis(), ByteWriter::number);
             return SESSION_OPENED;
         } else if (reply instanceof ClientReply.SessionClosed) {
             return SESSION_CLOSED;
@@ -142,14 +146,13 @@ final class FrameCodec {
     }
 
     /** Reads the fields of a frame from a client. Throws a runtime exception when they are malformed. */
-    static Frame readOfClient(int type, long id, FieldReader in) {
+    static Frame readOfClient(int type, long id, ByteReader<RuntimeException> in) {
         return switch (type) {
             case PING -> new Frame.Ping(id);
             case SUBMIT ->
-                new Frame.Relay(
-                        id, in.number(), new Request.Submit(in.number(), in.number(), in.number(), in.blocks()));
+                new Frame.Relay(id, in.number(), new Request.Submit(in.number(), in.number(), in.number(), blocks(in)));
             case QUERY -> new Frame.Relay(id, in.number(), query(in));
-            case OPEN_SESSION -> new Frame.Relay(id, in.number(), new Request.OpenSession(in.optionalNumber()));
+            case OPEN_SESSION -> new Frame.Relay(id, in.number(), new Request.OpenSession(millis(in)));
             case CLOSE_SESSION -> new Frame.Relay(id, in.number(), new Request.CloseSession(in.number()));
             case ASK -> ask(id, in.number(), in.text(), in);
             case SUBSCRIBE -> new Frame.Subscribe(id, in.number());
@@ -160,47 +163,55 @@ final class FrameCodec {
     }
 
     /** Reads the fields of a frame from a node. Throws a runtime exception when they are malformed. */
-    static Frame readOfNode(int type, long id, FieldReader in) {
+    static Frame readOfNode(int type, long id, ByteReader<RuntimeException> in) {
         return switch (type) {
             case STATE -> new Frame.State(id, new Target(in.text(), in.text()), in.text(), in.flag());
             case SUBMITTED -> new Frame.Replied(id, in.flag(), submitted(id, in));
             case QUERIED -> new Frame.Replied(id, in.flag(), queried(id, in));
             case SESSION_OPENED ->
-                new Frame.Replied(id, in.flag(), new ClientReply.SessionOpened(id, in.number(), in.optionalNumber()));
+                new Frame.Replied(id, in.flag(), new ClientReply.SessionOpened(id, in.number(), millis(in)));
             case SESSION_CLOSED -> new Frame.Replied(id, in.flag(), new ClientReply.SessionClosed(id));
-            case ANSWERED -> AdminCodec.readAnswer(id, in);
-            case FAILED -> new Frame.Failed(id, in.flag(), in.optionalText().map(FrameCodec::refusal), in.text());
+            case ANSWERED -> AdminReplyCodec.read(id, in);
+            case FAILED ->
+                new Frame.Failed(id, in.flag(), in.flagged(ByteReader::text).map(FrameCodec::refusal), in.text());
             case DELIVER -> new Frame.Deliver(id, in.number(), in.number(), in.bytes());
             case AT_WORK -> new Frame.AtWork(id);
             default -> new Frame.Unknown(id);
         };
     }
 
-    private static Frame ask(long id, long timeoutMillis, String address, FieldReader in) {
+    private static Frame ask(long id, long timeoutMillis, String address, ByteReader<RuntimeException> in) {
         Optional<Frame> ask =
-                AdminCodec.readQuestion(in).map(question -> new Frame.Ask(id, timeoutMillis, address, question));
+                AdminQuestion.read(in).map(question -> new Frame.Ask(id, timeoutMillis, address, question));
         return ask.orElse(new Frame.Unknown(id));
     }
 
-    private static Request query(FieldReader in) {
-        return new Request.Query(
-                CONSISTENCIES.get(in.code()), in.number(), in.flag(), in.blocks(), in.optionalNumber());
+    private static Request query(ByteReader<RuntimeException> in) {
+        return new Request.Query(CONSISTENCIES.get(in.octet()), in.number(), in.flag(), blocks(in), millis(in));
     }
 
-    private static ClientReply queried(long id, FieldReader in) {
-        return new ClientReply.Queried(id, CONSISTENCIES.get(in.code()), in.number(), in.blocks());
+    private static ClientReply queried(long id, ByteReader<RuntimeException> in) {
+        return new ClientReply.Queried(id, CONSISTENCIES.get(in.octet()), in.number(), blocks(in));
     }
 
-    private static ClientReply submitted(long id, FieldReader in) {
+    private static ClientReply submitted(long id, ByteReader<RuntimeException> in) {
         int count = in.count(1 + Long.BYTES + Integer.BYTES);
         ClientReply.Submitted reply =
                 new ClientReply.Submitted(id, new Status[count], new long[count], new byte[count][]);
         for (int i = 0; i < count; i++) {
-            reply.statuses()[i] = STATUSES.get(in.code());
+            reply.statuses()[i] = STATUSES.get(in.octet());
             reply.indexes()[i] = in.number();
             reply.replies()[i] = in.bytes();
         }
         return reply;
+    }
+
+    private static byte[][] blocks(ByteReader<RuntimeException> in) {
+        return in.list(in.count(Integer.BYTES), ByteReader::bytes).toArray(byte[][]::new);
+    }
+
+    private static Optional<Long> millis(ByteReader<RuntimeException> in) {
+        return in.flagged(ByteReader::number);
     }
 
     /** A later version may have more reasons. */

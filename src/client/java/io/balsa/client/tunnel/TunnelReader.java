@@ -1,5 +1,6 @@
 package io.balsa.client.tunnel;
 
+import io.balsa.machine.codec.ByteReader;
 import java.net.ProtocolException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -173,13 +174,14 @@ public final class TunnelReader {
 
     private void onFrameEnd() throws ProtocolException {
         if (fields != null) {
-            receiver.onFrame(decode(new FieldReader(fields.flip())), fields.capacity());
+            receiver.onFrame(decode(fields.flip()), fields.capacity());
         }
         fields = null;
         frameHead.clear();
     }
 
-    private Frame decode(FieldReader in) throws ProtocolException {
+    private Frame decode(ByteBuffer bytes) throws ProtocolException {
+        ByteReader<RuntimeException> in = new ByteReader<>(bytes, IllegalArgumentException::new);
         int type = Byte.toUnsignedInt(frameHead.get(Integer.BYTES));
         try {
             return ofClient ? FrameCodec.readOfClient(type, id(), in) : FrameCodec.readOfNode(type, id(), in);

@@ -2,6 +2,7 @@ package io.balsa.client.tunnel;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.balsa.machine.codec.ByteWriter;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -67,7 +68,7 @@ public final class WebSocket {
      * @param masks gives a client an unpredictable mask for each message; empty for a node (§5.3)
      */
     public static byte[] encode(List<Frame> frames, Optional<IntSupplier> masks) {
-        FieldWriter fields = new FieldWriter();
+        ByteWriter fields = new ByteWriter();
         frames.forEach(frame -> FrameCodec.write(frame, fields));
         return messages(BINARY, fields.written().flip(), masks);
     }

@@ -28,7 +28,11 @@ public final class ByteReader<E extends Exception> {
     }
 
     public ByteReader(byte[] bytes, Function<String, E> malformed) {
-        this.in = ByteBuffer.wrap(bytes);
+        this(ByteBuffer.wrap(bytes), malformed);
+    }
+
+    public ByteReader(ByteBuffer in, Function<String, E> malformed) {
+        this.in = in;
         this.malformed = malformed;
     }
 
@@ -97,6 +101,15 @@ public final class ByteReader<E extends Exception> {
         return count;
     }
 
+    /** Reads the size of a list whose elements have at least so many bytes, for a caller that allocates it at once. */
+    public int count(int leastBytes) throws E {
+        int count = count();
+        if (count > in.remaining() / leastBytes) {
+            throw malformed.apply("a list of " + count + " in " + in.remaining() + " bytes");
+        }
+        return count;
+    }
+
     public long number() throws E {
         return require(Long.BYTES).getLong();
     }
@@ -122,6 +135,11 @@ public final class ByteReader<E extends Exception> {
 
     public Optional<String> optionalText() throws E {
         return skipAbsent() ? Optional.empty() : Optional.of(text());
+    }
+
+    /** Reads a flag, and a value if it is set. */
+    public <T> Optional<T> flagged(Part<T, E> value) throws E {
+        return flag() ? Optional.of(value.read(this)) : Optional.empty();
     }
 
     /** Reads the elements of a list. The caller has read and checked its size. */

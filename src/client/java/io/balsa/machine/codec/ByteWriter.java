@@ -4,11 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;
-import java.util.List;
+import java.util.Collection;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 
-/** Encodes a command, query or reply. {@link ByteReader} has a method of the same name for each part. */
+/** Encodes a command, query, reply or frame. {@link ByteReader} has a method of the same name for each part. */
 public final class ByteWriter {
     /** The version of the format of commands and queries. */
     static final byte VERSION = 1;
@@ -59,7 +59,14 @@ public final class ByteWriter {
         return text.isPresent() ? text(text.get()) : integer(ABSENT);
     }
 
-    public <T> ByteWriter list(List<T> elements, BiConsumer<ByteWriter, T> element) {
+    /** Writes whether there is a value, and then the value. */
+    public <T> ByteWriter flagged(Optional<T> value, BiConsumer<ByteWriter, T> part) {
+        flag(value.isPresent());
+        value.ifPresent(present -> part.accept(this, present));
+        return this;
+    }
+
+    public <T> ByteWriter list(Collection<T> elements, BiConsumer<ByteWriter, T> element) {
         integer(elements.size());
         elements.forEach(one -> element.accept(this, one));
         return this;
@@ -75,6 +82,11 @@ public final class ByteWriter {
     /** Returns the message. */
     public byte[] end() {
         return Arrays.copyOf(out.array(), out.position());
+    }
+
+    /** Returns the message without a copy, until the next part is written. The position is its end. */
+    public ByteBuffer written() {
+        return out;
     }
 
     private ByteBuffer room(int size) {

@@ -1,6 +1,7 @@
 package io.balsa.protocol.reply;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
+import io.balsa.InternalApi;
 import io.balsa.LowLevel;
 import io.balsa.model.Entries;
 import io.balsa.model.EntryId;
@@ -12,6 +13,12 @@ import java.util.Optional;
 @LowLevel
 public sealed interface AdminReply {
     long request();
+
+    /** Returns why the server has not done what it was asked, if this kind of answer can say so. */
+    @InternalApi
+    default Optional<?> refusal() {
+        return Optional.empty();
+    }
 
     /**
      * One server's view of itself and its cluster.

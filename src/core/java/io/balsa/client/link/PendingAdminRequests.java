@@ -54,10 +54,6 @@ public final class PendingAdminRequests {
         return open.isEmpty();
     }
 
-    public int size() {
-        return open.size();
-    }
-
     /** Sends a request at once if the server answers or may be probed; otherwise {@link #tick} sends it later. */
     public void ask(Inquiry inquiry, long now) {
         begin(new Open(inquiry, now, false), now);

@@ -41,6 +41,19 @@ final class FrameFormatTest {
         assertThat(checksum(WebSocket.encode(SampleFrames.ofNode(), NO_MASK))).isEqualTo(2312496909L);
     }
 
+    /** The name of the record and the names of its components are the format. */
+    @Test
+    void theFormatOfAnAdminReplyIsKept() {
+        AdminReply begun = new AdminReply.Begun(1, 2, Optional.of(AdminReply.Begun.Refusal.NOT_READY), "why");
+        AdminReply page = new AdminReply.LogPage(1, 2, 3, 4, new byte[] {5});
+
+        assertThat(answered(begun))
+                .isEqualTo("8256 00000052 45 0000000000000007 00000005".replace(" ", "") + hex("Begun") + "0000003c"
+                        + hex("{'request':1,'index':2,'refusal':'NOT_READY','reason':'why'}"));
+        assertThat(answered(page))
+                .endsWith(hex("{'request':1,'firstIndex':2,'lastIndex':3,'commitIndex':4,'block':'BQ=='}"));
+    }
+
     @Test
     void everyAdminReplyArrives() throws ProtocolException {
         List<Frame> answers = SampleFrames.adminReplies().stream()
@@ -120,6 +133,14 @@ final class FrameFormatTest {
 
     private static byte[] bytes(String hex) {
         return HexFormat.of().parseHex(hex.replace(" ", ""));
+    }
+
+    private static String answered(AdminReply reply) {
+        return HexFormat.of().formatHex(WebSocket.encode(List.of(new Frame.Answered(7, reply)), NO_MASK));
+    }
+
+    private static String hex(String text) {
+        return HexFormat.of().formatHex(text.replace('\'', '"').getBytes(US_ASCII));
     }
 
     private static long checksum(byte[] bytes) {

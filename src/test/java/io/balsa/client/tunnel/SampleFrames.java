@@ -37,7 +37,8 @@ public final class SampleFrames implements TunnelReader.Receiver {
         Members members =
                 new Members(Map.of("n4", "h:1"), List.of("a"), List.of("b"), List.of("c"), List.of("d"), true);
         Stream<AdminQuestion> questions = Stream.concat(
-                Arrays.stream(AdminQuestion.Plain.values()),
+                Stream.of("STATUS", "CONDITION", "SNAPSHOTS", "TAKE_SNAPSHOT", "VERIFY", "REFILL")
+                        .map(AdminQuestion.Plain::valueOf),
                 Stream.of(
                         new AdminQuestion.Log(1, 2),
                         new AdminQuestion.Backup(3, 4),

@@ -1,0 +1,74 @@
+package io.balsa.protocol;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.machine.codec.ByteReader;
+import io.balsa.machine.codec.ByteWriter;
+import io.balsa.protocol.AdminQuestion.Plain;
+import io.balsa.protocol.AdminRequest.Members;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** The list of admin requests is complete for both transports. {@code FrameFormatTest} holds its bytes. */
+final class AdminQuestionTest {
+    private static final AdminQuestion LOG = new AdminQuestion.Log(1, 2);
+    private static final AdminQuestion BACKUP = new AdminQuestion.Backup(3, 4);
+    private static final AdminQuestion SKIP = new AdminQuestion.Skip(5);
+    private static final AdminQuestion TRANSFER = new AdminQuestion.Transfer(Optional.empty());
+    private static final AdminQuestion MEMBERS = new AdminQuestion.ChangeMembers(Members.removing("n1", "n2"));
+    private static final List<AdminQuestion> ALL = Stream.concat(
+                    Arrays.stream(Plain.values()), Stream.of(LOG, BACKUP, SKIP, TRANSFER, MEMBERS))
+            .toList();
+
+    @Test
+    void thereIsAnExampleOfEveryKind() {
+        assertThat(ALL.stream().<Class<?>>map(Object::getClass).distinct())
+                .containsExactlyInAnyOrder(AdminQuestion.class.getPermittedSubclasses());
+    }
+
+    @Test
+    void everyMessageForANodeHasOneQuestion() {
+        assertThat(ALL)
+                .<Class<?>>extracting(question ->
+                        AdminRequest.of(question, new Target("c", "g"), 1, null).getClass())
+                .containsExactlyInAnyOrder(AdminRequest.class.getPermittedSubclasses());
+    }
+
+    @Test
+    void everyQuestionIsReadAsItWasWritten() {
+        assertThat(ALL).allSatisfy(question -> {
+            ByteWriter out = new ByteWriter();
+            question.write(out);
+            assertThat(read(out)).contains(question);
+        });
+    }
+
+    @Test
+    void theQuestionOfALaterVersionIsUnknown() {
+        assertThat(read(new ByteWriter().text("LATER").number(1))).isEmpty();
+    }
+
+    @Test
+    void onlyQuestionsThatShowSomethingNeedNoAdministrator() {
+        assertThat(ALL)
+                .filteredOn(question -> !question.isPrivileged())
+                .containsExactly(Plain.STATUS, Plain.CONDITION, Plain.SNAPSHOTS, LOG);
+    }
+
+    @Test
+    void changesAreNeitherRepeatedNorReportedAsNotDone() {
+        assertThat(ALL)
+                .filteredOn(AdminQuestion::isRepeatable)
+                .containsExactly(Plain.STATUS, Plain.CONDITION, Plain.SNAPSHOTS, LOG, BACKUP);
+        assertThat(ALL)
+                .filteredOn(AdminQuestion::changesCluster)
+                .containsExactly(Plain.VERIFY, Plain.REFILL, SKIP, TRANSFER, MEMBERS);
+    }
+
+    private static Optional<AdminQuestion> read(ByteWriter written) {
+        return AdminQuestion.read(new ByteReader<>(written.end(), IllegalStateException::new));
+    }
+}
