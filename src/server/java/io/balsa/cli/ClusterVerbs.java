@@ -29,6 +29,16 @@ import picocli.CommandLine.Parameters;
 
 /** Verbs that show the state of the cluster, and transfer the leadership. */
 final class ClusterVerbs {
+    /** The verbs that administer a running cluster, in the order of the help. */
+    static final List<Class<?>> ALL = List.of(
+            ShowStatus.class,
+            Diagnose.class,
+            ReplicaVerbs.Verify.class,
+            ReplicaVerbs.Refill.class,
+            MemberVerbs.Member.class,
+            Leader.class,
+            Replication.class);
+
     /** Pause between two questions for the new leader, ns. */
     private static final long PAUSE = Duration.ofMillis(50).toNanos();
 

@@ -21,34 +21,17 @@ import picocli.CommandLine.Parameters;
 
 /** All verbs, and the way from a command line to an exit code: parse the line, run the verb, report a failure. */
 final class Verbs {
-    /** The verbs that follow those of {@link KeyValueVerbs} in the help. A new verb is added here. */
-    private static final List<Class<?>> OTHER_VERBS = List.of(
-            TransactionVerb.class,
-            WatchVerb.class,
-            LockVerbs.Lock.class,
-            LockVerbs.Locks.class,
-            LockVerbs.Break.class,
-            ElectVerb.class,
-            LogVerbs.class,
-            LogVerbs.Subscribe.class,
-            LogVerbs.Snapshot.class,
-            ClusterVerbs.ShowStatus.class,
-            ClusterVerbs.Diagnose.class,
-            ReplicaVerbs.Verify.class,
-            ReplicaVerbs.Refill.class,
-            MemberVerbs.Member.class,
-            ClusterVerbs.Leader.class,
-            ClusterVerbs.Replication.class,
-            SessionVerbs.class,
-            Bench.class,
-            Completion.class,
-            BackupTools.class,
-            Recover.class,
-            Help.class,
-            Help.Version.class);
-
-    private static final List<Class<?>> VERBS =
-            Stream.concat(KeyValueVerbs.ALL.stream(), OTHER_VERBS.stream()).toList();
+    /** All verbs, in the order of the help. */
+    private static final List<Class<?>> VERBS = Stream.<List<Class<?>>>of(
+                    KeyValueVerbs.ALL,
+                    List.of(TransactionVerb.class, WatchVerb.class),
+                    List.of(LockVerbs.Lock.class, LockVerbs.Locks.class, LockVerbs.Break.class, ElectVerb.class),
+                    List.of(LogVerbs.class, LogVerbs.Subscribe.class, LogVerbs.Snapshot.class),
+                    ClusterVerbs.ALL,
+                    List.of(SessionVerbs.class, Bench.class, Completion.class, BackupTools.class, Recover.class),
+                    List.of(Help.class, Help.Version.class))
+            .flatMap(List::stream)
+            .toList();
 
     /** Other names of verbs. The help has them in its footer, not among the verbs. */
     private static final Map<String, Class<? extends Verb>> ALIASES = Map.of(
