@@ -6,6 +6,7 @@ import io.balsa.storage.AppliedFile;
 import io.balsa.storage.FolderRefusedException;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 
 /**
@@ -58,7 +59,7 @@ final class ReplayCheck {
         if (!before.has(index)) {
             if (refusing != null) {
                 before.refused(index);
-                warnIfOld(index, refusing, command, result);
+                warnIfOld(index, () -> reading(refusing, command, result));
             }
         } else if (refusing != null && !before.wasRefused(index)) {
             throw stop(index, "was applied before, and now " + reading(refusing, command, result));
@@ -73,12 +74,14 @@ final class ReplayCheck {
                 && missing.contains(MachineAddress.name(command));
     }
 
-    private static void requireNeverApplied(long index, byte[] command, AppliedFile before) {
-        if (before.has(index) && !before.wasRefused(index)) {
+    private void requireNeverApplied(long index, byte[] command, AppliedFile before) {
+        if (!before.has(index)) {
+            before.refused(index);
+            warnIfOld(index, () -> "there is no machine \"" + MachineAddress.name(command) + "\"");
+        } else if (!before.wasRefused(index)) {
             throw new FolderRefusedException("the command at index " + index + " was applied before, and now there is"
                     + " no machine \"" + MachineAddress.name(command) + "\". Start the node with it; nothing is lost");
         }
-        before.refused(index);
     }
 
     /** Returns the machine that could not read the command; null if there is none. */
@@ -98,13 +101,14 @@ final class ReplayCheck {
     }
 
     /** Such an entry is in the folder of an older release, or in one that a backup has filled. */
-    private void warnIfOld(long index, Shaped machine, byte[] command, CommandResult result) {
+    private void warnIfOld(long index, Supplier<String> cause) {
         if (index <= parts.recovered().index() && warnings++ < MOST_WARNINGS) {
             log.warn(
                     "The command at index {} is refused, and this node does not know whether it was applied once: {}."
-                            + " If the records have changed since, stop the node and bring the old ones back",
+                            + " If the machines or records have changed since, stop the node, bring the old ones back,"
+                            + " and delete the file applied-1 in its folder",
                     index,
-                    reading(machine, command, result));
+                    cause.get());
         }
     }
 
