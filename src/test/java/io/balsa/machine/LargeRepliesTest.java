@@ -3,12 +3,15 @@ package io.balsa.machine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.model.EntryId;
+import io.balsa.model.Payload;
 import io.balsa.protocol.Client;
 import io.balsa.protocol.FrameLimit;
 import io.balsa.protocol.reply.ClientReply;
 import io.balsa.protocol.reply.ClientReply.Reason;
 import io.balsa.protocol.reply.ClientReply.Status;
 import io.balsa.protocol.reply.WithheldReply;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,6 +36,24 @@ final class LargeRepliesTest {
     private final TestProbe<ClientReply> probe = KIT.createTestProbe();
     private final Client client = new Client(probe.ref(), probe.ref());
     private long index = 100;
+
+    private static final class Echo implements StateMachine {
+        @Override
+        public byte[] apply(long index, byte[] command) {
+            return command;
+        }
+
+        @Override
+        public byte[] query(byte[] query) {
+            return query;
+        }
+
+        @Override
+        public void snapshot(OutputStream out) {}
+
+        @Override
+        public void restore(InputStream in) {}
+    }
 
     @AfterAll
     static void stop() {
@@ -59,6 +80,23 @@ final class LargeRepliesTest {
 
         expectRejection(Reason.LEADERSHIP_LOST);
         expectRejection(Reason.TOO_LARGE);
+    }
+
+    /** The client cannot tell this from a first attempt that has failed, so its outcome is unknown. */
+    @Test
+    void keptRepliesAreLostWhenLaterOnesCloseTheSessionBeforeTheRepetition() {
+        Sessions sessions = new Sessions(new Echo());
+        sessions.open(1, new Payload.OpenSession(0, 8, 100, Payload.OpenSession.UNLIMITED, 8L * MIB));
+
+        submit(sessions, 1, 5);
+        expectRejection(Reason.LEADERSHIP_LOST);
+        submit(sessions, 6, 4);
+        assertThat(probe.expectMessageClass(ClientReply.Submitted.class).statuses())
+                .containsExactly(Status.DONE, Status.DONE, Status.DONE, Status.SESSION_EXPIRED);
+        submit(sessions, 1, 5);
+
+        assertThat(probe.expectMessageClass(ClientReply.Submitted.class).statuses())
+                .containsOnly(Status.SESSION_EXPIRED);
     }
 
     @Test
@@ -123,6 +161,18 @@ final class LargeRepliesTest {
             index++;
             replies.command(new EntryId(index, 1), CommandResult.done(repeated ? 1 : index, reply), kept);
         }
+    }
+
+    /** Applies commands of session 1, each with a large reply, and answers them. */
+    private void submit(Sessions sessions, long firstSequence, int count) {
+        EntryId last = new EntryId(index + count, 1);
+        replies.expect(new Applier.Waiting(new EntryId(index + 1, 1), last, client, 1), last.index());
+        for (int i = 0; i < count; i++) {
+            Payload.Command command = new Payload.Command(1, firstSequence + i, 1, LARGE);
+            sessions.begin(++index, 0);
+            replies.command(new EntryId(index, 1), sessions.apply(command), sessions.keepsReplyTo(command));
+        }
+        replies.send();
     }
 
     private static Client anotherClient() {
