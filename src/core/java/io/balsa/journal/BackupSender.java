@@ -7,6 +7,7 @@ import io.balsa.protocol.LogRead;
 import io.balsa.protocol.reply.AdminReply.BackupPiece;
 import io.balsa.storage.CorruptionException;
 import io.balsa.storage.OpenSnapshot;
+import io.balsa.storage.ReplayFiles;
 import io.balsa.storage.Storage;
 import io.balsa.storage.StorageIdentity;
 import io.balsa.storage.offline.BackupHead;
@@ -67,12 +68,14 @@ final class BackupSender {
     }
 
     private BackupStream open(LogRead.BeginBackup begin) {
+        ReplayFiles replayFiles = storage.replayFiles();
         storage.log().keepFrom(1); // the next snapshot may be published at any moment
         Optional<OpenSnapshot> snapshot = storage.snapshots().openNewest(Long.MAX_VALUE);
         EntryId base = snapshot.map(open -> open.snapshot().last()).orElse(EntryId.NONE);
         EntryId last = base.index() > begin.committed().index() ? base : begin.committed();
         StorageIdentity self = storage.identity();
-        BackupHead head = new BackupHead(self.clusterId(), self.group(), self.nodeId(), begin.term(), base, last);
+        BackupHead head =
+                new BackupHead(self.clusterId(), self.group(), self.nodeId(), begin.term(), base, last, replayFiles);
         return new BackupStream(head, snapshot, storage.log(), pieceBytes);
     }
 

@@ -104,8 +104,9 @@ public final class PlayedShapes {
         if (!before.isEmpty() && !before.equals(now)) {
             throw new FolderRefusedException("the records of version " + version.number() + " of the state machine "
                     + version.machine() + " have changed: " + difference(before, now)
-                    + ". Bring the old records back, and make the change a new version; nothing is lost. If this"
-                    + " folder has only the data of a test, delete it");
+                    + ". Bring the old records back, and make the change a new version; nothing is lost. If the"
+                    + " old code was the wrong one, and warned of refused commands, delete the files shapes-1 and"
+                    + " applied-1 in the data folder. If that folder has only the data of a test, delete it");
         }
         return !before.isEmpty() || now.isEmpty();
     }

@@ -18,6 +18,8 @@ import org.slf4j.Logger;
  */
 final class ReplayCheck {
     private static final int MOST_WARNINGS = 10;
+    private static final String IF_WRONG_BEFORE =
+            ". If only this node had wrong code before, delete the file applied-1 in its folder";
 
     private final NamedMachines machines;
     private final Shaped[] typed;
@@ -62,9 +64,12 @@ final class ReplayCheck {
                 warnIfOld(index, () -> reading(refusing, command, result));
             }
         } else if (refusing != null && !before.wasRefused(index)) {
-            throw stop(index, "was applied before, and now " + reading(refusing, command, result));
+            throw stop(index, "was applied before, and now " + reading(refusing, command, result), "");
         } else if (refusing == null && before.wasRefused(index)) {
-            throw stop(index, "was refused before, because it could not be read, and this code would apply it");
+            throw stop(
+                    index,
+                    "was refused before, because it could not be read, and this code would apply it",
+                    IF_WRONG_BEFORE);
         }
     }
 
@@ -100,22 +105,22 @@ final class ReplayCheck {
                 + machine.encodingOfVersion(version).reading().apply(machines.contentOf(command));
     }
 
-    /** Such an entry is in the folder of an older release, or in one that a backup has filled. */
+    /** Such an entry is in the folder of an older release, or in one that its backup has filled. */
     private void warnIfOld(long index, Supplier<String> cause) {
         if (index <= parts.recovered().index() && warnings++ < MOST_WARNINGS) {
             log.warn(
                     "The command at index {} is refused, and this node does not know whether it was applied once: {}."
                             + " If the machines or records have changed since, stop the node, bring the old ones back,"
-                            + " and delete the file applied-1 in its folder",
+                            + " and delete the files shapes-1 and applied-1 in its folder",
                     index,
                     cause.get());
         }
     }
 
-    private static FolderRefusedException stop(long index, String problem) {
+    private static FolderRefusedException stop(long index, String problem, String otherwise) {
         return new FolderRefusedException("the command at index " + index + " " + problem
                 + ". Bring the old records, constructors and codecs back, and make the change a new version; nothing"
-                + " is lost");
+                + " is lost" + otherwise);
     }
 
     /** Must be called before the answers to these entries are sent. */

@@ -71,22 +71,27 @@ public final class AppliedFile implements AutoCloseable {
     }
 
     private void load(ByteBuffer content) {
-        int count = content.limit() < HEAD ? -1 : content.getInt(20);
-        if (count < 0 || count > (content.limit() - HEAD) / Long.BYTES) {
-            return;
-        }
-        CRC32C indexes = new CRC32C();
-        indexes.update(content.slice(HEAD, count * Long.BYTES));
-        if (content.getInt(0) == checksum(content, indexes)) {
+        if (isWhole(content)) {
             after = content.getLong(4);
             through = content.getLong(12);
-            for (int next = 0; next < count; next++) {
+            for (int next = 0; next < content.getInt(20); next++) {
                 refused.add(content.getLong(HEAD + next * Long.BYTES));
             }
         }
     }
 
-    private int checksum(ByteBuffer content, CRC32C indexes) {
+    /** Returns whether the content of such a file has the right checksum. */
+    static boolean isWhole(ByteBuffer content) {
+        int count = content.limit() < HEAD ? -1 : content.getInt(20);
+        if (count < 0 || count > (content.limit() - HEAD) / Long.BYTES) {
+            return false;
+        }
+        CRC32C indexes = new CRC32C();
+        indexes.update(content.slice(HEAD, count * Long.BYTES));
+        return content.getInt(0) == checksum(content, new CRC32C(), indexes);
+    }
+
+    private static int checksum(ByteBuffer content, CRC32C ofHead, CRC32C indexes) {
         ofHead.reset();
         ofHead.update(content.slice(4, HEAD - 4));
         return (int) (ofHead.getValue() ^ indexes.getValue());
@@ -150,7 +155,7 @@ public final class AppliedFile implements AutoCloseable {
                 saveIndexes(file.get());
             }
             head.clear().putInt(0).putLong(after).putLong(through).putInt(saved);
-            file.get().write(head.putInt(0, checksum(head, ofIndexes)).flip(), 0);
+            file.get().write(head.putInt(0, checksum(head, ofHead, ofIndexes)).flip(), 0);
         } catch (StorageFullException savedWithTheNextRange) {
             return;
         } catch (IOException e) {

@@ -26,7 +26,7 @@ import java.util.Optional;
  * <p>All methods throw {@link StorageException} when the disk fails. A full disk is not a failure.
  */
 public final class ReplicaFiles {
-    private static final String SHAPES = "shapes-1";
+    static final String SHAPES = "shapes-1";
     private static final String JOINING = "joining";
     private static final String VOTER = "voter";
     private static final String SUSPENDED = "suspended";

@@ -145,6 +145,11 @@ public final class Storage implements AutoCloseable {
         return lock.held();
     }
 
+    /** Reads the files that a backup needs beside the snapshot and the log. */
+    public ReplayFiles replayFiles() {
+        return ReplayFiles.of(disk);
+    }
+
     /** Returns whether the folder was empty. */
     public boolean fresh() {
         return fresh;

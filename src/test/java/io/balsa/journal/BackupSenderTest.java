@@ -16,7 +16,9 @@ import io.balsa.protocol.reply.AdminReply;
 import io.balsa.protocol.reply.AdminReply.BackupPiece;
 import io.balsa.role.IdleDrivenTime;
 import io.balsa.sim.SimDisk;
+import io.balsa.storage.AppliedFile;
 import io.balsa.storage.CorruptionException;
+import io.balsa.storage.ReplicaFiles;
 import io.balsa.storage.SnapshotStoreTest;
 import io.balsa.storage.Storage;
 import io.balsa.storage.StorageOptions;
@@ -127,6 +129,27 @@ final class BackupSenderTest {
     @Test
     void everyPieceFitsIntoAFrame() {
         assertThat(rest(begin(1, 100))).allSatisfy(piece -> assertThat(piece).hasSizeLessThan(FRAME_BYTES));
+    }
+
+    @Test
+    void theFilesOfTypedMachinesArriveAlsoWhenTheyExceedAFrame() {
+        ReplicaFiles files = new ReplicaFiles(disk);
+        files.saveShapes(List.of("x".repeat(2 * FRAME_BYTES)));
+        try (AppliedFile applied = files.openApplied(0)) {
+            applied.refused(50);
+            applied.appliedThrough(100);
+        }
+        List<byte[]> pieces = rest(begin(1, 40));
+        backup.save(pieces.iterator());
+
+        assertThat(pieces).allSatisfy(piece -> assertThat(piece).hasSizeLessThan(FRAME_BYTES));
+        SimDisk folder = new SimDisk();
+        backup.read(block -> {}).head().replayFiles().restore(folder, 90);
+        assertThat(new ReplicaFiles(folder).shapes()).isEqualTo(files.shapes());
+        try (AppliedFile applied = new ReplicaFiles(folder).openApplied(100)) {
+            assertThat(List.of(applied.wasRefused(50), applied.has(90), applied.has(91)))
+                    .containsExactly(true, true, false);
+        }
     }
 
     @Test

@@ -15,7 +15,8 @@ import java.util.function.Consumer;
 /**
  * A server's log in one file of {@link Records}: a head, blocks of entries, and an end with the number of entries. If
  * the log was compacted, the newest configuration entry of the snapshot and the snapshot file, in pieces, come before
- * the blocks. The pieces of a state on disk begin with its files.
+ * the blocks. The pieces of a state on disk begin with its files. The head ends with the {@link
+ * io.balsa.storage.ReplayFiles} of typed machines.
  *
  * @param disk the folder that holds the file
  * @param name the file's name in that folder

@@ -2,6 +2,7 @@ package io.balsa.storage.offline;
 
 import io.balsa.model.EntryId;
 import io.balsa.model.NodeId;
+import io.balsa.storage.ReplayFiles;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -16,8 +17,10 @@ import java.io.UncheckedIOException;
  * @param term the server's current term at that time
  * @param base the entry before the first one in the backup
  * @param last the newest entry in the backup
+ * @param replayFiles come last, so that releases which do not know them ignore them. Their backups have none
  */
-public record BackupHead(String cluster, String group, NodeId node, long term, EntryId base, EntryId last) {
+public record BackupHead(
+        String cluster, String group, NodeId node, long term, EntryId base, EntryId last, ReplayFiles replayFiles) {
 
     byte[] encode() {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
@@ -28,6 +31,7 @@ public record BackupHead(String cluster, String group, NodeId node, long term, E
             out.writeLong(term);
             write(base, out);
             write(last, out);
+            replayFiles.encode(out);
         } catch (IOException e) {
             throw new UncheckedIOException("writing to an array cannot fail", e);
         }
@@ -51,7 +55,8 @@ public record BackupHead(String cluster, String group, NodeId node, long term, E
                     NodeId.of(in.readUTF()),
                     in.readLong(),
                     new EntryId(in.readLong(), in.readLong()),
-                    new EntryId(in.readLong(), in.readLong()));
+                    new EntryId(in.readLong(), in.readLong()),
+                    ReplayFiles.decode(in));
         }
     }
 }

@@ -18,6 +18,10 @@ public final class BackupStream implements Iterator<byte[]>, AutoCloseable {
     private final Optional<OpenSnapshot> snapshot;
     private final SegmentedLog log;
     private final int pieceBytes;
+
+    /** The bytes before the snapshot. The files in the head can make them longer than a piece. */
+    private final ByteBuffer beginning;
+
     private int records;
     private long nextIndex;
     private boolean ended;
@@ -32,6 +36,7 @@ public final class BackupStream implements Iterator<byte[]>, AutoCloseable {
         this.log = log;
         this.pieceBytes = pieceBytes;
         this.nextIndex = head.base().index() + 1;
+        this.beginning = ByteBuffer.wrap(beginning());
     }
 
     /** Returns the index from which the log must keep its entries for this backup. */
@@ -59,8 +64,10 @@ public final class BackupStream implements Iterator<byte[]>, AutoCloseable {
     public byte[] next() {
         if (ended) {
             throw new NoSuchElementException("the backup has ended");
-        } else if (records == 0) {
-            return beginning();
+        } else if (beginning.hasRemaining()) {
+            byte[] piece = new byte[Math.min(beginning.remaining(), pieceBytes)];
+            beginning.get(piece);
+            return piece;
         } else if (snapshot.filter(OpenSnapshot::hasNext).isPresent()) {
             return encode(Backup.SNAPSHOT, snapshot.get().next(pieceBytes));
         } else if (nextIndex <= lastIndex()) {

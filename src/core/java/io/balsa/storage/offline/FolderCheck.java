@@ -244,7 +244,8 @@ public final class FolderCheck implements AutoCloseable {
                 identity().nodeId(),
                 hardState().currentTerm(),
                 base,
-                last());
+                last(),
+                storage.replayFiles());
         return new BackupStream(head, storage.snapshots().openNewest(base.index()), storage.log(), PAGE_BYTES);
     }
 

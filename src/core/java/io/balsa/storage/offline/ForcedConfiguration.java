@@ -117,6 +117,7 @@ public final class ForcedConfiguration {
             vote(storage, entry.term());
             backup.read(block -> append(storage, block));
             append(storage, entry, forced);
+            head.replayFiles().restore(folder, head.last().index());
             new ReplicaFiles(folder).saveVoter(storage.identity().storageId());
             return entry;
         }

@@ -1,0 +1,86 @@
+package io.balsa.storage;
+
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/**
+ * Copies of the {@link ReplicaFiles} by which a replay notices that the code of a typed machine has changed. A backup
+ * carries them to the restored folder. Each is encoded as its length in 4 bytes and its content.
+ *
+ * @param shapes the content of {@code shapes-1}; empty when the file is missing or unreadable
+ * @param applied the content of {@code applied-1}; empty when the file is missing or damaged
+ */
+public record ReplayFiles(ByteBuffer shapes, ByteBuffer applied) {
+    /** How often {@code applied-1} is read, which a running server may be writing at that moment. */
+    private static final int MOST_READS = 10;
+
+    /** @throws StorageException when the disk failed */
+    static ReplayFiles of(Disk disk) {
+        ByteBuffer applied = content(disk, AppliedFile.NAME);
+        for (int reads = 1; reads < MOST_READS && applied.hasRemaining() && !AppliedFile.isWhole(applied); reads++) {
+            applied = content(disk, AppliedFile.NAME);
+        }
+        return new ReplayFiles(
+                content(disk, ReplicaFiles.SHAPES), AppliedFile.isWhole(applied) ? applied : ByteBuffer.allocate(0));
+    }
+
+    /** A backup without these files is worth more than none. */
+    private static ByteBuffer content(Disk disk, String name) {
+        try {
+            return disk.exists(name) ? disk.content(name) : ByteBuffer.allocate(0);
+        } catch (CorruptionException unreadable) {
+            return ByteBuffer.allocate(0);
+        } catch (IOException e) {
+            throw new StorageException("cannot read the file " + name, e);
+        }
+    }
+
+    /**
+     * Writes the files into a new folder.
+     *
+     * @param lastIndex of the backup. Its source may have applied later entries, and others will take their places
+     * @throws StorageException when the disk failed or is full
+     */
+    public void restore(Disk folder, long lastIndex) {
+        try {
+            if (shapes.hasRemaining()) {
+                folder.replace(ReplicaFiles.SHAPES, shapes.duplicate());
+            }
+            if (applied.hasRemaining()) {
+                folder.replace(AppliedFile.NAME, applied.duplicate());
+                new AppliedFile(folder, lastIndex).close();
+            }
+        } catch (IOException e) {
+            throw new StorageException("cannot write the files of the typed machines", e);
+        }
+    }
+
+    /** Writes nothing when there are no files. */
+    public void encode(DataOutputStream out) throws IOException {
+        if (shapes.hasRemaining() || applied.hasRemaining()) {
+            for (ByteBuffer file : List.of(shapes, applied)) {
+                byte[] bytes = new byte[file.remaining()];
+                file.duplicate().get(bytes);
+                out.writeInt(bytes.length);
+                out.write(bytes);
+            }
+        }
+    }
+
+    /** @param in reads an array, which may be at its end */
+    public static ReplayFiles decode(DataInputStream in) throws IOException {
+        return new ReplayFiles(next(in), next(in));
+    }
+
+    private static ByteBuffer next(DataInputStream in) throws IOException {
+        int length = in.available() == 0 ? 0 : in.readInt();
+        if (length < 0 || length > in.available()) {
+            throw new EOFException("a file of " + length + " bytes does not fit");
+        }
+        return ByteBuffer.wrap(in.readNBytes(length));
+    }
+}
