@@ -39,8 +39,16 @@ public final class ReplicaFiles {
         this.disk = disk;
     }
 
+    /** @throws FolderRefusedException when the file cannot be read, because changed code would go unnoticed */
     public List<String> shapes() {
-        return read(SHAPES).stream().flatMap(String::lines).toList();
+        try {
+            return read(SHAPES).stream().flatMap(String::lines).toList();
+        } catch (CorruptionException unreadable) {
+            throw new FolderRefusedException(
+                    "the file " + SHAPES + " in " + disk + " cannot be read (" + unreadable.reason()
+                            + "). Check the disk, delete that file, and start the node with the code that ran last,"
+                            + " which writes it again; nothing is lost");
+        }
     }
 
     /** @return false when the disk is full */
@@ -54,7 +62,7 @@ public final class ReplicaFiles {
     }
 
     public boolean isJoining() {
-        return read(JOINING).isPresent();
+        return readOr(JOINING, "").isPresent();
     }
 
     /** Does nothing when the disk is full. */
@@ -68,7 +76,7 @@ public final class ReplicaFiles {
 
     /** Returns whether {@link #saveVoter} was called for the folder with this storage id. */
     public boolean isVoter(long storageId) {
-        return read(VOTER).equals(Optional.of(Long.toString(storageId)));
+        return readOr(VOTER, "").equals(Optional.of(Long.toString(storageId)));
     }
 
     /**
@@ -81,7 +89,7 @@ public final class ReplicaFiles {
 
     /** Returns why the server is suspended, if it is. */
     public Optional<String> suspension() {
-        return read(SUSPENDED);
+        return readOr(SUSPENDED, "its file " + SUSPENDED + " exists, and cannot be read");
     }
 
     /** @return false when the disk is full */
@@ -95,7 +103,7 @@ public final class ReplicaFiles {
 
     /** Returns the index of the command that the state machine has failed on; 0 when there is none. */
     public long poisonIndex() {
-        return read(POISON)
+        return readOr(POISON, "")
                 .filter(text -> text.matches("[0-9]{1,18}"))
                 .map(Long::parseLong)
                 .orElse(0L);
@@ -138,6 +146,15 @@ public final class ReplicaFiles {
 
     public void deleteState() {
         delete(STATE);
+    }
+
+    /** A file with a sector that cannot be read counts as one with this text. */
+    private Optional<String> readOr(String name, String ifUnreadable) {
+        try {
+            return read(name);
+        } catch (CorruptionException unreadable) {
+            return Optional.of(ifUnreadable);
+        }
     }
 
     private Optional<String> read(String name) {
