@@ -21,8 +21,6 @@ import java.util.stream.Collectors;
  */
 @InternalApi
 public final class PlayedShapes {
-    private static final int MOST_SHOWN = 3;
-
     private final ReplicaFiles files;
     private final SortedSet<String> saved = new TreeSet<>();
 
@@ -102,26 +100,19 @@ public final class PlayedShapes {
                 .map(line -> line.substring(version.prefix().length()))
                 .collect(Collectors.toCollection(TreeSet::new));
         if (!before.isEmpty() && !before.equals(now)) {
-            throw new FolderRefusedException("the records of version " + version.number() + " of the state machine "
-                    + version.machine() + " have changed: " + difference(before, now)
-                    + ". Bring the old records back, and make the change a new version; nothing is lost. If the"
-                    + " old code was the wrong one, and warned of refused commands, delete the files shapes-1 and"
-                    + " applied-1 in the data folder. If that folder has only the data of a test, delete it");
+            throw new FolderRefusedException(difference(before, now) + ". So the records of version " + version.number()
+                    + " of the state machine " + version.machine()
+                    + " have changed. Bring the old records back, and make the change a new version; nothing is lost."
+                    + " If the bytes stay the same, as with @JsonProperty(\"oldName\") on a renamed field, delete the"
+                    + " file shapes-1 in the data folder. If the old code was the wrong one, delete the files"
+                    + " shapes-1 and applied-1. If the folder has only the data of a test, delete it");
         }
         return !before.isEmpty() || now.isEmpty();
     }
 
     /** Returns what only one of two versions has, for people to read. */
     public static String difference(Set<String> before, Set<String> now) {
-        return "the old code had " + only(before, now) + ", and the new code has " + only(now, before);
-    }
-
-    private static String only(Set<String> these, Set<String> others) {
-        String shown = these.stream()
-                .filter(line -> !others.contains(line))
-                .limit(MOST_SHOWN)
-                .collect(Collectors.joining(" and "));
-        return shown.isEmpty() ? "nothing in its place" : shown;
+        return ShapeDifference.of(before, now);
     }
 
     /** Saves the shapes of the versions that the log has reached. On a full disk, a later call does that. */

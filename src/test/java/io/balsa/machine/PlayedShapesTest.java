@@ -7,10 +7,38 @@ import io.balsa.model.Decisions;
 import io.balsa.protocol.reply.Digests;
 import io.balsa.sim.SimDisk;
 import io.balsa.storage.ReplicaFiles;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 final class PlayedShapesTest {
     private final ReplicaFiles files = new ReplicaFiles(new SimDisk());
+
+    @Test
+    void aDifferenceNamesOnlyWhatHasChangedAndThatOnce() {
+        String order = "Order{customer String, lines Map<String, Line{count int}>, status Status(NEW, PAID)}";
+        Set<String> before = Set.of("Place{order " + order + "} answered by Void", "Find{} answered by " + order);
+
+        assertThat(PlayedShapes.difference(before, replaced(before, "customer", "buyer")))
+                .isEqualTo("Order: had `customer String`, has `buyer String`");
+        assertThat(PlayedShapes.difference(before, replaced(before, "Map<String", "Map<Long")))
+                .isEqualTo("Order: had `lines Map<String, Line>`, has `lines Map<Long, Line>`");
+        assertThat(PlayedShapes.difference(before, replaced(before, "NEW", "LOST, NEW")))
+                .isEqualTo("Status: has `LOST` too");
+        assertThat(PlayedShapes.difference(before, replaced(before, "Void", "Long")))
+                .isEqualTo("the machine: had `Place answered by Void`, has `Place answered by Long`");
+    }
+
+    @Test
+    void classesOfOneNameThatSwapPlacesAreSpeltOut() {
+        assertThat(PlayedShapes.difference(
+                        Set.of("Pair{a Id{x int}, b Id{y int}}"), Set.of("Pair{a Id{y int}, b Id{x int}}")))
+                .contains("had `Pair{a Id{x int}, b Id{y int}}`");
+    }
+
+    private static Set<String> replaced(Set<String> lines, String old, String next) {
+        return lines.stream().map(line -> line.replace(old, next)).collect(Collectors.toSet());
+    }
 
     /** A version that was deployed and never played may still change. */
     @Test

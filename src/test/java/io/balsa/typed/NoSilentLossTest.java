@@ -199,7 +199,7 @@ final class NoSilentLossTest {
         new PlayedShapes(Till.taking(First.Deposit.class), files).save(Decisions.NONE);
 
         assertThatThrownBy(() -> new PlayedShapes(Till.taking(Second.Deposit.class), files))
-                .hasMessageContainingAll("Deposit{\"c\" cents long}", "Deposit{\"value\" cents long}");
+                .hasMessageStartingWith("Deposit: had `\"c\" cents long`, has `\"value\" cents long`");
     }
 
     @Test
@@ -207,7 +207,7 @@ final class NoSilentLossTest {
         new PlayedShapes(Till.taking(First.Insert.class), files).save(Decisions.NONE);
 
         assertThatThrownBy(() -> new PlayedShapes(Till.taking(Second.Insert.class), files))
-                .hasMessageContaining("had Coins{\"cents\" long, \"mint\" String}");
+                .hasMessageStartingWith("Coins: lacks `\"mint\" String`");
     }
 
     record Reserve(java.sql.Date arrival) implements Command<Void> {}

@@ -60,8 +60,9 @@ final class RestoredMachineTest {
 
         @Override
         protected Handlers<Long> handlers() {
-            return newHandlers().onCommand(RestoredMachineTest.Pay.class, (sum, pay) -> Effect.persist(sum + pay.cents())
-                    .thenReply(sum + pay.cents()));
+            return newHandlers()
+                    .onCommand(RestoredMachineTest.Pay.class, (sum, pay) -> Effect.persist(sum + pay.cents())
+                            .thenReply(sum + pay.cents()));
         }
     }
 

@@ -127,8 +127,7 @@ final class TypedClusterTest {
             node.crash();
 
             assertThatThrownBy(() -> node.restart(RenamedAdder::new))
-                    .hasMessageContaining("the old code had Add{number long} answered by Long, and the new code has"
-                            + " Add{amount long} answered by Long");
+                    .hasMessageContainingAll("Add: had `number long`, has `amount long`", "@JsonProperty", "shapes-1");
 
             node.restart(() -> Adder.upTo(1));
             assertThat(add(cluster, 1)).isEqualTo(5);
