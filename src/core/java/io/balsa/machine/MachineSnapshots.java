@@ -102,15 +102,22 @@ final class MachineSnapshots {
             return; // the request is answered when that snapshot ends
         }
         if (next.isEmpty() || !poison.allowsSnapshot() || !store.isUsable()) {
-            raft.tell(new Local.SnapshotRefused(
-                    store.isUsable()
-                            ? "there is nothing that a snapshot could include"
-                            : "the state on disk is damaged, or waits for room; run client.sh diagnose"));
+            raft.tell(new Local.SnapshotRefused(whyRefused()));
             return;
         }
         inProgress = true;
         policy.cover(next.get().last());
         write(next.get());
+    }
+
+    /** An operator gets this only from a server that has no snapshot, or a damaged state. */
+    private String whyRefused() {
+        if (!store.isUsable()) {
+            return "the state on disk is damaged, or waits for room; run client.sh diagnose";
+        }
+        return poison.allowsSnapshot()
+                ? "this node has not applied its log yet, which needs a leader; try again when it has one"
+                : "this node is getting past a skipped command; try again in a moment";
     }
 
     private void write(Snapshot snapshot) {

@@ -42,6 +42,17 @@ final class ApplierSnapshotTest {
     }
 
     @Test
+    void aServerThatHasAppliedNothingSinceItsStartSaysSo() {
+        applierHarness.applier.tell(new Applier.TakeSnapshot());
+
+        assertThat(applierHarness
+                        .raft
+                        .expectMessageClass(Local.SnapshotRefused.class)
+                        .reason())
+                .contains("has not applied its log yet", "try again");
+    }
+
+    @Test
     void aSnapshotSaysWhatItIncludesAndIsReadBack() {
         commit(configured(4));
 
