@@ -308,6 +308,13 @@ final class JacksonCodecsTest {
         }
     }
 
+    static final class IgnoresIsZero {
+        @JsonIgnore
+        public boolean isZero() {
+            return true;
+        }
+    }
+
     record HasOddKey(Map<Shape, Long> areas) {}
 
     @ParameterizedTest
@@ -323,6 +330,7 @@ final class JacksonCodecsTest {
         "HasEmpties, HasEmpties.twice, two ways to be empty",
         "LeavesOutNulls, LeavesOutNulls, @JsonInclude",
         "Ignores, Ignores, @JsonIgnore",
+        "IgnoresIsZero, IgnoresIsZero, give isZero a name that does not begin with is or get",
         "Computes, Computes, @JsonProperty"
     })
     void aTypeThatWouldNotComeBackIsRejectedAtOnce(String name, String field, String why) throws Exception {

@@ -3,6 +3,7 @@ package io.balsa.typed.json;
 import com.fasterxml.jackson.annotation.JacksonAnnotation;
 import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.databind.JavaType;
@@ -154,13 +155,24 @@ public final class TypeCheck {
         Class<?> raw = type.getRawClass();
         Stream.of(new AnnotatedElement[] {raw}, raw.getInterfaces(), raw.getDeclaredFields(), raw.getDeclaredMethods())
                 .<AnnotatedElement>flatMap(Stream::of)
-                .flatMap(element ->
-                        Stream.of(element.getAnnotations()).filter(annotation -> isHarmful(annotation, element)))
+                .flatMap(element -> Stream.of(element.getAnnotations())
+                        .filter(annotation -> isHarmful(annotation, element))
+                        .map(annotation -> adviceOn(annotation, element)))
                 .findFirst()
-                .ifPresent(annotation -> {
-                    String name = annotation.annotationType().getSimpleName();
-                    throw rejected(type, path, "might not come back as it was with its @" + name + ": remove that");
+                .ifPresent(advice -> {
+                    throw rejected(type, path, "might not come back as it was with its " + advice);
                 });
+    }
+
+    /** Without its {@code @JsonIgnore}, a helper such as {@code isZero} is written as a field. */
+    private static String adviceOn(Annotation annotation, AnnotatedElement element) {
+        String advice = "@" + annotation.annotationType().getSimpleName() + ": remove that";
+        return annotation instanceof JsonIgnore
+                        && element instanceof Method method
+                        && method.getName().matches("(is|get).+")
+                ? advice + ", and give " + method.getName()
+                        + " a name that does not begin with is or get, if it is only a helper"
+                : advice;
     }
 
     private static boolean isHarmful(Annotation annotation, AnnotatedElement element) {
