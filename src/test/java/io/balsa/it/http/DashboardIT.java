@@ -3,23 +3,18 @@ package io.balsa.it.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.it.fixture.Browser;
-import io.balsa.it.fixture.NodeProcesses;
-import io.balsa.it.fixture.Ports;
+import io.balsa.it.fixture.HttpNodes;
+import io.balsa.it.fixture.Waiting;
 import io.balsa.sim.SampleTrace;
-import java.io.IOException;
-import java.net.URI;
 import java.net.URLEncoder;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -28,7 +23,7 @@ import org.junit.jupiter.api.Timeout.ThreadMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
 
-/** The dashboard in a browser, with a cluster of processes. */
+/** The dashboard in a browser, with three nodes. */
 @Tag("long")
 final class DashboardIT {
     private static final String EVIL =
@@ -50,29 +45,28 @@ final class DashboardIT {
      */
     private static final long SHORT_SEED = 3;
 
-    private static final List<Integer> HTTP = Ports.free(3);
-
     @TempDir
     private static Path folder;
 
     private static Browser browser;
-    private static NodeProcesses nodes;
+    private static HttpNodes nodes;
 
     @BeforeAll
     static void start() throws Exception {
         browser = Browser.open();
-        List<String> settings = new ArrayList<>();
+        nodes = new HttpNodes(folder, 3, Map.of("raft.quota", "128 KiB"));
         for (int number = 1; number <= 3; number++) {
-            settings.add("http.peers.node-" + number + " = \"127.0.0.1:" + HTTP.get(number - 1) + "\"");
+            nodes.set("raft.http.peers.node-" + number, "127.0.0.1:" + nodes.port(number));
         }
-        settings.add("quota = 128 KiB");
-        settings.add(NodeProcesses.STEADY_LEADER);
-        nodes = new NodeProcesses(folder, settings.toArray(String[]::new));
-        nodes.serveHttp();
-        for (int number = 1; number <= 3; number++) {
-            nodes.set("node-" + number, "raft.http.port = " + HTTP.get(number - 1));
-        }
-        nodes.startAll();
+        nodes.start(1, 2, 3);
+        nodes.awaitReady(1, 2, 3);
+        nodes.awaitNewestFormats();
+    }
+
+    /** An open page keeps the browser and the nodes busy. */
+    @AfterEach
+    void leave() {
+        browser.go("about:blank");
     }
 
     @AfterAll
@@ -85,42 +79,49 @@ final class DashboardIT {
         }
     }
 
-    /** The leader that is killed is also the node that served the page. */
+    /** The leader that stops, without a transfer, is also the node that served the page. */
     @Test
     void theNextLeaderIsShown() throws Exception {
-        String first = nodes.awaitLeader();
+        int first = nodes.awaitLeader();
         browser.go(page(first));
-        awaitSentence(first + " leads in term ", "All 3 nodes keep up.");
+        awaitSentence(" leads in term ", "All 3 nodes keep up.");
+        Waiting.await(
+                "the page names the leader", () -> browser.text("sentence").contains(leads()));
         browser.picture("healthy");
         browser.prefer("dark");
         browser.picture("healthy-dark");
 
-        long killed = System.nanoTime();
-        nodes.kill(first);
-        awaitSentence(first + " does not answer.");
-        long shown = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - killed);
-        System.out.println("dashboard: the death of the leader was shown after " + shown + " ms");
-        String next = nodes.awaitLeader();
-        awaitSentence(next + " leads in term ", first + " does not answer.");
+        nodes.stop(first);
+        long stopped = System.nanoTime();
+        awaitSentence("node-" + first + " does not answer.");
+        long shown = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - stopped);
+        Waiting.await(
+                "the page names the next leader", () -> browser.text("sentence").contains(leads()));
+        awaitSentence("node-" + first + " does not answer.");
         browser.picture("leader-killed-dark");
         browser.prefer("light");
         browser.picture("leader-killed");
 
-        assertThat(shown).as("ms from the death to the page").isLessThan(SHOWN_WITHIN_MS);
+        assertThat(shown).as("ms from the end of the node to the page").isLessThan(SHOWN_WITHIN_MS);
         assertThat(browser.text("marks"))
-                .contains(next + " leads in term ")
-                .contains(first + " does not answer any more");
+                .containsPattern("node-[^" + first + "] leads in term ")
+                .contains("node-" + first + " does not answer any more");
         nodes.start(first);
+        nodes.awaitReady(first);
         awaitSentence(" leads in term ", "All 3 nodes keep up.");
+    }
+
+    private static String leads() throws Exception {
+        return "node-" + nodes.awaitLeader() + " leads in term ";
     }
 
     @Test
     void whatClientsStoreIsShownAsText() throws Exception {
-        String leader = nodes.awaitLeader();
+        int leader = nodes.awaitLeader();
         put(leader, EVIL, "<b>v</b>");
         browser.go(page(leader));
-        awaitSentence(" leads in term "); // any node may lead: they have just been started
-        nodes.await("the entry is read", () -> isFound(EVIL));
+        awaitSentence(" leads in term ");
+        Waiting.await("the entry is read", () -> isFound(EVIL));
 
         assertThat(browser.text("entry")).contains("put " + EVIL + " <b>v</b>");
         assertThat(browser.run("return document.title")).isEqualTo("Balsa");
@@ -131,7 +132,7 @@ final class DashboardIT {
 
     @Test
     void anAlarmIsShownWhileItLasts() throws Exception {
-        String leader = nodes.awaitLeader();
+        int leader = nodes.awaitLeader();
         browser.go(page(leader));
         List<String> keys = List.of("large-1", "large-2");
         for (String key : keys) {
@@ -140,47 +141,34 @@ final class DashboardIT {
 
         awaitSentence("Alarm: quota-warning.");
         assertThat(browser.text("raised")).contains("quota-warning on node-", "% of its quota", "Next: ");
-        nodes.await("the bar is amber", () -> "uneasy".equals(browser.run("return document.body.dataset.mood")));
+        Waiting.await("the bar is amber", () -> "uneasy".equals(browser.run("return document.body.dataset.mood")));
         browser.picture("alarm");
 
         for (String key : keys) {
             put(leader, key, "v");
         }
-        nodes.await("it is gone", () -> !browser.element("alarms").isDisplayed());
+        Waiting.await("it is gone", () -> !browser.element("alarms").isDisplayed());
         assertThat(browser.complaints()).isEmpty();
     }
 
     @Test
     void locksAreShownWhileClientsHoldThem() throws Exception {
-        String url = page(nodes.awaitLeader());
-        browser.go(url);
+        browser.go(page(nodes.awaitLeader()));
         awaitSentence(" leads in term ");
         assertThat(browser.element("locks").isDisplayed()).isFalse();
-        nodes.await("the nodes know each other's versions", () -> answer("GET", url + "api/v1/locks", "1:1", "")
-                .contains("\"locks\":[]"));
-        String key = answer("POST", url + "api/v1/sessions?ttl=10m", "", "").replaceAll("\\D*(\\d+).*", "$1:1");
-        String lock = url + "api/v1/locks/"
-                + URLEncoder.encode(EVIL_LOCK, StandardCharsets.UTF_8).replace("+", "%20");
+        String key = nodes.post(1, "/api/v1/sessions?ttl=10m", "").json().get("session") + ":1";
+        String lock = "/api/v1/locks/" + encoded(EVIL_LOCK);
 
-        assertThat(answer("PUT", lock, key, "backup of host-a")).contains("fence");
-        nodes.await("the lock is shown", () -> browser.element("locks").isDisplayed());
+        assertThat(nodes.put(1, lock, "backup of host-a", "Idempotency-Key", key)
+                        .text())
+                .contains("fence");
+
+        Waiting.await("the lock is shown", () -> browser.element("locks").isDisplayed());
         assertThat(browser.text("held")).contains(EVIL_LOCK, "backup of host-a");
         browser.picture("locks");
-
-        assertThat(answer("DELETE", lock, key, "")).contains("ok");
-        nodes.await("it is gone", () -> !browser.element("locks").isDisplayed());
+        assertThat(nodes.delete(1, lock, "Idempotency-Key", key).status()).isEqualTo(200);
+        Waiting.await("it is gone", () -> !browser.element("locks").isDisplayed());
         assertThat(browser.complaints()).isEmpty();
-    }
-
-    private static String answer(String method, String url, String key, String value) throws Exception {
-        HttpRequest.Builder request =
-                HttpRequest.newBuilder(URI.create(url)).method(method, BodyPublishers.ofString(value));
-        if (!key.isEmpty()) {
-            request.header("Idempotency-Key", key);
-        }
-        return HttpClient.newHttpClient()
-                .send(request.build(), BodyHandlers.ofString())
-                .body();
     }
 
     @Test
@@ -189,7 +177,7 @@ final class DashboardIT {
         try {
             browser.go(page(nodes.awaitLeader()));
             awaitSentence(" leads in term ");
-            nodes.await("the table is there", () -> !browser.text("nodes").isEmpty());
+            Waiting.await("the table is there", () -> !browser.text("nodes").isEmpty());
             browser.picture("phone");
 
             assertThat(browser.run("return document.querySelector('td.behind').getBoundingClientRect().right"
@@ -215,30 +203,38 @@ final class DashboardIT {
         assertThat(browser.element("now").getDomAttribute("aria-pressed")).isEqualTo("true");
 
         browser.press(Keys.HOME);
-        nodes.await("it shows the beginning", () -> browser.text("moment").matches("[0-9:.]+"));
+        Waiting.await("it shows the beginning", () -> browser.text("moment").matches("[0-9:.]+"));
         assertThat(browser.element("now").getDomAttribute("aria-pressed")).isEqualTo("false");
         browser.click("now");
-        nodes.await("it is live again", () -> browser.text("moment").startsWith("live"));
+        Waiting.await("it is live again", () -> browser.text("moment").startsWith("live"));
     }
 
     @Test
     @Timeout(value = 5, unit = TimeUnit.MINUTES, threadMode = ThreadMode.SAME_THREAD) // the simulator has one for all
-    void aTraceIsOpenedAndStepped() throws Exception {
-        Path trace = folder.resolve("seed.jsonl");
-        SampleTrace.seedWith("truncate", SHORT_SEED, trace);
+    void tracesOfTheSimulatorAreOpenedAndStepped() throws Exception {
+        Path sound = folder.resolve("seed.jsonl");
+        Path failed = folder.resolve("failed.jsonl");
+        long seed = SampleTrace.seedWith("truncate", SHORT_SEED, sound);
+        SampleTrace.failed(seed, "Committed entries are the same everywhere", failed);
+
+        assertIsOpenedAndStepped(sound);
+        assertSaysWhatIsBrokenAndLeadsThere(failed);
+    }
+
+    private void assertIsOpenedAndStepped(Path trace) throws Exception {
         browser.go(page(nodes.awaitLeader()));
         browser.element("file").sendKeys(trace.toString());
-        nodes.await("the trace is open", () -> browser.text("source").startsWith("seed.jsonl: "));
+        Waiting.await("the trace is open", () -> browser.text("source").startsWith("seed.jsonl: "));
         browser.run("document.getElementById('kind').value = 'truncation'");
         browser.click("markforth");
-        nodes.await("a truncation is shown", () -> browser.text("reason").contains(" drops "));
+        Waiting.await("a truncation is shown", () -> browser.text("reason").contains(" drops "));
         browser.picture("trace-truncation");
         assertThat(browser.text("reason")).matches("S\\d drops entr(y|ies) .*, and ends at .*: .*");
 
         browser.run("document.getElementById('kind').value = 'election'");
         String before = browser.text("moment");
         browser.click("markback");
-        nodes.await("another moment", () -> !browser.text("moment").equals(before));
+        Waiting.await("another moment", () -> !browser.text("moment").equals(before));
         assertThat(browser.text("reason")).containsPattern("S\\d (stands|leads|did not win)");
         browser.click("close");
         awaitSentence(" leads in term ");
@@ -246,24 +242,20 @@ final class DashboardIT {
     }
 
     /** The trace is as the simulator writes it after a failure: its last line names the broken property. */
-    @Test
-    @Timeout(value = 5, unit = TimeUnit.MINUTES, threadMode = ThreadMode.SAME_THREAD)
-    void theTraceOfAFailedSeedSaysWhatIsBrokenAndLeadsThere() throws Exception {
-        Path trace = folder.resolve("failed.jsonl");
-        long seed = SampleTrace.seedWith("truncate", SHORT_SEED, trace);
-        SampleTrace.failed(seed, "Committed entries are the same everywhere", trace);
+    private void assertSaysWhatIsBrokenAndLeadsThere(Path trace) throws Exception {
         browser.go(page(nodes.awaitLeader()));
         browser.element("file").sendKeys(trace.toString());
-        nodes.await("the trace is open", () -> browser.text("source").startsWith("failed.jsonl: "));
+        Waiting.await("the trace is open", () -> browser.text("source").startsWith("failed.jsonl: "));
         browser.run("document.getElementById('kind').value = 'violation'");
         browser.click("markforth");
 
-        nodes.await("it says so", () -> browser.text("sentence").startsWith("Broken: Committed entries are the same"));
+        Waiting.await(
+                "it says so", () -> browser.text("sentence").startsWith("Broken: Committed entries are the same"));
         assertThat(browser.run("return document.body.dataset.mood")).isEqualTo("bad");
         browser.picture("trace-broken");
         browser.run("document.getElementById('kind').value = 'truncation'");
         browser.click("markback");
-        nodes.await("what led there", () -> browser.text("reason").contains(" drops "));
+        Waiting.await("what led there", () -> browser.text("reason").contains(" drops "));
     }
 
     @Test
@@ -271,14 +263,14 @@ final class DashboardIT {
         browser.go(page(nodes.awaitLeader()));
         awaitSentence(" leads in term ");
         drop("poem.txt", "no trace\nat all\n");
-        nodes.await("it is refused", () -> browser.text("problem").contains("This is no trace"));
+        Waiting.await("it is refused", () -> browser.text("problem").contains("This is no trace"));
         String trace = Files.readString(Path.of("src/site/markdown/trace.md"));
         drop("trace.jsonl", trace.substring(trace.indexOf("{\"balsa-trace\"", trace.indexOf("## Some lines"))));
-        nodes.await("it is open", () -> browser.text("source").startsWith("trace.jsonl: "));
+        Waiting.await("it is open", () -> browser.text("source").startsWith("trace.jsonl: "));
 
         browser.run("document.getElementById('scrub').focus()");
         browser.press(Keys.END);
-        nodes.await("its end", () -> browser.text("sentence").startsWith("node-1 leads in term 1."));
+        Waiting.await("its end", () -> browser.text("sentence").startsWith("node-1 leads in term 1."));
         assertThat(browser.text("problem")).isEmpty();
     }
 
@@ -305,35 +297,22 @@ final class DashboardIT {
     }
 
     private void awaitSentence(String... parts) throws Exception {
-        nodes.await("the page says " + List.of(parts), () -> {
+        Waiting.await("the page says " + List.of(parts), () -> {
             String sentence = browser.text("sentence");
             return List.of(parts).stream().allMatch(sentence::contains);
         });
     }
 
-    private String page(String id) throws Exception {
-        String url = "http://127.0.0.1:" + HTTP.get(Integer.parseInt(id.substring("node-".length())) - 1) + "/";
-        nodes.await(id + " serves the page", () -> {
-            try {
-                return send(HttpRequest.newBuilder(URI.create(url)).build()) == 200;
-            } catch (IOException notListening) {
-                return false;
-            }
-        });
-        return url;
+    private static String page(int node) {
+        return nodes.url(node) + "/";
     }
 
-    private void put(String id, String key, String value) throws Exception {
-        String name = URLEncoder.encode(key, StandardCharsets.UTF_8).replace("+", "%20");
-        HttpRequest request = HttpRequest.newBuilder(URI.create(page(id) + "api/v1/kv/" + name))
-                .PUT(BodyPublishers.ofString(value))
-                .build();
-        assertThat(send(request)).isIn(200, 201);
+    private static void put(int node, String key, String value) throws Exception {
+        assertThat(nodes.put(node, "/api/v1/kv/" + encoded(key), value).status())
+                .isIn(200, 201);
     }
 
-    private static int send(HttpRequest request) throws Exception {
-        return HttpClient.newHttpClient()
-                .send(request, BodyHandlers.discarding())
-                .statusCode();
+    private static String encoded(String name) {
+        return URLEncoder.encode(name, StandardCharsets.UTF_8).replace("+", "%20");
     }
 }

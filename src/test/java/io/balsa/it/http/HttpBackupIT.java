@@ -47,19 +47,18 @@ final class HttpBackupIT {
     @Test
     @Tag("long")
     void aDownloadOutlivesTheLeadershipOfItsSourceAndIsResetWhenTheSourceStops() throws Exception {
-        try (HttpNodes nodes = new HttpNodes(folder, 2, Map.of("raft.client.timeout", "15 s"))) {
-            nodes.keepLeaderSteady();
-            nodes.start(1, 2);
-            nodes.awaitReady(1, 2);
+        try (HttpNodes nodes = new HttpNodes(folder, 2, Map.of())) {
+            nodes.startLedByFirst(1, 2);
             for (int i = 0; i < 20; i++) { // more than the sockets hold
                 nodes.put(1, "/api/v1/kv/k" + i, "v".repeat(500_000));
             }
-            int source = nodes.leader().equals("node-1") ? 1 : 2;
-            int other = 3 - source;
+            int source = 1;
+            int other = 2;
             try (Socket whole = begin(nodes.port(other));
                     Socket cut = begin(nodes.port(other))) {
                 assertThat(nodes.post(source, "/api/v1/snapshot", "").status()).isEqualTo(200);
-                assertThat(nodes.post(other, "/api/v1/leader/transfer", "{}").status())
+                assertThat(nodes.post(other, "/api/v1/leader/transfer", "{\"to\":\"node-2\"}")
+                                .status())
                         .isEqualTo(200);
                 assertThat(BackupReader.read("body", whole.getInputStream(), piece -> {}, block -> {})
                                 .bytes())

@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -163,14 +164,16 @@ final class HttpChangesIT {
 
     /** The session would end after two seconds without the renewals. */
     @Test
+    @Tag("long")
     void aSessionLivesAsLongAsItIsRenewed() throws Exception {
         Answer opened = nodes.post(1, "/api/v1/sessions?ttl=2s", "");
         assertThat(opened.json().get("ttlMs").asLong()).isEqualTo(2000);
         assertThat(opened.json().get("safeMs").asLong()).isBetween(1000L, 1999L);
         long session = opened.json().get("session").asLong();
         nodes.put(1, KV + "renewed?ttl=session", "v", "Idempotency-Key", session + ":1");
-        for (int i = 0; i < 12; i++) {
-            TimeUnit.MILLISECONDS.sleep(300);
+        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(3);
+        for (int i = 0; System.nanoTime() - end < 0; i++) {
+            TimeUnit.MILLISECONDS.sleep(100);
             Answer renewed = nodes.put(i % 3 + 1, "/api/v1/sessions/" + session, "");
             assertThat(renewed.status()).as(renewed.text()).isEqualTo(200);
         }

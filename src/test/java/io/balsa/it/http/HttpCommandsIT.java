@@ -10,10 +10,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The commands for sessions, locks, changes and transactions work as {@code http-api.md} prints them. */
+@Tag("long") // needs bash and curl
 final class HttpCommandsIT {
     private static final Pattern BLOCK = Pattern.compile("```sh\n(.*?)```", Pattern.DOTALL);
     private static final Pattern ABOUT = Pattern.compile("\\?ttl=|/locks|after=|txn");

@@ -28,10 +28,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * As many requests as may wait at a follower, each on its own connection. {@code -Dbalsa.http.waiting=10000} is the
- * long run, with the default limit.
+ * As many requests as may wait at a follower, each on its own connection. Holds the promise that they cause no election
+ * with the shipped settings, and prints what they cost. {@code -Dbalsa.http.waiting=10000} is the long run, with the
+ * default limit. {@link HttpOutageIT} has a small crowd in one JVM.
  */
-@Tag("long")
+@Tag("soak")
 final class HttpCrowdIT {
     private static final int DEFAULT_LIMIT = 10_000;
     private static final int WAITING = Integer.getInteger("balsa.http.waiting", 300);
@@ -52,11 +53,11 @@ final class HttpCrowdIT {
     private String leader;
     private String follower;
 
-    /** The longer election timeout keeps a busy machine from changing the leader. */
     @BeforeEach
     void start() throws Exception {
         String limit = WAITING == DEFAULT_LIMIT ? "" : "http.max-waiting = " + WAITING;
-        nodes = new NodeProcesses(folder, limit, "election-timeout { min = 2 s, max = 3 s }");
+        nodes = new NodeProcesses(folder, limit);
+        nodes.asShipped();
         for (String id : nodes.ids()) {
             ports.put(id, Ports.free());
             nodes.set(id, "raft.http.port = " + ports.get(id));

@@ -31,7 +31,6 @@ final class HttpFieldsIT {
     @Test
     void fieldsAreKept() throws Exception {
         try (HttpNodes nodes = new HttpNodes(folder, 3, Map.of())) {
-            nodes.keepLeaderSteady();
             nodes.start(1, 2, 3);
             nodes.awaitReady(1, 2, 3);
             nodes.awaitNewestFormats();

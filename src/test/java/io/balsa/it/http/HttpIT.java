@@ -43,7 +43,6 @@ final class HttpIT {
                         0,
                         "raft.priority",
                         1));
-        nodes.keepLeaderSteady();
         nodes.start(1, 2, 3);
         nodes.awaitReady(1, 2, 3);
         nodes.awaitNewestFormats();
@@ -287,13 +286,14 @@ final class HttpIT {
     @Test
     void theClusterIsShownByEveryNode() throws Exception {
         for (int number = 1; number <= 3; number++) {
+            nodes.awaitReady(number); // another test may have just moved the leadership
             JsonNode status = nodes.get(number, "/api/v1/status").json();
             assertThat(status.get("quorum").asText()).isEqualTo("ok");
             assertThat(status.get("nodes")).hasSize(3);
             assertThat(nodes.get(number, "/api/v1/members").json().get("members"))
                     .hasSize(3);
             JsonNode replication = nodes.get(number, "/api/v1/replication").json();
-            assertThat(replication.get("leader").asText()).isEqualTo(nodes.leader());
+            assertThat(replication.get("leader").asText()).isEqualTo("node-" + nodes.awaitLeader());
             assertThat(replication.get("followers")).hasSize(2);
         }
     }
@@ -324,9 +324,8 @@ final class HttpIT {
 
     @Test
     void theLeaderHandsOverAndMembersComeAndGo() throws Exception {
-        String before = nodes.leader();
-        String target = before.equals("node-1") ? "node-2" : "node-1";
-        int follower = target.equals("node-1") ? 1 : 2;
+        int follower = nodes.awaitLeader() % 3 + 1;
+        String target = "node-" + follower;
 
         Answer transferred = nodes.post(follower, "/api/v1/leader/transfer", "{\"to\":\"" + target + "\"}");
         assertThat(transferred.status()).as(transferred.text()).isEqualTo(200);

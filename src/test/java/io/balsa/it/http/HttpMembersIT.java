@@ -27,9 +27,7 @@ final class HttpMembersIT {
 
     private void start(Map<String, Object> settings) throws Exception {
         nodes = new HttpNodes(folder, 3, settings);
-        nodes.keepLeaderSteady();
-        nodes.start(1, 2, 3);
-        nodes.awaitReady(1, 2, 3);
+        nodes.startLedByFirst(1, 2, 3);
         nodes.awaitNewestFormats();
         assertThat(nodes.put(1, "/api/v1/kv/first", "v").status())
                 .as("the leader has committed something, and may change members")
@@ -56,7 +54,7 @@ final class HttpMembersIT {
     @Test
     @Tag("long")
     void aSilentMemberIsNotPromoted() throws Exception {
-        start(Map.of("raft.membership.catch-up-timeout", "1 s", "raft.client.timeout", "5 s"));
+        start(Map.of("raft.membership.catch-up-timeout", "1 s"));
         Answer added = nodes.post(1, MEMBERS, add(4, ",\"promote\":[\"node-4\"]"));
 
         assertProblem(added, 504, "outcome-unknown");
@@ -71,15 +69,11 @@ final class HttpMembersIT {
     @Test
     @Tag("long")
     void withoutQuorumIsNeededToRiskTheMajority() throws Exception {
-        start(Map.of("raft.client.timeout", "5 s"));
-        String leader = nodes.leader();
-        List<Integer> followers = List.of(1, 2, 3).stream()
-                .filter(number -> !leader.equals("node-" + number))
-                .toList();
-        int silent = followers.get(0);
-        int leaving = followers.get(1);
+        start(Map.of());
+        int silent = 2;
+        int leaving = 3;
         nodes.stop(silent);
-        Waiting.await("the leader misses node-" + silent, () -> silence(leaving, silent) > 4000);
+        Waiting.await("the leader misses node-" + silent, () -> silence(leaving, silent) > 2000);
 
         Answer refused = nodes.delete(leaving, MEMBERS + "/node-" + leaving);
         assertProblem(refused, 409, "conflict");

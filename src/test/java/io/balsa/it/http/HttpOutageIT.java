@@ -10,9 +10,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -24,6 +26,8 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("long")
 final class HttpOutageIT {
+    private static final int CROWD = 100;
+
     @TempDir
     private Path folder;
 
@@ -32,22 +36,64 @@ final class HttpOutageIT {
 
     @Test
     void withoutALeaderRequestsFailAndAreNotDone() throws Exception {
-        nodes = new HttpNodes(folder, 3, Map.of("raft.client.timeout", "1 s"));
+        nodes = new HttpNodes(folder, 3, Map.of());
         nodes.start(1);
         nodes.awaitListening(1);
 
-        assertRefused(nodes.put(1, "/api/v1/kv/k", "v"));
-        assertRefused(nodes.get(1, "/api/v1/kv/k"));
-        assertRefused(nodes.get(1, "/api/v1/kv/k?consistency=lease"));
-        assertRefused(nodes.post(1, "/api/v1/commands", "{\"op\":\"append\",\"text\":\"t\"}"));
-        assertRefused(nodes.post(1, "/api/v1/sessions", ""));
-        assertRefused(nodes.delete(1, "/api/v1/members/node-2"));
-        assertRefused(nodes.post(1, "/api/v1/leader/transfer", ""));
-        assertRefused(nodes.get(1, "/api/v1/replication"));
+        String[] json = {"Content-Type", "application/json"};
+        List<CompletableFuture<Answer>> answers = List.of(
+                nodes.sendAsync(1, "PUT /api/v1/kv/k", "v"),
+                nodes.sendAsync(1, "GET /api/v1/kv/k", ""),
+                nodes.sendAsync(1, "GET /api/v1/kv/k?consistency=lease", ""),
+                nodes.sendAsync(1, "POST /api/v1/commands", "{\"op\":\"append\",\"text\":\"t\"}", json),
+                nodes.sendAsync(1, "POST /api/v1/sessions", ""),
+                nodes.sendAsync(1, "DELETE /api/v1/members/node-2", ""),
+                nodes.sendAsync(1, "POST /api/v1/leader/transfer", ""),
+                nodes.sendAsync(1, "GET /api/v1/replication", ""));
+        for (CompletableFuture<Answer> answer : answers) {
+            assertRefused(Waiting.join(answer));
+        }
         assertThat(nodes.get(1, "/api/v1/kv/k?consistency=stale").status())
                 .as("the node itself knows that it has none")
                 .isEqualTo(404);
         assertThat(nodes.get(1, "/api/v1/status").json().get("quorum").asText()).isEqualTo("lost");
+    }
+
+    @Test
+    void aCrowdThatWaitsAtAFollowerWakesAndOutlivesTheLeader() throws Exception {
+        nodes = new HttpNodes(folder, 3, Map.of());
+        nodes.start(1, 2, 3);
+        nodes.awaitReady(1, 2, 3);
+        nodes.awaitNewestFormats();
+        int follower = nodes.awaitLeader() % 3 + 1;
+
+        List<CompletableFuture<Answer>> crowd = awaitChange(follower, put(follower, "first"));
+        long second = put(follower, "second");
+        assertThat(crowd).map(Waiting::join).map(Answer::text).containsOnly("second");
+
+        int leader = nodes.awaitLeader();
+        int survivor = leader % 3 + 1;
+        crowd = awaitChange(survivor, second);
+        nodes.stop(leader);
+        put(survivor, "third");
+        assertThat(crowd).map(Waiting::join).map(Answer::text).containsOnly("third");
+    }
+
+    /** Returns the index of the write. */
+    private long put(int node, String value) throws Exception {
+        Answer put = nodes.put(node, "/api/v1/kv/k", value);
+        assertThat(put.status()).as(put.text()).isIn(200, 201);
+        return put.json().get("index").asLong();
+    }
+
+    private List<CompletableFuture<Answer>> awaitChange(int node, long index) throws Exception {
+        Waiting.await("the places are free", () -> nodes.waitingRequests(node) == 0);
+        List<CompletableFuture<Answer>> crowd = Stream.generate(
+                        () -> nodes.sendAsync(node, "GET /api/v1/kv/k?wait=5m&after=" + index, ""))
+                .limit(CROWD)
+                .toList();
+        Waiting.await("all wait", () -> nodes.waitingRequests(node) == CROWD);
+        return crowd;
     }
 
     @Test
@@ -123,16 +169,19 @@ final class HttpOutageIT {
         }
     }
 
-    /** The majority fails while the leader, which does not know it yet, accepts commands. */
+    /**
+     * The majority fails while the leader, which does not know it yet, accepts commands. The timeouts are the subject:
+     * the commands must time out before the leader gives up.
+     */
     @Test
     void anUnconfirmedCommandWithAKeyIsDoneOnce() throws Exception {
-        Map<String, Object> patient = Map.of(
+        Map<String, Object> timeouts = Map.of(
                 "raft.client.timeout", "1 s", "raft.election-timeout.min", "3 s", "raft.election-timeout.max", "4 s");
-        nodes = new HttpNodes(folder, 3, patient);
+        nodes = new HttpNodes(folder, 3, timeouts);
         nodes.start(1, 2, 3);
         nodes.awaitReady(1, 2, 3);
         nodes.awaitNewestFormats();
-        int leader = leader();
+        int leader = nodes.awaitLeader();
         int second = leader % 3 + 1;
         int third = second % 3 + 1;
         Answer session = confirmed(() -> nodes.post(leader, "/api/v1/sessions", ""));
@@ -213,11 +262,6 @@ final class HttpOutageIT {
         nodes = new HttpNodes(folder, 1, settings);
         nodes.start(1);
         nodes.awaitReady(1);
-    }
-
-    private int leader() throws Exception {
-        String id = nodes.get(1, "/api/v1/status").json().get("leader").asText();
-        return Integer.parseInt(id.substring("node-".length()));
     }
 
     private static void assertUnknown(Answer answer, String code, boolean retryable) throws Exception {

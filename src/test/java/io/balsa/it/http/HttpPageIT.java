@@ -13,7 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,13 +23,13 @@ final class HttpPageIT {
     private static final String ALLOWED = "access-control-allow-origin";
 
     @TempDir
-    private Path folder;
+    private static Path folder;
 
     @AutoClose
-    private HttpNodes nodes;
+    private static HttpNodes nodes;
 
-    @BeforeEach
-    void start() throws Exception {
+    @BeforeAll
+    static void start() throws Exception {
         nodes = new HttpNodes(folder, 1, Map.of("raft.http.peers.node-2", "127.0.0.1:18052"));
         nodes.start(1);
         nodes.awaitReady(1);

@@ -17,6 +17,7 @@ import io.balsa.coordination.Held;
 import io.balsa.it.fixture.HttpNodes;
 import io.balsa.it.fixture.Waiting;
 import io.balsa.kv.KvCommand;
+import io.balsa.kv.KvQuery;
 import io.balsa.lock.LockCommand;
 import io.balsa.model.LogEntry;
 import io.balsa.model.Payload;
@@ -192,6 +193,7 @@ final class TunnelIT {
                 "https",
                 Map.of("raft.tls.trust-store", pemOf(folder.resolve("trust")).toString()));
 
+        Waiting.served(() -> reader.read(new KvQuery.Get(new byte[1]).encode()));
         assertThat(join(open("https", writer).submit(put(300_000))).index()).isPositive();
         assertThat(join(reader.admin().status()).leader()).contains("node-1");
         assertThat(refusalOf(reader.submit(put(1)))).isEqualTo(Refusal.DENIED);
@@ -357,7 +359,6 @@ final class TunnelIT {
     private Connection open(String scheme, Map<String, Object> more) {
         Map<String, Object> own = new HashMap<>(more);
         own.put("raft.client.endpoints", List.of(scheme + "://127.0.0.1:" + nodes.port(1)));
-        own.put("raft.client.timeout", "1 m");
         clients.add(Connection.open(ConfigFactory.parseMap(own)));
         return clients.get(clients.size() - 1);
     }

@@ -4,16 +4,20 @@ import static io.balsa.it.fixture.Waiting.join;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import io.balsa.Consistency;
 import io.balsa.client.Connection;
 import io.balsa.client.tunnel.Frame;
 import io.balsa.it.fixture.NodeProcesses;
 import io.balsa.it.fixture.RawTunnel;
+import io.balsa.it.fixture.Waiting;
 import io.balsa.kv.KvCommand;
 import io.balsa.kv.KvQuery;
 import io.balsa.protocol.AdminQuestion;
 import io.balsa.protocol.Request;
 import io.balsa.protocol.Target;
+import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -44,12 +48,15 @@ final class TunnelLimitsIT {
     @BeforeAll
     static void start(@TempDir Path folder) throws Exception {
         nodes = new NodeProcesses(folder, 1);
-        nodes.serveHttp();
-        nodes.jvm("-XX:TieredStopAtLevel=1 -Xmx256m");
+        port = URI.create(nodes.serveHttp("node-1")).getPort();
+        nodes.jvm("-Xmx256m");
         nodes.startAll();
-        port = nodes.port(nodes.awaitLeader()) + 1000;
-        client = Connection.open(List.of("http://127.0.0.1:" + port), new Target("", ""), NodeProcesses.PATIENT);
-        join(client.submit(new KvCommand.Put(KEY, new byte[1_000_000]).encode()));
+        client = connect(ConfigFactory.empty());
+        Waiting.served(() -> client.submit(new KvCommand.Put(KEY, new byte[1_000_000]).encode()));
+    }
+
+    private static Connection connect(Config settings) {
+        return Connection.open(List.of("http://127.0.0.1:" + port), new Target("", ""), settings);
     }
 
     @AfterEach
@@ -110,14 +117,17 @@ final class TunnelLimitsIT {
         assertThat(tunnel.answerTo(1)).isInstanceOf(Frame.Failed.class);
     }
 
+    /** The answers have 300 MB together, and the timeout of the last read counts from the start of all. */
     @Test
     void aClientGetsThemOneByOne() {
-        List<CompletionStage<Integer>> reads = Stream.generate(
-                        () -> client.read(GET).thenApply(answer -> answer.reply().length))
-                .limit(300)
-                .toList();
+        try (Connection reader = connect(ConfigFactory.parseString("raft.client.timeout = 1 m"))) {
+            List<CompletionStage<Integer>> reads = Stream.generate(
+                            () -> reader.read(GET).thenApply(answer -> answer.reply().length))
+                    .limit(300)
+                    .toList();
 
-        assertThat(reads).allSatisfy(read -> assertThat(join(read)).isGreaterThan(1_000_000));
+            assertThat(reads).allSatisfy(read -> assertThat(join(read)).isGreaterThan(1_000_000));
+        }
     }
 
     @Test
