@@ -3,6 +3,7 @@ package io.balsa.it.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.typesafe.config.ConfigFactory;
 import io.balsa.cli.InProcessClient;
 import io.balsa.client.Connection;
 import io.balsa.client.LogGapException;
@@ -11,10 +12,8 @@ import io.balsa.client.RefusedException;
 import io.balsa.coordination.Coordination;
 import io.balsa.it.fixture.HttpNodes;
 import io.balsa.it.fixture.HttpNodes.Answer;
-import io.balsa.it.fixture.NodeProcesses;
 import io.balsa.it.fixture.Shell;
 import io.balsa.it.fixture.Waiting;
-import io.balsa.model.PeerAddress;
 import io.balsa.protocol.Target;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -30,6 +29,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -43,6 +43,12 @@ final class BackupRunbookIT {
     private static final String KEYS = "/api/v1/kv";
     private static final Duration LIMIT = Duration.ofSeconds(30);
 
+    /** The same file is restored twice, because each restore must begin a generation of its own. */
+    private static final List<Restore> RESTORES =
+            List.of(new Restore("shop.backup", 3), new Restore("shop.backup", 1), new Restore("download.tmp", 1));
+
+    private record Restore(String file, int nodes) {}
+
     @TempDir
     private Path folder;
 
@@ -53,7 +59,8 @@ final class BackupRunbookIT {
     @BeforeEach
     void start() throws Exception {
         nodes = new HttpNodes(folder.resolve("old"), 3, Map.of());
-        startAll();
+        nodes.start(1, 2, 3);
+        nodes.awaitReady(1, 2, 3);
         nodes.awaitNewestFormats();
     }
 
@@ -82,7 +89,7 @@ final class BackupRunbookIT {
     /** Opens a client that learns the name of the cluster from these nodes. */
     private Connection connect(int... numbers) {
         List<String> known = IntStream.of(numbers).mapToObj(nodes::address).toList();
-        return Connection.open(known, new Target("", ""), NodeProcesses.PATIENT);
+        return Connection.open(known, new Target("", ""), ConfigFactory.load());
     }
 
     private static void assertFails(LogSubscription log, Class<? extends Exception> failure) {
@@ -93,11 +100,13 @@ final class BackupRunbookIT {
     private void restoreEach(long saved, long lostFence, Answer lostPosition) throws Exception {
         long fence = lostFence;
         Answer position = lostPosition;
-        for (String file : List.of("shop.backup", "shop.backup", "download.tmp")) {
-            restore(file, "shop-" + fence);
+        for (Restore restore : RESTORES) {
+            restore(restore, "shop-" + fence);
 
-            assertThat(Long.parseLong(nodes.get(2, KEYS + "/count").text())).isGreaterThanOrEqualTo(saved);
-            assertThat(nodes.get(2, KEYS + "/large").body()).hasSize(700_000);
+            assertThat(Long.parseLong(
+                            nodes.get(restore.nodes(), KEYS + "/count").text()))
+                    .isGreaterThanOrEqualTo(saved);
+            assertThat(nodes.get(restore.nodes(), KEYS + "/large").body()).hasSize(700_000);
             long before = fence;
             fence = holdLock();
             assertThat(fence).isGreaterThan(before).isLessThan(1L << 53);
@@ -108,12 +117,13 @@ final class BackupRunbookIT {
     @Test
     void recoverBeginsAGenerationForClientsThatKeepRunning() throws Exception {
         try (Connection client = connect(1, 2, 3);
-                Coordination coordination = Coordination.of(client, Duration.ofMinutes(5))) {
+                Coordination coordination = Coordination.of(client)) {
             Map<String, Optional<String>> seen = new ConcurrentHashMap<>();
             coordination.map("m").watchAll(change -> seen.put(change.key(), change.value()));
             LogSubscription log = client.subscribe(1);
             Waiting.join(log.next(LIMIT));
             nodes.stop(1);
+            nodes.awaitLeader();
             coordination.map("m").put("lost", "v");
             long fence = coordination.lock("job").acquire(LIMIT).fence();
             Waiting.await("the watch has the write", () -> seen.containsKey("lost"));
@@ -141,7 +151,7 @@ final class BackupRunbookIT {
         holdLock("held");
         Waiting.await("writes go on", () -> acknowledged.get() > 20);
         long saved = acknowledged.get();
-        run(fromPage("save shop.backup\n"), "--endpoints", endpoint(1));
+        run(fromPage("save shop.backup\n"), "--endpoints", nodes.endpoint(1));
         Answer download = nodes.get(2, "/api/v1/backup");
         assertThat(download.status()).isEqualTo(200);
         Files.write(folder.resolve("download.tmp"), download.body());
@@ -152,20 +162,24 @@ final class BackupRunbookIT {
         return saved;
     }
 
-    private void restore(String file, String cluster) throws Exception {
+    private void restore(Restore restore, String cluster) throws Exception {
         nodes.close();
         String data = folder.resolve(cluster).toString();
-        String peers = "node-1=" + endpoint(1) + ",node-2=" + endpoint(2) + ",node-3=" + endpoint(3);
-        for (int node = 1; node <= 3; node++) {
+        int[] members = IntStream.rangeClosed(1, restore.nodes()).toArray();
+        String peers = IntStream.of(members)
+                .mapToObj(node -> "node-" + node + "=" + nodes.endpoint(node))
+                .collect(Collectors.joining(","));
+        for (int node : members) {
             run(fromPage("restore shop.backup")
-                    .replace("shop.backup", file)
+                    .replace("shop.backup", restore.file())
                     .replace("shop-2", cluster)
                     .replace("--data restored --node node-1", "--data " + data + " --node node-" + node)
                     .replaceFirst("--peers \\S+", "--peers " + peers));
         }
         nodes.set("raft.cluster-id", cluster);
         nodes.set("raft.data-dir", data);
-        startAll();
+        nodes.start(members);
+        nodes.awaitReady(members);
         assertThat(nodes.get(1, "/api/v1/locks/held").json().get("fence").asLong())
                 .as("the lock of the backup")
                 .isZero();
@@ -231,15 +245,6 @@ final class BackupRunbookIT {
                 .asLong();
     }
 
-    private void startAll() throws Exception {
-        nodes.start(1, 2, 3);
-        nodes.awaitReady(1, 2, 3);
-    }
-
-    private String endpoint(int node) {
-        return PeerAddress.parse(nodes.address(node)).hostAndPort();
-    }
-
     /** Returns the arguments of the page's line for {@code client.sh backup} that begins so. */
     private static String fromPage(String beginning) throws IOException {
         String page =
@@ -250,7 +255,7 @@ final class BackupRunbookIT {
     }
 
     private void run(String line, String... more) {
-        List<String> words = new ArrayList<>(List.of("--timeout", Waiting.OF_VERBS));
+        List<String> words = new ArrayList<>();
         Arrays.stream(line.split(" +", -1))
                 .map(word ->
                         word.matches(".*\\.(backup|tmp)") ? folder.resolve(word).toString() : word)

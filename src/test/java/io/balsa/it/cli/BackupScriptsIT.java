@@ -55,8 +55,8 @@ final class BackupScriptsIT {
         Map<String, String> environment = Map.of(
                 "CLIENT", Shell.HOME.resolve("bin/client.sh").toString(),
                 "FOLDER", folder.toString(),
-                "ARTERY", nodes.address(1).replaceAll(".*@|/user.*", ""),
-                "HTTP", "http://127.0.0.1:" + nodes.port(1));
+                "ARTERY", nodes.endpoint(1),
+                "HTTP", nodes.url(1));
         String start = "set -eo pipefail; cd \"$FOLDER\"; client() { \"$CLIENT\" \"$@\"; }\n";
         return Shell.run(environment, "bash", "-c", start + script);
     }

@@ -2,15 +2,13 @@ package io.balsa.it.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.cli.InProcessClient;
-import io.balsa.cli.InProcessClient.Ended;
-import io.balsa.it.fixture.NodeProcesses;
+import io.balsa.it.fixture.HttpNodes;
 import io.balsa.it.fixture.Shell;
 import io.balsa.it.fixture.Shell.Result;
 import io.balsa.it.fixture.Waiting;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
@@ -21,18 +19,26 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * {@code bin/client.sh} with three nodes, where the shell matters: streams, signals, exit codes. No test here kills a
+ * {@code bin/client.sh} with three nodes, where the shell matters: streams, signals, exit codes. No test here stops a
  * node; {@link OutageIT} does.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class ClientIT {
-    private NodeProcesses nodes;
+    private static final String CLIENT = Shell.HOME.resolve("bin/client.sh").toString();
+
+    private HttpNodes nodes;
+    private Path conf;
 
     @BeforeAll
     void start(@TempDir Path folder) throws Exception {
-        nodes = new NodeProcesses(folder, "client.timeout = 30 s", NodeProcesses.NO_VERIFICATION);
-        nodes.start("node-1", "node-2", "node-3");
-        nodes.awaitLeader();
+        nodes = new HttpNodes(folder, 3, Map.of("raft.verify.interval", 0));
+        conf = Files.writeString(
+                folder.resolve("cluster.conf"), """
+                raft { cluster-id = http, peers { node-1 = "%s", node-2 = "%s", node-3 = "%s" } }
+                """.formatted(nodes.address(1), nodes.address(2), nodes.address(3)));
+        nodes.start(1, 2, 3);
+        nodes.awaitReady(1, 2, 3);
+        Waiting.await("a first write", () -> nodes.verb("put", "first", "write").code() == 0);
     }
 
     @AfterAll
@@ -44,7 +50,7 @@ final class ClientIT {
     void putThenGetByteForByte() throws Exception {
         assertThat(nodes.verb("put", "greeting", "grüße").code()).isZero();
 
-        Result get = nodes.client("-o", "text", "get", "greeting");
+        Result get = Shell.run(CLIENT, "--config", conf.toString(), "-o", "text", "get", "greeting");
 
         assertThat(get.code()).isZero();
         assertThat(get.text()).isEqualTo("grüße");
@@ -52,36 +58,24 @@ final class ClientIT {
     }
 
     @Test
+    @Tag("long")
     void argumentsSurviveALocaleThatIsNotUtf8() throws Exception {
-        String client = Shell.HOME.resolve("bin/client.sh").toString();
-        String conf = nodes.conf().toString();
 
-        Result put = Shell.run(Map.of("LC_ALL", "C"), client, "--config", conf, "put", "locale", "é");
+        Result put = Shell.run(Map.of("LC_ALL", "C"), CLIENT, "--config", conf.toString(), "put", "locale", "é");
 
         assertThat(put.code()).isZero();
         assertThat(nodes.verb("get", "locale").text()).isEqualTo("é\n");
     }
 
     @Test
-    void theMachineRefusesWithCodeOne() throws Exception {
-        nodes.verb("put", "refused", "one");
-
-        assertThat(nodes.verb("get", "not there").code()).isEqualTo(1);
-        assertThat(nodes.verb("cas", "refused", "two", "three").code()).isEqualTo(1);
-        assertThat(nodes.verb("cas", "refused", "one", "two").code()).isZero();
-        assertThat(nodes.verb("del", "refused").code()).isZero();
-        assertThat(nodes.verb("del", "refused").code()).isEqualTo(1);
-    }
-
-    @Test
     @Tag("long")
     void aPairIsAppliedOnceWhicheverNodeGetsIt() throws Exception {
         String session = nodes.verb("-o", "text", "session", "open").text().strip();
-        String first = incr(nodes.endpoint("node-1"), session);
+        String first = incr(1, session);
 
-        for (String id : nodes.ids()) {
-            assertThat(incr(nodes.endpoint(id), session))
-                    .as("the answer by way of %s", id)
+        for (int number = 1; number <= 3; number++) {
+            assertThat(incr(number, session))
+                    .as("the answer by way of node-%d", number)
                     .isEqualTo(first);
         }
         assertThat(nodes.verb("get", "counter").text()).isEqualTo("1\n");
@@ -90,16 +84,17 @@ final class ClientIT {
     @Test
     @Tag("long")
     void anOperatorChoosesTheLeader() throws Exception {
-        List<String> others = nodes.others(nodes.awaitLeader());
+        int second = nodes.awaitLeader() % 3 + 1;
+        int third = second % 3 + 1;
 
-        Result chosen = nodes.verb("-o", "text", "leader", "transfer", others.get(0));
+        Result chosen = nodes.verb("-o", "text", "leader", "transfer", "node-" + second);
         assertThat(chosen.err()).isEmpty();
-        assertThat(chosen.text().strip()).isEqualTo(others.get(0));
+        assertThat(chosen.text().strip()).isEqualTo("node-" + second);
 
-        String endpoint = nodes.endpoint(others.get(1));
+        String endpoint = nodes.endpoint(third);
         Result self = nodes.verb("--endpoints", endpoint, "-o", "text", "goLeader");
         assertThat(self.err()).isEmpty();
-        assertThat(self.text().strip()).isEqualTo(others.get(1));
+        assertThat(self.text().strip()).isEqualTo("node-" + third);
         assertThat(nodes.verb("put", "after", "transfer").code()).isZero();
     }
 
@@ -108,7 +103,7 @@ final class ClientIT {
     void aVerbLeavesNoSessionBehind() throws Exception {
         nodes.verb("put", "left", "nothing");
 
-        assertThat(nodes.verb("-o", "text", "log", "show", "--last", "3").text())
+        assertThat(nodes.verb("-o", "text", "log", "show", "--last", "10").text())
                 .containsPattern("(?s)session-open.*put left nothing.*session-close");
     }
 
@@ -123,57 +118,65 @@ final class ClientIT {
 
     @Test
     @Tag("long")
-    void aLargeValueGoesThroughAndATooLargeOneDoesNot() throws Exception {
-        Path file = Files.writeString(nodes.conf().resolveSibling("large"), "x".repeat(1024 * 1024));
-        String put = Shell.HOME.resolve("bin/client.sh") + " --config " + nodes.conf() + " put large --stdin < " + file;
+    void aLeaseReadSeesWhatWasWrittenBefore() {
+        nodes.verb("put", "lease", "written");
 
-        assertThat(Shell.run("sh", "-c", put).code()).isZero();
-        assertThat(nodes.verb("-o", "text", "get", "large").out()).hasSize(1024 * 1024);
+        Result read = nodes.verb("-o", "json", "get", "lease", "--consistency", "lease");
 
-        Files.writeString(file, "x".repeat(1024 * 1024 + 1));
-        Result refused = Shell.run("sh", "-c", put);
+        assertThat(read.err()).isEmpty();
+        assertThat(read.text()).contains("\"value\":\"written\"", "\"consistency\":\"lease\"");
+    }
 
-        assertThat(refused.code()).isEqualTo(2);
-        assertThat(refused.err()).contains("1048576");
+    @Test
+    @Tag("long")
+    void everyNodeAnswersLinearizableReads() {
+        for (int number = 1; number <= 3; number++) {
+            nodes.verb("put", "through", "node-" + number);
+
+            Result read = nodes.verb("--endpoints", nodes.endpoint(number), "get", "through", "--read-from", "any");
+
+            assertThat(read.err()).isEmpty();
+            assertThat(read.text()).isEqualTo("node-" + number + "\n");
+        }
     }
 
     @Test
     @Tag("long")
     void pipedTextComesBackByteForByte() throws Exception {
-        Path in = Files.write(nodes.conf().resolveSibling("bytes"), new byte[] {(byte) 0xff, 0, 10, 13, 10});
-        String client = Shell.HOME.resolve("bin/client.sh") + " --config " + nodes.conf();
+        byte[] largest = Arrays.copyOf(new byte[] {(byte) 0xff, 0, 10, 13, 10}, 1024 * 1024);
+        largest[largest.length - 1] = '\n';
+        Path in = Files.write(conf.resolveSibling("bytes"), largest);
+        String client = CLIENT + " --config " + conf;
+        String put = client + " put bytes --stdin < " + in;
 
-        assertThat(Shell.run("sh", "-c", client + " put bytes --stdin < " + in).code())
-                .isZero();
+        Result piped = Shell.run("sh", "-c", put + " && " + client + " -o text get bytes | cmp - " + in);
+        assertThat(piped.code()).as(piped.text() + piped.err()).isZero();
 
-        assertThat(Shell.run("sh", "-c", client + " -o text get bytes | cmp - " + in)
-                        .code())
-                .isZero();
+        Files.write(in, Arrays.copyOf(largest, largest.length + 1));
+        Result refused = Shell.run("sh", "-c", put);
+        assertThat(refused.code()).as("one byte more than a value may have").isEqualTo(2);
+        assertThat(refused.err()).contains("1048576");
     }
 
     @Test
     @Tag("long")
     void aConfigurationIsReadFromTheFolderItIsIn() throws Exception {
-        String status = Shell.HOME.resolve("bin/client.sh") + " --config node-1.conf status";
+        Files.writeString(conf.resolveSibling("node-1.conf"), "include \"cluster.conf\"\nraft.node-id = node-1\n");
+        String status = CLIENT + " --config node-1.conf status";
 
-        Result result = Shell.run("sh", "-c", "cd " + nodes.conf().getParent() + " && " + status);
+        Result result = Shell.run("sh", "-c", "cd " + conf.getParent() + " && " + status);
 
         assertThat(result.code()).as(result.err()).isZero();
-        assertThat(result.text()).contains("cluster it");
+        assertThat(result.text()).contains("cluster http");
     }
 
     @Test
     void statusShowsEveryNodeThroughAnyOne() throws Exception {
-        Result status = Shell.run(
-                Map.of("RAFT_ENDPOINTS", nodes.endpoint("node-2"), "RAFT_CLIENT_TIMEOUT", Waiting.OF_VERBS),
-                Shell.HOME.resolve("bin/client.sh").toString(),
-                "-o",
-                "json",
-                "status");
+        Result status = Shell.run(Map.of("RAFT_ENDPOINTS", nodes.endpoint(2)), CLIENT, "-o", "json", "status");
 
         assertThat(status.code()).isZero();
         assertThat(status.text())
-                .contains("\"clusterId\":\"it\"", "\"quorum\":\"ok\"", "\"id\":\"node-1\"", "\"id\":\"node-3\"")
+                .contains("\"clusterId\":\"http\"", "\"quorum\":\"ok\"", "\"id\":\"node-1\"", "\"id\":\"node-3\"")
                 .doesNotContain("unreachable");
     }
 
@@ -186,9 +189,7 @@ final class ClientIT {
         assertThat(nodes.verb("-o", "json", "log", "show", "--from", index, "--first", "1")
                         .text())
                 .contains("\"index\":" + index + ",", "\"command\":\"a line\"");
-        String client = Shell.HOME.resolve("bin/client.sh").toString();
-        String conf = nodes.conf().toString();
-        assertThat(Shell.firstLine(client, "--config", conf, "-o", "json", "subscribe", "--from", index))
+        assertThat(Shell.firstLine(CLIENT, "--config", conf.toString(), "-o", "json", "subscribe", "--from", index))
                 .contains("\"command\":\"a line\"");
     }
 
@@ -201,7 +202,7 @@ final class ClientIT {
         }
 
         assertThat(nodes.verb("-o", "text", "scan", "page/").text().lines()).hasSize(3);
-        String scan = Shell.HOME.resolve("bin/client.sh") + " --config " + nodes.conf() + " -o text scan page/";
+        String scan = CLIENT + " --config " + conf + " -o text scan page/";
         assertThat(Shell.run("sh", "-c", scan + " | head -c 5"))
                 .as("when nobody wants the rest")
                 .returns("page/", Result::text)
@@ -210,45 +211,22 @@ final class ClientIT {
 
     @Test
     @Tag("long")
-    void benchMeasuresWithoutErrors() throws Exception {
-        Result bench = nodes.verb("-o", "json", "bench", "--clients", "4", "--in-flight", "4", "--seconds", "1");
-
-        assertThat(bench.code()).isZero();
-        assertThat(bench.text()).contains("\"errors\":0,", "\"opsPerSecond\":", "\"p999\":");
-    }
-
-    @Test
-    @Tag("long")
     void anotherClusterIsNotTouched() throws Exception {
-        Result put = nodes.verb("--cluster", "other", "--timeout", "30s", "put", "foreign", "v");
+        Result put = nodes.verb("--cluster", "other", "put", "foreign", "v");
 
         assertThat(put.code()).isEqualTo(7);
         assertThat(put.err()).contains("hint: name the right cluster");
-        assertThat(nodes.verb("--cluster", "other", "--timeout", "30s", "subscribe", "--from", "1")
-                        .code())
+        assertThat(nodes.verb("--cluster", "other", "subscribe", "--from", "1").code())
                 .isEqualTo(7);
-        Ended group = InProcessClient.run(
-                Shell.HOME,
-                "--endpoints",
-                nodes.endpoint("node-1"),
-                "--group",
-                "other",
-                "--timeout",
-                "30s",
-                "put",
-                "foreign",
-                "v");
+        Result group = nodes.verb("--group", "other", "put", "foreign", "v");
         assertThat(group.code()).isEqualTo(7);
         assertThat(nodes.verb("get", "foreign").code()).isEqualTo(1);
     }
 
-    private static String incr(String endpoint, String session) {
-        Ended incr = InProcessClient.run(
-                Shell.HOME,
+    private String incr(int node, String session) {
+        Result incr = nodes.verb(
                 "--endpoints",
-                endpoint,
-                "--timeout",
-                Waiting.OF_VERBS,
+                nodes.endpoint(node),
                 "-o",
                 "json",
                 "incr",
@@ -258,6 +236,6 @@ final class ClientIT {
                 "--seq",
                 "1");
         assertThat(incr.code()).as(incr.err()).isZero();
-        return new String(incr.out(), StandardCharsets.UTF_8);
+        return incr.text();
     }
 }

@@ -2,10 +2,13 @@ package io.balsa.it.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.it.fixture.HttpNodes;
 import io.balsa.it.fixture.NodeProcesses;
 import io.balsa.it.fixture.Shell.Result;
+import io.balsa.it.fixture.Waiting;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -14,18 +17,16 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 final class DiagnoseIT {
     /** Ignores slow disks and processors, because the test does not depend on the machine that runs it. */
-    private static final String[] DIAGNOSE = {"--timeout", "10s", "diagnose", "--except", "slow-disk,short-of-cpu"};
+    private static final String[] DIAGNOSE = {"diagnose", "--except", "slow-disk,short-of-cpu"};
 
-    private static final String[] DIAGNOSE_TEXT = {
-        "--timeout", "10s", "-o", "text", "diagnose", "--except", "slow-disk,short-of-cpu"
-    };
+    private static final String[] DIAGNOSE_TEXT = {"-o", "text", "diagnose", "--except", "slow-disk,short-of-cpu"};
 
     @TempDir
     private Path folder;
 
     @Test
     void findsAFrozenAndAKilledNodeAndTheLostQuorum() throws Exception {
-        try (NodeProcesses nodes = new NodeProcesses(folder, NodeProcesses.STEADY_LEADER)) {
+        try (NodeProcesses nodes = new NodeProcesses(folder)) {
             nodes.startAll();
             nodes.awaitLeader();
             nodes.await("nothing to be found", () -> nodes.verb(DIAGNOSE).code() == 0);
@@ -33,7 +34,7 @@ final class DiagnoseIT {
             String frozen = nodes.others(leader).get(0);
 
             nodes.freeze(frozen);
-            Result down = nodes.client(DIAGNOSE);
+            Result down = nodes.verb(DIAGNOSE);
             assertThat(down.code()).as(down.text()).isEqualTo(9);
             assertThat(down.text().lines().skip(1))
                     .singleElement()
@@ -57,12 +58,11 @@ final class DiagnoseIT {
 
     @Test
     void exchangedAddressesAreReportedWithTheNodeThatHasThem() throws Exception {
-        try (NodeProcesses nodes = new NodeProcesses(folder)) {
-            nodes.set("node-3", "raft.peers.node-1 = \"" + nodes.address("node-2") + "\"");
-            nodes.set("node-3", "raft.peers.node-2 = \"" + nodes.address("node-1") + "\"");
-            nodes.startAll();
-            nodes.awaitLeader();
-            nodes.await("a refusal", () -> kinds(nodes.verb(DIAGNOSE_TEXT)).contains("refused"));
+        try (HttpNodes nodes = new HttpNodes(folder, 3, Map.of())) {
+            nodes.start(1, 2);
+            nodes.start(3, Map.of("raft.peers.node-1", nodes.address(2), "raft.peers.node-2", nodes.address(1)));
+            nodes.awaitReady(1, 2);
+            Waiting.await("a refusal", () -> kinds(nodes.verb(DIAGNOSE_TEXT)).contains("refused"));
 
             assertThat(nodes.verb(DIAGNOSE).text().lines())
                     .anyMatch(line -> line.matches("wrong-entry +node-1 .*according to node-3 .*node-2 answers.*"))

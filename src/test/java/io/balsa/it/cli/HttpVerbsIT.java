@@ -35,13 +35,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class HttpVerbsIT {
-    /** An election between the two runs of a script would change their output. */
-    private static final Map<String, Object> SETTINGS = Map.of(
-            "raft.verify.interval", 0,
-            "raft.warmup", "off",
-            "raft.election-timeout.min", "1500 ms",
-            "raft.election-timeout.max", "2 s");
-
     private Path folder;
     private HttpNodes nodes;
 
@@ -52,8 +45,8 @@ final class HttpVerbsIT {
     @BeforeAll
     void start(@TempDir Path temporary) throws Exception {
         folder = temporary;
-        nodes = new HttpNodes(folder, 3, SETTINGS);
-        nodes.start(1, 2, 3);
+        nodes = new HttpNodes(folder, 3, Map.of("raft.verify.interval", 0));
+        nodes.startLedByFirst(1, 2, 3); // another leader in the second run of a script would change its output
         awaitCalm();
     }
 
@@ -156,8 +149,8 @@ final class HttpVerbsIT {
     void transfersOfTheLeadership() throws Exception {
         awaitCalm();
         compare(HttpVerbsIT::withoutNumbers, session -> {
-            assertThat(session.run(0, "leader transfer node-2")).contains("node-2");
             session.run(2, "leader transfer nobody");
+            assertThat(session.run(0, "leader transfer node-2")).contains("node-2");
             assertThat(session.run(0, "goLeader node-1")).contains("node-1");
         });
     }
@@ -223,6 +216,8 @@ final class HttpVerbsIT {
     void bench() throws Exception {
         compare(HttpVerbsIT::withoutNumbers, session -> assertThat(session.run(0, "bench --seconds 1 --clients 2"))
                 .contains("errors 0"));
+        assertThat(new Session(ClientKind.ACTOR).run(0, "-o json bench --seconds 1 --clients 1 --in-flight 4"))
+                .contains("\"errors\":0,", "\"opsPerSecond\":", "\"p999\":");
     }
 
     /** The reasons name the addresses that the client has tried, so only their form is the same. */
@@ -249,8 +244,8 @@ final class HttpVerbsIT {
     void noQuorum() throws Exception {
         new Session(ClientKind.HTTP).run(0, "put before outage");
         awaitCalm();
-        nodes.stop(1);
         nodes.stop(2);
+        nodes.stop(3);
         try {
             Waiting.await("no leader", () -> new Session(ClientKind.HTTP)
                     .unrecorded("status")
@@ -261,12 +256,12 @@ final class HttpVerbsIT {
                 session.run(3, "--timeout 1s get before");
                 assertThat(session.run(0, "get before --consistency stale")).isEqualTo("outage\n");
                 assertThat(session.run(0, "status")).contains("quorum lost");
-                session.run(3, "member remove node-1");
+                session.run(3, "--timeout 1s member remove node-1");
                 assertThat(session.run(9, "diagnose --except slow-disk,short-of-cpu,clock-drift"))
                         .contains("no-quorum");
             });
         } finally {
-            nodes.start(1, 2);
+            nodes.startLedByFirst(2, 3);
             awaitCalm();
         }
     }
@@ -281,7 +276,7 @@ final class HttpVerbsIT {
                 "raft.client.endpoints = [\"" + endpoints.replace(",", "\", \"") + "\"]");
 
         assertThat(List.of(
-                        Shell.run(client, "--endpoints", endpoints, "get", "named"),
+                        nodes.verb("--endpoints", endpoints, "get", "named"),
                         Shell.run(Map.of("RAFT_ENDPOINTS", endpoints), client, "get", "named"),
                         Shell.run(client, "--config", file.toString(), "get", "named")))
                 .allSatisfy(result -> assertThat(result.code() + result.err() + " " + result.text())
@@ -292,7 +287,7 @@ final class HttpVerbsIT {
     void aClientAtTheWrongPortIsToldTheRightOne() {
         Session session = new Session(ClientKind.HTTP);
         String http = "127.0.0.1:" + nodes.port(1);
-        String peer = nodes.address(1).replaceAll(".*@|/user.*", "");
+        String peer = nodes.endpoint(1);
 
         assertThat(session.unrecorded("--timeout 2s --endpoints " + http + " status")
                         .err())
@@ -330,9 +325,7 @@ final class HttpVerbsIT {
     /** Waits until node-1 leads, and all members have applied its whole log. */
     private void awaitCalm() throws Exception {
         Session session = new Session(ClientKind.HTTP);
-        Waiting.await(
-                "node-1 leads",
-                () -> session.unrecorded("leader transfer node-1").code() == 0);
+        Waiting.await("node-1 leads", () -> nodes.awaitLeader() == 1);
         Waiting.await("all have applied the log", () -> {
             String status = session.unrecorded("-o json status").text();
             return status.matches(
@@ -340,10 +333,10 @@ final class HttpVerbsIT {
         });
     }
 
+    /** The leader is the last, so that a client has to find it. */
     private String endpoints(ClientKind kind) {
-        return IntStream.rangeClosed(1, 3)
-                .mapToObj(number ->
-                        kind == ClientKind.HTTP ? "http://127.0.0.1:" + nodes.port(number) : nodes.address(number))
+        return IntStream.of(3, 2, 1)
+                .mapToObj(number -> kind == ClientKind.HTTP ? nodes.url(number) : nodes.address(number))
                 .collect(Collectors.joining(","));
     }
 
@@ -404,8 +397,7 @@ final class HttpVerbsIT {
         private Shell.Result execute(ByteArrayOutputStream out, String words, String... more) {
             List<String> line = new ArrayList<>(List.of(words.split(" ", -1)));
             line.addAll(List.of(more));
-            Map<String, String> variables =
-                    Map.of("RAFT_ENDPOINTS", endpoints(kind), "RAFT_CLIENT_TIMEOUT", Waiting.OF_VERBS);
+            Map<String, String> variables = Map.of("RAFT_ENDPOINTS", endpoints(kind));
             InProcessClient.Ended ended = InProcessClient.run(Shell.HOME, variables, out, line.toArray(String[]::new));
             return new Shell.Result(ended.code(), ended.out(), ended.err(), 0);
         }

@@ -2,6 +2,7 @@ package io.balsa.it.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.cli.InProcessClient;
 import io.balsa.it.fixture.NodeProcesses;
 import io.balsa.it.fixture.Shell;
 import io.balsa.it.fixture.Shell.Result;
@@ -34,6 +35,10 @@ final class LockVerbIT {
     private static final String RUNS_ON = "echo $BALSA_FENCE; exec sleep 600";
 
     private NodeProcesses nodes;
+    private String overArtery;
+
+    /** For tests that are only about the program: a client on HTTP starts in half the time. */
+    private String overHttp;
 
     /** A client that runs in the background, with its program. */
     private record Background(Process client, BufferedReader out) implements AutoCloseable {
@@ -67,8 +72,15 @@ final class LockVerbIT {
     @BeforeAll
     void start(@TempDir Path folder) throws Exception {
         nodes = new NodeProcesses(folder, 1);
+        overArtery = "--config=" + nodes.conf();
+        overHttp = "--endpoints=" + nodes.serveHttp("node-1");
         nodes.startAll();
         nodes.awaitLeader();
+        nodes.await(
+                "HTTP is served",
+                () -> InProcessClient.run(Shell.HOME, overHttp, "lock", "first", "--", "true")
+                                .code()
+                        == 0);
     }
 
     @AfterAll
@@ -79,21 +91,19 @@ final class LockVerbIT {
     @Test
     void theProgramGetsTheFenceAndGivesItsExitCode() throws Exception {
         Result first = nodes.client("lock", "job", "--", "sh", "-c", "echo $BALSA_FENCE; exit 7");
-        Result second = nodes.client("lock", "job", "--", "sh", "-c", "echo $BALSA_FENCE");
 
         assertThat(first.code()).as(first.err()).isEqualTo(7);
         assertThat(first.err()).isEmpty();
-        assertThat(second.code()).isZero();
-        assertThat(fence(second.text())).isGreaterThan(fence(first.text()));
+        assertLockedWithFenceAbove("job", fence(first.text()));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "3</dev/null"})
     void aProgramThatIsNotThereIsAnErrorOfTheClient(String descriptor) throws Exception {
         String client = Shell.HOME.resolve("bin/client.sh").toString();
-        String script = "\"$0\" --config \"$1\" lock job -- /nowhere/program " + descriptor;
+        String script = "\"$0\" \"$1\" lock job -- /nowhere/program " + descriptor;
 
-        Result result = Shell.run("sh", "-c", script, client, nodes.conf().toString());
+        Result result = Shell.run("sh", "-c", script, client, overHttp);
 
         assertThat(result.code()).isEqualTo(127);
         assertThat(result.err()).startsWith("error: the program cannot be started");
@@ -101,7 +111,7 @@ final class LockVerbIT {
 
     @Test
     void aTakenLockIsRefusedAndASemaphoreHasRoom() throws Exception {
-        try (Background holder = client("lock", "taken", "--of", "2", "--", "sh", "-c", RUNS_ON)) {
+        try (Background holder = client(overHttp, "lock", "taken", "--of", "2", "--", "sh", "-c", RUNS_ON)) {
             holder.line();
 
             Result all = nodes.verb("lock", "taken", "--of", "2", "--permits", "2", "--wait", "0", "--", "true");
@@ -116,10 +126,10 @@ final class LockVerbIT {
 
     @Test
     void aSignalEndsTheProgramAndReleasesTheLockAtOnce() throws Exception {
-        try (Background holder = client("lock", "ended", "--ttl", "10m", "--", "sh", "-c", RUNS_ON)) {
+        try (Background holder = client(overArtery, "lock", "ended", "--ttl", "10m", "--", "sh", "-c", RUNS_ON)) {
             holder.line();
             ProcessHandle program = holder.program();
-            try (Background waiting = client("lock", "ended", "--ttl", "10m", "--", "true")) {
+            try (Background waiting = client(overHttp, "lock", "ended", "--ttl", "10m", "--", "true")) {
                 Waiting.await("a client in the queue", () -> isWaitedFor("ended"));
                 waiting.client.destroy();
                 assertThat(waiting.code()).as("128 + SIGTERM").isEqualTo(143);
@@ -136,17 +146,14 @@ final class LockVerbIT {
     @Test
     void theProgramOfAKilledClientEndsBeforeTheNextOneBegins() throws Exception {
         String script = "echo $(setsid sleep 600 >/dev/null & echo $!); " + RUNS_ON;
-        try (Background holder = client("lock", "killed", "--ttl", "10s", "--", "sh", "-c", script)) {
+        try (Background holder = client(overArtery, "lock", "killed", "--ttl", "5s", "--", "sh", "-c", script)) {
             ProcessHandle worker =
                     ProcessHandle.of(Long.parseLong(holder.line())).orElseThrow();
             long fence = fence(holder.line());
             List<ProcessHandle> parts = List.of(holder.program(), worker);
             holder.client.destroyForcibly();
             try {
-                Result next = nodes.client("lock", "killed", "--wait", "1m", "--", "sh", "-c", "echo $BALSA_FENCE");
-
-                assertThat(next.code()).as(next.err()).isZero();
-                assertThat(fence(next.text())).isGreaterThan(fence);
+                assertLockedWithFenceAbove("killed", fence);
                 assertThat(parts).allMatch(part -> part.info().command().isEmpty());
             } finally {
                 parts.forEach(ProcessHandle::destroyForcibly);
@@ -177,10 +184,7 @@ final class LockVerbIT {
         String client = Shell.HOME.resolve("bin/client.sh").toString();
 
         Result alone = Shell.run("bash", file.toString());
-        // As an option, because one script empties the environment.
-        String timeout = "--timeout=" + Waiting.OF_VERBS;
-        Result locked =
-                Shell.run("bash", file.toString(), client, "--config=" + nodes.conf(), timeout, "lock", "same", "--");
+        Result locked = Shell.run("bash", file.toString(), client, overHttp, "lock", "same", "--");
 
         assertThat(alone.text()).isNotEmpty();
         assertThat(locked.text()).as(locked.err()).isEqualTo(alone.text());
@@ -199,7 +203,7 @@ final class LockVerbIT {
                 "bash",
                 "--posix",
                 client,
-                "--config=" + nodes.conf(),
+                overHttp,
                 "lock",
                 "options",
                 "--",
@@ -212,7 +216,7 @@ final class LockVerbIT {
 
     @Test
     void aLostLockEndsTheProgramWithACodeOfItsOwn() throws Exception {
-        try (Background holder = client("lock", "lost", "--ttl", "2s", "--", "sh", "-c", RUNS_ON)) {
+        try (Background holder = client(overArtery, "lock", "lost", "--ttl", "2s", "--", "sh", "-c", RUNS_ON)) {
             holder.line();
             ProcessHandle program = holder.program();
             nodes.freeze("node-1");
@@ -227,8 +231,9 @@ final class LockVerbIT {
 
     @Test
     void anElectedProgramIsStartedAgainAndOthersSeeWhere() throws Exception {
-        try (Background candidate = client("elect", "boss", "--value", "here", "--", "sh", "-c", "echo $BALSA_FENCE");
-                Background second = client("elect", "boss2", "--value", "there", "--", "sh", "-c", RUNS_ON)) {
+        try (Background candidate =
+                        client(overHttp, "elect", "boss", "--value", "here", "--", "sh", "-c", "echo $BALSA_FENCE");
+                Background second = client(overHttp, "elect", "boss2", "--value", "there", "--", "sh", "-c", RUNS_ON)) {
             long first = fence(candidate.line());
             assertThat(fence(candidate.line())).isGreaterThan(first);
 
@@ -240,6 +245,11 @@ final class LockVerbIT {
         }
     }
 
+    private void assertLockedWithFenceAbove(String name, long fence) {
+        Result next = nodes.verb("lock", name, "--wait", "1m", "--", "sh", "-c", "test $BALSA_FENCE -gt " + fence);
+        assertThat(next.code()).as("a fence above %d: %s", fence, next.err()).isZero();
+    }
+
     private boolean isWaitedFor(String name) {
         return nodes.verb("locks", name).text().contains("waiting");
     }
@@ -249,10 +259,8 @@ final class LockVerbIT {
     }
 
     private Background client(String... arguments) throws IOException {
-        List<String> line = new ArrayList<>(List.of(
-                Shell.HOME.resolve("bin/client.sh").toString(),
-                "--config",
-                nodes.conf().toString()));
+        List<String> line =
+                new ArrayList<>(List.of(Shell.HOME.resolve("bin/client.sh").toString()));
         line.addAll(List.of(arguments));
         Process process = Shell.builder(line.toArray(String[]::new))
                 .redirectError(ProcessBuilder.Redirect.INHERIT)

@@ -4,12 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.cli.InProcessClient;
 import io.balsa.cli.InProcessClient.Ended;
-import io.balsa.it.fixture.NodeProcesses;
+import io.balsa.it.fixture.HttpNodes;
 import io.balsa.it.fixture.Shell;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -24,15 +27,15 @@ final class OfflineToolsIT {
     @TempDir
     private Path folder;
 
-    private NodeProcesses nodes;
+    private HttpNodes nodes;
     private String data;
 
     @BeforeEach
     void start() throws Exception {
-        nodes = new NodeProcesses(folder, 1);
-        data = nodes.data(NODE).toString();
-        nodes.startAll();
-        nodes.awaitLeader();
+        nodes = new HttpNodes(folder, 1, Map.of());
+        data = folder.resolve("node-1/main").toString();
+        nodes.start(1);
+        nodes.awaitReady(1);
         assertThat(nodes.verb("put", "greeting", "hello").code()).isZero();
     }
 
@@ -44,7 +47,7 @@ final class OfflineToolsIT {
     @Test
     void theToolsAgreeWithTheNode() throws Exception {
         assertThat(script("log", "verify", "--data", data).code()).as("in use").isEqualTo(7);
-        assertThat(nodes.stop(NODE)).isZero();
+        nodes.stop(1);
 
         assertThat(text(tool("log", "verify", "--data", data))).contains("torn tail", "none", "intact");
         assertThat(text(tool("log", "dump", "--data", data))).contains("put greeting hello");
@@ -52,33 +55,40 @@ final class OfflineToolsIT {
         String file = folder.resolve("node-1.backup").toString();
         assertThat(tool("backup", "save", file, "--data", data).code()).isZero();
 
-        String conf = folder.resolve("node-1.conf").toString();
+        String conf = conf("http");
         assertThat(tool("--config", conf, "recover", "--data", data).code()).isEqualTo(7);
-        assertThat(script("--config", conf, "recover", "--data", data, "--i-accept-data-loss")
+        assertThat(tool("--config", conf, "recover", "--data", data, "--i-accept-data-loss")
                         .code())
                 .isZero();
         assertThat(greeting()).isEqualTo("hello\n");
 
-        assertThat(restored(file, conf)).isEqualTo("hello\n");
+        assertThat(restored(file)).isEqualTo("hello\n");
     }
 
     /** Restores the backup for another cluster, and returns the greeting that its node then has. */
-    private String restored(String file, String conf) throws Exception {
-        nodes.set(NODE, "raft.cluster-id = restored");
-        nodes.set(NODE, "raft.data-dir = other");
+    private String restored(String file) throws Exception {
         String other = folder.resolve("other").toString();
+        nodes.set("raft.cluster-id", "restored");
+        nodes.set("raft.data-dir", other);
         String[] where = {"--data", other, "--node", NODE, "--new-cluster-id", "restored"};
-        List<String> line = new ArrayList<>(List.of("--config", conf, "backup", "restore", file));
+        List<String> line = new ArrayList<>(List.of("--config", conf("restored"), "backup", "restore", file));
         line.addAll(List.of(where));
         Ended restored = tool(line.toArray(String[]::new));
         assertThat(restored.code()).as(restored.err()).isZero();
         return greeting();
     }
 
+    private String conf(String cluster) throws IOException {
+        String text = "raft { cluster-id = %s, node-id = node-1, peers.node-1 = \"%s\" }";
+        return Files.writeString(folder.resolve(cluster + ".conf"), text.formatted(cluster, nodes.address(1)))
+                .toString();
+    }
+
     private String greeting() throws Exception {
-        nodes.startAll();
-        Ended greeting = tool("--endpoints", nodes.endpoint(NODE), "--timeout", "30s", "get", "greeting");
-        assertThat(nodes.stop(NODE)).isZero();
+        nodes.start(1);
+        nodes.awaitReady(1);
+        Ended greeting = tool("--endpoints", nodes.endpoint(1), "get", "greeting");
+        nodes.stop(1);
         return text(greeting);
     }
 

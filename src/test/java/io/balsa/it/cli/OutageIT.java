@@ -2,9 +2,13 @@ package io.balsa.it.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.it.fixture.HttpNodes;
 import io.balsa.it.fixture.NodeProcesses;
 import io.balsa.it.fixture.Shell.Result;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,32 +21,53 @@ final class OutageIT {
 
     @Test
     void reportsWhatWasNotDone() throws Exception {
-        try (NodeProcesses nodes = new NodeProcesses(folder)) {
-            nodes.start("node-1", "node-2", "node-3");
-            String leader = nodes.awaitLeader();
+        try (HttpNodes nodes = new HttpNodes(folder, 3, Map.of())) {
+            nodes.start(1, 2, 3);
+            nodes.awaitReady(1, 2, 3);
             assertThat(nodes.verb("put", "before", "1").code()).isZero();
+            int first = nodes.awaitLeader();
 
-            nodes.kill(leader);
+            nodes.stop(first);
             assertThat(nodes.verb("put", "after", "2").code()).isZero();
-            Result status = nodes.verb("-o", "json", "status");
-            assertThat(status.code()).isZero();
-            assertThat(status.text())
+            int second = nodes.awaitLeader();
+            assertThat(status(nodes))
                     .contains("\"quorum\":\"ok\"")
-                    .containsPattern("\"id\":\"" + leader + "\",[^}]*\"state\":\"unreachable\"");
+                    .containsPattern("\"id\":\"node-" + first + "\",[^}]*\"state\":\"unreachable\"");
+            int last = 1 + 2 + 3 - first - second;
+            assertThat(stale(nodes, last, "--max-age", "10s").text()).isEqualTo("1");
 
-            nodes.kill(nodes.awaitLeader());
-            Result put = nodes.client("--timeout", "2s", "put", "never", "3");
-            assertUnavailable(put);
-            assertThat(nodes.verb("--timeout", "2s", "get", "before").code()).isEqualTo(3);
-            assertThat(nodes.verb("get", "before", "--consistency", "stale").text())
-                    .isEqualTo("1\n");
-            assertThat(nodes.client("-o", "json", "status").text()).contains("\"quorum\":\"lost\"");
+            nodes.stop(second);
+            assertOnlyStaleReadsAreServed(nodes, last);
 
-            nodes.start(leader);
-            nodes.awaitLeader();
+            nodes.start(first);
+            nodes.awaitReady(first, last);
             assertThat(nodes.verb("get", "after").text()).isEqualTo("2\n");
             assertThat(nodes.verb("get", "never").code()).isEqualTo(1);
         }
+    }
+
+    private static void assertOnlyStaleReadsAreServed(HttpNodes nodes, int alone) {
+        assertUnavailable(nodes.verb("--timeout", "1s", "put", "never", "3"));
+        assertUnavailable(nodes.verb("--timeout", "1s", "get", "before"));
+        assertThat(nodes.verb("get", "before", "--consistency", "stale").text()).isEqualTo("1\n");
+        assertThat(status(nodes)).contains("\"quorum\":\"lost\"");
+
+        Result tooOld = stale(nodes, alone, "--timeout", "2s", "--max-age", "1ms");
+        assertThat(tooOld.code()).isEqualTo(3);
+        assertThat(tooOld.err()).contains(" ms old, older than it may be");
+    }
+
+    private static String status(HttpNodes nodes) {
+        Result status = nodes.verb("-o", "json", "status");
+        assertThat(status.code()).as(status.err()).isZero();
+        return status.text();
+    }
+
+    private static Result stale(HttpNodes nodes, int number, String... more) {
+        List<String> line = new ArrayList<>(List.of("--endpoints", nodes.endpoint(number), "-o", "text"));
+        line.addAll(List.of("get", "before", "--consistency", "stale"));
+        line.addAll(List.of(more));
+        return nodes.verb(line.toArray(String[]::new));
     }
 
     @Test

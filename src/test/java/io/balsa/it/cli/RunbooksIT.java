@@ -224,9 +224,9 @@ final class RunbooksIT {
         return new String(verb(words).out(), UTF_8);
     }
 
-    /** The machine that runs the test may be slow. */
+    /** Leaves out the findings that depend on the machine that runs the test. */
     private InProcessClient.Ended verb(String... words) {
-        List<String> line = new ArrayList<>(List.of("--cluster", "runbooks", "--timeout", Waiting.OF_VERBS));
+        List<String> line = new ArrayList<>(List.of("--cluster", "runbooks"));
         line.addAll(List.of("--endpoints", endpoints()));
         line.addAll(List.of(words));
         if (words[0].equals("diagnose")) {
@@ -247,7 +247,7 @@ final class RunbooksIT {
         IDS.forEach(peer -> own.put("raft.peers." + peer, "pekko://raft@" + endpoint(peer) + "/user/raft"));
         own.putAll(Map.of("raft.cluster-id", "runbooks", "raft.node-id", id, "raft.data-dir", folder.toString()));
         own.putAll(Map.of("raft.http.embedded", "on", "raft.http.port", httpPort(id)));
-        own.putAll(Map.of("raft.warmup", "off", "raft.client.timeout", Waiting.OF_VERBS));
+        own.put("raft.warmup", "off");
         own.put("raft.priority", id.equals("node-3") ? 0 : 1); // the page refills it, which a leader refuses
         nodes.put(id, Raft.start(ConfigFactory.parseMap(own), machine));
     }
