@@ -9,6 +9,7 @@ import io.balsa.tls.TlsSettings;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.security.KeyStore;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -65,9 +66,13 @@ final class CertsIT {
         Files.writeString(certs.resolve("password"), "as it was before");
 
         assertThat(certs("authority").code()).isZero();
-        assertThat(certs("node", "node-1").code()).isZero();
         assertThat(certs.resolve("password")).hasContent("as it was before");
-        assertThat(read("node-1").identity().kind()).isEqualTo(CertificateIdentity.Kind.NODE);
+        for (String store : List.of("authority.p12", "trust.p12")) {
+            assertThat(KeyStore.getInstance(certs.resolve(store).toFile(), "as it was before".toCharArray())
+                            .size())
+                    .as(store)
+                    .isOne();
+        }
     }
 
     @Test

@@ -55,10 +55,11 @@ final class ContainerImageIT {
 
         assertThat(Shell.run(check).code()).as("before the start").isEqualTo(1);
         start();
-        Waiting.await("a healthy node", () -> {
+        Waiting.await("the node is up", () -> {
             assertThat(node.isAlive()).as(output()).isTrue();
-            return Shell.run(check).code() == 0;
+            return output().contains(" is up: ");
         });
+        Waiting.await("a healthy node", () -> Shell.run(check).code() == 0);
         assertThat(root.resolve("data/node-1/main/identity.json")).exists();
 
         node.destroy(); // SIGTERM, as a runtime sends it to the process that it has started

@@ -35,7 +35,36 @@ final class DemoIT {
         assertThat(temporary).isEmptyDirectory();
     }
 
+    /** The Java of this test only starts a process in the place of a node. */
     @Test
+    void keepLeavesTheProcessesAndTheirFolder(@TempDir Path jdk) throws Exception {
+        Path java = Files.writeString(Files.createDirectory(jdk.resolve("bin")).resolve("java"), """
+                #!/bin/sh
+                while [ "$1" != --folder ]; do shift; done
+                sleep 600 &
+                echo $! | tee "$2/node-1.pid"
+                """);
+        assertThat(java.toFile().setExecutable(true)).isTrue();
+        Files.writeString(jdk.resolve("release"), "JAVA_VERSION=\"17.0.1\"\n");
+
+        Result demo = Shell.run(
+                Map.of("TMPDIR", temporary.toString(), "JAVA_HOME", jdk.toString(), "BALSA_ARCHIVE", ""),
+                Shell.HOME.resolve("bin/demo.sh").toString(),
+                "--keep");
+
+        ProcessHandle node =
+                ProcessHandle.of(Long.parseLong(demo.text().strip())).orElseThrow();
+        try {
+            assertThat(demo.code()).as(demo.err()).isZero();
+            assertThat(node.info().command()).as("it runs").isPresent();
+            assertThat(temporary).isDirectoryRecursivelyContaining("glob:**/node-1.pid");
+        } finally {
+            node.destroyForcibly();
+        }
+    }
+
+    @Test
+    @Tag("soak")
     void keepLeavesAClusterToTalkToAlsoBesideTheDataOfAnother() throws Exception {
         StorageOptions other = new StorageOptions("demo", "main", NodeId.of("node-1"), true, 1 << 16, 0, () -> 1);
         Storage.open(new FileDisk(temporary.resolve("data/node-1/main")), other).close();

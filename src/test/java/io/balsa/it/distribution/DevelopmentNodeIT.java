@@ -2,6 +2,7 @@ package io.balsa.it.distribution;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.cli.InProcessClient;
 import io.balsa.it.fixture.NodeProcesses;
 import io.balsa.it.fixture.Ports;
 import io.balsa.it.fixture.Shell;
@@ -9,6 +10,7 @@ import io.balsa.it.fixture.Waiting;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -74,8 +76,9 @@ final class DevelopmentNodeIT {
         assertThat(said("first")).containsOnlyOnce(LAST_LINE);
 
         awaitCommands("second", start("second"));
-        Shell.Result kept = Shell.run(Shell.archiveOf("client"), "sh", "-c", commands.get(1));
-        assertThat(kept.text()).contains("hello");
+        assertThat(InProcessClient.run(home, "get", "greeting").out())
+                .asString(StandardCharsets.UTF_8)
+                .isEqualTo("hello\n");
     }
 
     @Test

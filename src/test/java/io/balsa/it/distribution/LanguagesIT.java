@@ -59,7 +59,7 @@ final class LanguagesIT {
                 http.put(id, Ports.free());
                 nodes.set(id, "raft.http.port = " + http.get(id));
             }
-            start(nodes, place, processLocales);
+            start(nodes, processLocales, place.resolve("balsa"));
             assertThat(nodes.verb("put", "k", "v").code()).as(nodes.output()).isZero();
             for (int port : http.values()) {
                 Waiting.await("HTTP at " + port, () -> isOpen(port));
@@ -70,20 +70,28 @@ final class LanguagesIT {
             for (String id : nodes.ids()) {
                 assertThat(nodes.stop(id)).isZero();
             }
-            start(nodes, place, processLocales);
+            start(nodes, processLocales, Shell.HOME);
             assertThat(nodes.verb("get", "k").text()).isEqualToIgnoringNewLines("v");
             nodes.awaitEqualLogs();
             assertThat(nodes.output()).satisfies(LanguagesIT::hasPlainDigits);
         }
     }
 
-    private void start(NodeProcesses nodes, Path place, List<ProcessLocale> processLocales) throws Exception {
+    /**
+     * The data of all nodes is in the place. Only the node without a language runs from {@code homeOfLast}, because a
+     * start without the archive of classes costs twice as much.
+     */
+    private void start(NodeProcesses nodes, List<ProcessLocale> processLocales, Path homeOfLast) throws Exception {
         for (int i = 0; i < processLocales.size(); i++) {
-            nodes.runFrom(place.resolve("balsa"), processLocales.get(i).environment(languages));
+            Path home = i == processLocales.size() - 1 ? homeOfLast : Shell.HOME;
+            Map<String, String> variables = new HashMap<>(processLocales.get(i).environment(languages));
+            variables.putAll(home.equals(Shell.HOME) ? Shell.archiveOf("node") : Map.of("BALSA_ARCHIVE", ""));
+            nodes.runFrom(home, variables);
             nodes.jvm(processLocales.get(i).jvm());
             nodes.start(nodes.ids().get(i));
         }
         nodes.awaitLeader();
+        nodes.awaitEqualLogs();
     }
 
     /** Without inodes no file can be created, however much space is free. The system reports it in its own language. */

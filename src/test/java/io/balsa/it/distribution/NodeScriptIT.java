@@ -9,6 +9,10 @@ import io.balsa.it.fixture.Ports;
 import io.balsa.it.fixture.Shell;
 import io.balsa.it.fixture.Waiting;
 import io.balsa.launcher.FailingNode;
+import io.balsa.model.NodeId;
+import io.balsa.storage.FileDisk;
+import io.balsa.storage.Storage;
+import io.balsa.storage.StorageOptions;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -21,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,10 +41,20 @@ final class NodeScriptIT {
     /** Options for a fast start, in tests that do not depend on the usual ones. */
     private static final Map<String, String> QUICKLY = Map.of("JAVA_OPTS", NodeProcesses.JAVA_OPTS);
 
+    /** The archive of the distribution, unpacked once. Tests take copies of it. */
+    @TempDir
+    static Path unpacked;
+
     @TempDir
     Path folder;
 
     private final List<Process> started = new ArrayList<>();
+
+    @BeforeAll
+    static void unpack() throws Exception {
+        Shell.Result tar = Shell.run("tar", "-xzf", Shell.HOME + ".tar.gz", "-C", unpacked.toString());
+        assertThat(tar.code()).as(tar.err()).isZero();
+    }
 
     @AfterEach
     void killAll() {
@@ -57,8 +72,8 @@ final class NodeScriptIT {
     }
 
     @Test
-    void theArchiveWorksWhereItIsUnpackedAndThroughSymlinksFromAnotherFolder() throws Exception {
-        Path bin = unpack(Files.createDirectory(folder.resolve("a folder for programs")))
+    void theArchiveWorksThroughSymlinksFromAnotherFolderAndSigtermStopsItsNodeInOrder() throws Exception {
+        Path bin = install(Files.createDirectory(folder.resolve("a folder for programs")))
                 .resolve("bin");
         Path node = Files.createSymbolicLink(folder.resolve("a node"), bin.resolve("node.sh"));
         Path client = Files.createSymbolicLink(folder.resolve("a client"), bin.resolve("client.sh"));
@@ -68,7 +83,11 @@ final class NodeScriptIT {
         Shell.Result put = Shell.run(client.toString(), "--endpoints", "127.0.0.1:" + port, "put", "k", "v");
         assertThat(put.code()).as(put.err()).isZero();
         process.destroy();
-        assertThat(exitOf(process)).isZero();
+        assertThat(process.waitFor(10, TimeUnit.SECONDS))
+                .as("stopped within 10 s")
+                .isTrue();
+        assertThat(process.exitValue()).isZero();
+        assertThat(said("unpacked").lines()).as("a line when it is up").anyMatch(line -> line.contains("n is up: "));
         assertThat(folder.resolve("data/n/main/identity.json")).exists();
     }
 
@@ -87,7 +106,7 @@ final class NodeScriptIT {
         assertThat(here.code()).as(here.err()).isZero();
         assertThat(loaded).content().containsPattern("io\\.balsa\\.cli\\.ClientMain source: shared objects file");
 
-        Path home = unpack(Files.createDirectory(folder.resolve("elsewhere")));
+        Path home = install(Files.createDirectory(folder.resolve("elsewhere")));
         assertThat(Shell.run("sh", "-c", "cp -r " + Shell.HOME + "/lib/cds-* " + home + "/lib")
                         .code())
                 .isZero();
@@ -110,7 +129,7 @@ final class NodeScriptIT {
         assertThat(refused.text()).isEqualTo(used.text());
         assertThat(refused.err().lines()).singleElement().asString().contains("cannot use", "client.jsa");
 
-        Path home = unpack(Files.createDirectory(folder.resolve("updated")));
+        Path home = install(Files.createDirectory(folder.resolve("updated")));
         Files.createFile(Files.createDirectory(home.resolve("lib/cds-1-2")).resolve("node.jsa"));
         Shell.Result stale = Shell.run(home.resolve("bin/node.sh").toString(), "--version");
         assertThat(stale.text()).isEqualTo(used.text());
@@ -120,7 +139,7 @@ final class NodeScriptIT {
     /** Classes on the boot class path see neither JDBC nor the JDK's HTTP client, which an appender may need. */
     @Test
     void theJarsAreOnTheBootClassPathOnlyWhileAllAreOfTheDistribution() throws Exception {
-        Path home = unpack(Files.createDirectory(folder.resolve("extended")));
+        Path home = install(Files.createDirectory(folder.resolve("extended")));
         String script = home.resolve("bin/node.sh").toString();
         Map<String, String> shown = Map.of("JAVA_OPTS", "-XshowSettings:properties");
         assertThat(Shell.run(shown, script, "--version").err())
@@ -141,7 +160,7 @@ final class NodeScriptIT {
     /** The first start from a terminal prepares faster starts, even if the installation cannot be written. */
     @Test
     void onlyTheFirstStartFromATerminalHasTheArchivesMade() throws Exception {
-        Path home = unpack(Files.createDirectory(folder.resolve("new")));
+        Path home = install(Files.createDirectory(folder.resolve("new")));
         String client = home.resolve("bin/client.sh").toString();
         Map<String, String> cache =
                 Map.of("XDG_CACHE_HOME", folder.resolve("cache").toString());
@@ -168,7 +187,7 @@ final class NodeScriptIT {
         assertThat(present.code()).as(present.err()).isZero();
         assertThat(present.text()).as("the list of new files").isEmpty();
 
-        Path home = unpack(Files.createDirectory(folder.resolve("new")));
+        Path home = install(Files.createDirectory(folder.resolve("new")));
         Files.writeString(home.resolve("bin/node.sh"), "#!/bin/sh\necho \"started with [$RAFT_DATA_DIR]\"\nexit 1\n");
         Shell.Result missing = Shell.run(
                 Map.of("RAFT_DATA_DIR", "real", "XDG_CACHE_HOME", folder.toString()),
@@ -177,12 +196,11 @@ final class NodeScriptIT {
         assertThat(missing.err()).contains("started with []");
     }
 
-    private static Path unpack(Path place) throws Exception {
-        Path archive = Path.of(System.getProperty("balsa.distribution") + ".tar.gz");
-        assertThat(Shell.run("tar", "-xzf", archive.toString(), "-C", place.toString())
-                        .code())
-                .isZero();
-        return place.resolve(Shell.HOME.getFileName());
+    private static Path install(Path place) throws Exception {
+        Path name = Shell.HOME.getFileName();
+        Shell.Result copied = Shell.run("cp", "-Rp", unpacked.resolve(name).toString(), place.toString());
+        assertThat(copied.code()).as(copied.err()).isZero();
+        return place.resolve(name);
     }
 
     @Test
@@ -199,24 +217,14 @@ final class NodeScriptIT {
     }
 
     @Test
-    void sigtermStopsANodeInOrder() throws Exception {
-        Process node = startNode("first", Ports.free());
-
-        node.destroy();
-
-        assertThat(node.waitFor(10, TimeUnit.SECONDS)).as("stopped within 10 s").isTrue();
-        assertThat(node.exitValue()).isZero();
-        assertThat(said("first").lines()).as("a line when it is up").anyMatch(line -> line.contains("n is up: "));
-    }
-
-    @Test
     void anAddressInUseEndsWith6() throws Exception {
-        int port = Ports.free();
-        startNode("first", port);
+        int taken = Ports.free();
+        try (ServerSocket other = new ServerSocket(taken, 1, InetAddress.getLoopbackAddress())) {
+            assertThat(exitOf(start("node", QUICKLY, SCRIPT.toString(), conf(other.getLocalPort()))))
+                    .isEqualTo(6);
+        }
 
-        assertThat(exitOf(start("second", QUICKLY, SCRIPT.toString(), conf(port))))
-                .isEqualTo(6);
-        assertThat(said("second")).contains("127.0.0.1:" + port).contains("Address already in use");
+        assertThat(said("node")).contains("127.0.0.1:" + taken).contains("Address already in use");
     }
 
     @Test
@@ -238,10 +246,14 @@ final class NodeScriptIT {
 
     @Test
     void aDataFolderInUseEndsWith7() throws Exception {
-        startNode("first", Ports.free());
+        StorageOptions same = new StorageOptions("it", "main", NodeId.of("n"), true, 1 << 16, 0, () -> 1);
+        Storage inUse = Storage.open(new FileDisk(folder.resolve("data/n/main")), same);
+        try (inUse) {
+            assertThat(exitOf(start("node", QUICKLY, SCRIPT.toString(), conf(Ports.free()))))
+                    .isEqualTo(7);
+        }
 
-        assertThat(exitOf(start("second", QUICKLY, SCRIPT.toString(), conf(Ports.free()))))
-                .isEqualTo(7);
+        assertThat(said("node")).contains("in use");
     }
 
     /**
@@ -262,18 +274,12 @@ final class NodeScriptIT {
     }
 
     /** Starts a cluster of one node, and waits until it is up. */
-    private Process startNode(String name, int port) throws Exception {
-        return startNode(name, SCRIPT, port);
-    }
-
     private Process startNode(String name, Path script, int port) throws Exception {
         Process node = start(name, QUICKLY, script.toString(), conf(port));
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(Waiting.LIMIT.toSeconds());
-        while (!said(name).contains(" is up: ")) {
+        Waiting.await("the node is up", () -> {
             assertThat(node.isAlive()).as(said(name)).isTrue();
-            assertThat(System.nanoTime()).as("up in time: " + said(name)).isLessThan(deadline);
-            Thread.sleep(50);
-        }
+            return said(name).contains(" is up: ");
+        });
         return node;
     }
 

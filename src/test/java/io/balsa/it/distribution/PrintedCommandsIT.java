@@ -2,7 +2,9 @@ package io.balsa.it.distribution;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.it.fixture.NodeProcesses;
 import io.balsa.it.fixture.Ports;
+import io.balsa.it.fixture.RawHttp;
 import io.balsa.it.fixture.Shell;
 import io.balsa.it.fixture.Waiting;
 import java.io.IOException;
@@ -33,6 +35,8 @@ final class PrintedCommandsIT {
      * Commands that this test skips: {@link DemoIT}, {@link DevelopmentNodeIT} and {@link ReadmeIT} run them.
      */
     private static final Set<String> ELSEWHERE = Set.of("bin/demo.sh\n", "bin/node.sh --dev\n");
+
+    private static final String DIAGNOSE = "bin/client.sh diagnose\n";
 
     private static final List<String> PRINTED_PORTS = List.of("7051", "7052", "7053", "8051", "8052", "8053");
 
@@ -69,10 +73,14 @@ final class PrintedCommandsIT {
         for (String block : byStart.get(true)) {
             start(block.lines().toList());
         }
-        for (String block : byStart.get(false)) {
-            run(block);
+        assertThat(byStart.get(false)).endsWith(DIAGNOSE);
+        for (String block : byStart.get(false).subList(0, byStart.get(false).size() - 1)) {
+            run(block, 0);
         }
         assertThat(nodes).hasSize(3).allMatch(Process::isAlive);
+
+        Waiting.awaitEnd(List.of(nodes.get(2).destroyForcibly())); // as the page says before its last command
+        assertThat(run(DIAGNOSE, 9)).containsPattern("node-down +node-3");
     }
 
     private void unpack() throws IOException {
@@ -111,20 +119,19 @@ final class PrintedCommandsIT {
                     .redirectErrorStream(true)
                     .redirectOutput(
                             folder.resolve("node-" + nodes.size() + ".log").toFile());
+            builder.environment().put("JAVA_OPTS", NodeProcesses.JAVA_OPTS + " -Draft.warmup=off");
             nodes.add(builder.start());
         }
         awaitQuorum();
     }
 
     private void awaitQuorum() throws Exception {
-        String client = folder.resolve("bin/client.sh").toString();
         try {
-            Waiting.await("a quorum", () -> Shell.run(Shell.archiveOf("client"), client, "status")
-                    .text()
-                    .contains("quorum ok"));
+            for (int port : ports.subList(3, 6)) {
+                Waiting.await("the node at " + port + " is ready", () -> isReady(port));
+            }
         } catch (AssertionError none) {
-            Shell.Result status = Shell.run(client, "status");
-            StringBuilder said = new StringBuilder(status.text()).append(status.err());
+            StringBuilder said = new StringBuilder();
             for (int node = 0; node < nodes.size(); node++) {
                 said.append(Files.readString(folder.resolve("node-" + node + ".log")));
             }
@@ -132,7 +139,16 @@ final class PrintedCommandsIT {
         }
     }
 
-    private void run(String block) throws Exception {
+    private static boolean isReady(int port) {
+        try {
+            return RawHttp.exchange(port, "GET /ready HTTP/1.0", "", "").startsWith("HTTP/1.1 200 ");
+        } catch (IOException notListening) {
+            return false;
+        }
+    }
+
+    /** Runs a block that must end with this code, and returns its output. */
+    private String run(String block, int code) throws Exception {
         Path output = folder.resolve("output");
         Process shell = Shell.builder(Shell.archiveOf("client"), "bash", "-e", "-c", elsewhere(block))
                 .directory(folder.toFile())
@@ -143,6 +159,7 @@ final class PrintedCommandsIT {
         boolean ended = shell.waitFor(limit, TimeUnit.SECONDS);
         shell.destroyForcibly();
         assertThat(ended).as("has ended: " + block + Files.readString(output)).isTrue();
-        assertThat(shell.exitValue()).as(block + Files.readString(output)).isZero();
+        assertThat(shell.exitValue()).as(block + Files.readString(output)).isEqualTo(code);
+        return Files.readString(output);
     }
 }
