@@ -9,7 +9,7 @@ Prints a row of a Markdown table for each: seed and events at which it was caugh
 fails, for the few bugs for which more has to coincide than a seed has room for. Ends with 1 when one survives. Some
 bugs take hundreds of seeds, and all together take hours. With --quick, a test stands in for the simulator where
 mutants.txt names one. With --show, prints the report of the first failed seed. With --check, only checks that each bug
-can still be planted. Needs what bin/sim.sh has compiled; runs that first.
+can still be planted, and that its test exists. Needs what bin/sim.sh has compiled; runs that first.
 """
 import argparse
 import concurrent.futures
@@ -43,6 +43,14 @@ class Mutant:
             text = texts.get(path) or source(path).read_text()
             texts[path] = replaced(text, old, new, f"{self.name}: {path}")
         return texts
+
+    def check_test(self):
+        """Ends the script when its test, or a type among that test's parameters, has been renamed."""
+        name, method, types = re.fullmatch(r"([\w.$]+)#(\w+)\(?(.*?)\)?", self.test).groups()
+        for type_name, word in [(name, method)] + [(own, own) for own in re.findall(r"io\.balsa\.([\w.$]+)", types)]:
+            files = HOME.glob(f"src/*/java/io/balsa/{type_name.split('$')[0].replace('.', '/')}.java")
+            if not any(re.search(rf"\b{re.split(r'[.$]', word)[-1]}\b", file.read_text()) for file in files):
+                sys.exit(f"mutants: {self.name}: no test {self.test}")
 
     def apply(self, folder):
         """Writes the changed sources below a folder and returns their paths."""
@@ -179,9 +187,11 @@ def main():
     parser.add_argument("--check", action="store_true")
     parser.add_argument("names", nargs="*")
     options = parser.parse_args()
-    chosen = [mutant for mutant in load(options.quick) if not options.names or mutant.name in options.names]
+    chosen = [mutant for mutant in load(options.quick or options.check) if not options.names or mutant.name in options.names]
     for mutant in chosen:
         mutant.changed()
+        if mutant.test:
+            mutant.check_test()
     if options.check:
         sys.exit(print(f"{len(chosen)} bugs can be planted"))
     subprocess.run([HOME / "bin/sim.sh", "--help"], check=True, stdout=subprocess.DEVNULL)
