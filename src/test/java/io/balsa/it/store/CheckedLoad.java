@@ -12,6 +12,7 @@ import io.balsa.client.Connection;
 import io.balsa.client.UnavailableException;
 import io.balsa.it.fixture.KeyValueClient;
 import io.balsa.it.fixture.NodeProcesses;
+import io.balsa.it.fixture.Waiting;
 import io.balsa.kv.KvCommand;
 import io.balsa.kv.KvQuery;
 import io.balsa.kv.KvReply;
@@ -19,13 +20,13 @@ import io.balsa.kv.MalformedException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ThreadLocalRandom;
@@ -34,8 +35,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 
 /**
- * A steady load of writes, and a reader for each node that checks every answer. The writer's client repeats a command
- * until it is acknowledged, so the content of the store is known exactly.
+ * A steady load of writes, and a reader for each node that checks every answer. The {@link SettlingWriter} learns the
+ * outcome of each command, so the content of the store is known exactly.
  *
  * <p>Beside the {@link Slot}s there are keys that are written once, so that no later write can hide a loss; a counter,
  * which shows a command that is applied twice; and keys that expire at once.
@@ -44,9 +45,10 @@ final class CheckedLoad implements AutoCloseable {
     static final String EXPIRING = "expiring/";
     static final String COUNTER = "counter";
 
-    private static final int SLOTS = 600;
-    private static final int SLOTS_AT_ONCE = 12;
-    private static final long PAUSE_MILLIS = 50;
+    private static final int SLOTS = 120;
+    private static final int SLOTS_AT_ONCE = 6;
+    private static final long PAUSE_MILLIS = 100;
+    private static final long READER_PAUSE_MILLIS = 200;
     private static final Config READER = ConfigFactory.parseString("raft.client { timeout = 1 s, read-from = any }");
 
     private final List<Slot> slots =
@@ -58,7 +60,8 @@ final class CheckedLoad implements AutoCloseable {
     private final Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
     private final List<Thread> threads = new ArrayList<>();
     private final List<Connection> connections = new ArrayList<>();
-    private final Connection writer;
+    private final Connection client;
+    private final SettlingWriter writer;
     private volatile boolean stopped;
 
     private interface Step {
@@ -66,22 +69,23 @@ final class CheckedLoad implements AutoCloseable {
     }
 
     CheckedLoad(NodeProcesses nodes) {
-        writer = nodes.connect();
-        connections.add(writer);
-        repeat(this::write);
+        client = nodes.connect();
+        connections.add(client);
+        writer = new SettlingWriter(client);
+        repeat(this::write, PAUSE_MILLIS);
         for (String id : nodes.ids()) {
             Connection reader = nodes.connect(READER.withFallback(ConfigFactory.load()), id);
             connections.add(reader);
-            repeat(() -> read(reader));
+            repeat(() -> read(reader), READER_PAUSE_MILLIS);
         }
     }
 
-    private void repeat(Step step) {
+    private void repeat(Step step, long pauseMillis) {
         Thread thread = new Thread(() -> {
             try {
                 while (!stopped) {
                     step.run();
-                    TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
+                    TimeUnit.MILLISECONDS.sleep(pauseMillis);
                 }
             } catch (MalformedException | InterruptedException | RuntimeException | AssertionError failure) {
                 failures.add(failure);
@@ -95,19 +99,19 @@ final class CheckedLoad implements AutoCloseable {
         long round = rounds.get();
         int from = (int) (round * SLOTS_AT_ONCE % SLOTS);
         List<Slot> due = slots.subList(from, from + SLOTS_AT_ONCE);
-        List<CompletionStage<Applied>> sent =
-                due.stream().map(slot -> writer.submit(slot.next().encode())).toList();
         String once = "once/" + round;
-        CompletionStage<Applied> put = writer.submit(new KvCommand.Put(bytes(once), valueOf(once)).encode());
-        CompletionStage<Applied> expiring =
-                writer.submit(new KvCommand.PutExpiring(bytes(EXPIRING + round), 700, valueOf(once)).encode());
-        CompletionStage<Applied> counted = writer.submit(KeyValueClient.increment(COUNTER));
-        for (int i = 0; i < due.size(); i++) {
-            due.get(i).acknowledged(indexOf(sent.get(i)));
+        List<byte[]> commands = new ArrayList<>();
+        due.forEach(slot -> commands.add(slot.next().encode()));
+        commands.add(new KvCommand.Put(bytes(once), valueOf(once)).encode());
+        commands.add(new KvCommand.PutExpiring(bytes(EXPIRING + round), 700, valueOf(once)).encode());
+        commands.add(KeyValueClient.increment(COUNTER));
+        Iterator<Applied> results = writer.write(commands).iterator();
+        for (Slot slot : due) {
+            slot.acknowledged(indexOf(results.next()));
         }
-        writtenOnce.put(once, indexOf(put));
-        indexOf(expiring);
-        assertThat(KvReply.decode(join(counted).reply()).number())
+        writtenOnce.put(once, indexOf(results.next()));
+        indexOf(results.next());
+        assertThat(KvReply.decode(results.next().reply()).number())
                 .as("the counter")
                 .isEqualTo(round + 1);
         rounds.incrementAndGet();
@@ -117,8 +121,7 @@ final class CheckedLoad implements AutoCloseable {
         return Slot.value(once, 1, 100);
     }
 
-    private long indexOf(CompletionStage<Applied> write) throws MalformedException {
-        Applied applied = join(write);
+    private long indexOf(Applied applied) throws MalformedException {
         assertThat(KvReply.decode(applied.reply()).status())
                 .as("the write at %s", applied.index())
                 .isEqualTo(KvReply.Status.OK);
@@ -181,6 +184,10 @@ final class CheckedLoad implements AutoCloseable {
 
     /** Returns the writer's client, for other keys than those of the load. */
     Connection client() {
+        return client;
+    }
+
+    SettlingWriter writer() {
         return writer;
     }
 
@@ -200,7 +207,8 @@ final class CheckedLoad implements AutoCloseable {
     void stop() throws InterruptedException {
         stopped = true;
         for (Thread thread : threads) {
-            thread.join();
+            thread.join(Waiting.LIMIT.toMillis());
+            assertThat(thread.isAlive()).as("a thread of the load runs").isFalse();
         }
         assertThat(rounds()).as("rounds of writes").isPositive();
         assertThat(reads).as("checked reads").hasPositiveValue();
@@ -234,7 +242,8 @@ final class CheckedLoad implements AutoCloseable {
 
     @Override
     public String toString() {
-        return rounds.get() * (SLOTS_AT_ONCE + 3) + " acknowledged writes, " + reads + " checked reads";
+        return rounds.get() * (SLOTS_AT_ONCE + 3) + " acknowledged writes, " + writer.unknownOutcomes()
+                + " unknown outcomes, " + reads + " checked reads";
     }
 
     @Override

@@ -21,6 +21,14 @@ final class Crashes {
     private final Map<Moment, Integer> fallen = new TreeMap<>();
     private int count;
 
+    /** A series of faults, after which the cluster becomes sound again. */
+    enum Scene {
+        TRANSFER,
+        ALL_AT_ONCE,
+        MOVES,
+        START
+    }
+
     /** A fault that comes too late for its moment counts as one during writes. */
     enum Moment {
         CHECKPOINT,
@@ -41,17 +49,21 @@ final class Crashes {
         this.random = random;
     }
 
-    /** Plays at least so many faults. The fault that takes a node down before a start or a transfer counts too. */
-    void play(int wanted) throws Exception {
-        for (int round = 0; count < wanted; round++) {
+    /**
+     * Plays the scenes in turn from this one on, until at least so many faults have fallen. The fault that takes a node
+     * down before a start or a transfer counts too.
+     */
+    void play(Scene first, int wanted) throws Exception {
+        List<Scene> scenes = List.of(Scene.values());
+        for (int round = scenes.indexOf(first); count < wanted; round++) {
             nodes.forgetSaid();
             String victim =
                     random.nextBoolean() ? nodes.awaitLeader() : nodes.ids().get(random.nextInt(3));
-            switch (round % 4) {
-                case 0 -> inTransfer(victim);
-                case 1 -> allAtOnce(victim);
-                case 2 -> inMoves(victim);
-                default -> inStart(victim);
+            switch (scenes.get(round % scenes.size())) {
+                case TRANSFER -> inTransfer(victim);
+                case ALL_AT_ONCE -> allAtOnce(victim);
+                case MOVES -> inMoves(victim);
+                case START -> inStart(victim);
             }
             cluster.awaitSound();
             System.out.println(this);
@@ -66,6 +78,7 @@ final class Crashes {
         crash(Moment.RECEIVING, folder::isReceiving, victim);
         String sender = nodes.awaitLeader();
         restartUntilReceiving(victim);
+        cluster.expectOutage(); // the receiver takes no entries before it has the snapshot
         crash(Moment.SENDING, folder::isReceiving, sender);
         nodes.start(sender);
     }
@@ -85,6 +98,7 @@ final class Crashes {
 
     private void allAtOnce(String watched) throws Exception {
         cluster.catchMoment("a checkpoint of " + watched, cluster.folder(watched)::hasCheckpoint);
+        cluster.expectOutage();
         crash(Moment.ALL_AT_ONCE, () -> true, nodes.ids().toArray(String[]::new));
         nodes.startAll();
     }

@@ -4,6 +4,7 @@ import static io.balsa.it.fixture.KeyValueClient.bytes;
 import static io.balsa.it.fixture.Waiting.join;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.typesafe.config.ConfigFactory;
 import io.balsa.Applied;
 import io.balsa.Consistency;
 import io.balsa.Raft;
@@ -11,7 +12,6 @@ import io.balsa.client.Connection;
 import io.balsa.coordination.Coordination;
 import io.balsa.coordination.Held;
 import io.balsa.it.fixture.ClientKind;
-import io.balsa.it.fixture.NodeProcesses;
 import io.balsa.it.fixture.Waiting;
 import io.balsa.machine.DiskMachine;
 import io.balsa.protocol.Target;
@@ -25,6 +25,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -33,7 +34,6 @@ import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** Queries of a machine on RocksDB that scan until the test lets them end. */
 @Tag("long")
@@ -71,7 +71,7 @@ final class LongScanIT {
             begun.add(name);
             try {
                 while (!mayEnd.get() && view.withPrefix(bytes("k")).count() >= KEYS) {
-                    LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
+                    LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
                 }
             } finally {
                 running.decrementAndGet();
@@ -85,14 +85,13 @@ final class LongScanIT {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "balsa.store.all", matches = "true", disabledReason = "needs an idle machine")
     void scansRunOnceAndDelayNeitherWritesNorReadsNorALock() throws Exception {
         try (TestCluster cluster = ClientKind.servedBy(builder())
                         .setting("raft.client.timeout", "5 s")
                         .start();
                 Connection actor = open(cluster, ClientKind.ACTOR);
                 Connection http = open(cluster, ClientKind.HTTP);
-                Coordination coordination = Coordination.of(actor, Duration.ofSeconds(3));
+                Coordination coordination = Coordination.of(actor, SCAN.minusSeconds(1));
                 Held lock = coordination.lock("short").acquire(Waiting.LIMIT)) {
             fill(actor, cluster);
             List<CompletableFuture<Applied>> scans = List.of(
@@ -103,9 +102,9 @@ final class LongScanIT {
             long end = System.nanoTime() + SCAN.toNanos();
             for (long keys = KEYS + 1; System.nanoTime() < end; keys++) {
                 Connection client = keys % 2 == 0 ? actor : http;
-                join(client.submit(COUNT));
+                join(inTime(client.submit(COUNT)));
                 assertThat(begun).containsExactly("actor", "stale", "http");
-                assertThat(countOf(join(client.read(COUNT, Consistency.LINEARIZABLE))))
+                assertThat(countOf(join(inTime(client.read(COUNT, Consistency.LINEARIZABLE)))))
                         .isEqualTo(keys);
                 TimeUnit.MILLISECONDS.sleep(50);
             }
@@ -131,17 +130,15 @@ final class LongScanIT {
     }
 
     private TestCluster.Builder builder() {
-        return TestCluster.of(Counting::new)
-                .setting("raft.store.memory", "16 MiB")
-                .setting("raft.election-timeout.min", "1 s")
-                .setting("raft.election-timeout.max", "2 s");
+        return TestCluster.of(Counting::new).setting("raft.store.memory", "16 MiB");
     }
 
+    /** A scan ends when its client gives up, so these clients wait for much longer than {@link #SCAN}. */
     private static Connection open(TestCluster cluster, ClientKind kind) {
         return Connection.open(
                 cluster.nodes().stream().map(kind::endpoint).toList(),
                 new Target("", ""),
-                NodeProcesses.PATIENT.withOnlyPath("raft.client.timeout").withFallback(cluster.config()));
+                ConfigFactory.parseString("raft.client.timeout = 1 m").withFallback(cluster.config()));
     }
 
     /** A snapshot moves the keys from the heap into the engine. */
@@ -160,6 +157,11 @@ final class LongScanIT {
                 client.read(bytes(name), consistency).toCompletableFuture();
         Waiting.await("the scan " + name, () -> begun.contains(name));
         return answer;
+    }
+
+    /** Gives a short request no more than the default timeout. */
+    private static CompletableFuture<Applied> inTime(CompletionStage<Applied> request) {
+        return request.toCompletableFuture().orTimeout(5, TimeUnit.SECONDS);
     }
 
     private static long countOf(Applied answer) {

@@ -17,7 +17,7 @@ import java.util.TreeMap;
  * of the slot, so the slot knows what it must contain at every index of the log.
  */
 final class Slot {
-    private static final int VALUE_BYTES = 2000;
+    private static final int VALUE_BYTES = 6000;
 
     private final int number;
 

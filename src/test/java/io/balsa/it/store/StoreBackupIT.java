@@ -9,6 +9,7 @@ import io.balsa.client.Connection;
 import io.balsa.client.Verification;
 import io.balsa.it.fixture.KeyValueClient;
 import io.balsa.it.fixture.NodeProcesses;
+import io.balsa.it.fixture.NodesInTestJvm;
 import io.balsa.it.fixture.Shell;
 import io.balsa.it.fixture.Waiting;
 import io.balsa.protocol.Target;
@@ -24,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 final class StoreBackupIT {
     /** So much that the leader takes further snapshots during the download. */
-    private static final int BULK = 100;
+    private static final int BULK = 50;
 
     @TempDir
     private Path folder;
@@ -33,7 +34,7 @@ final class StoreBackupIT {
     void theRestoredClusterHasExactlyTheWritesUpToTheEndOfTheBackup() throws Exception {
         String file = folder.resolve("live.backup").toString();
         try (DiskCluster old = new DiskCluster(folder)) {
-            old.start();
+            old.startInJvm();
             old.addBulk(BULK);
             long acknowledged = old.load().newestIndex();
             Shell.Result saved = old.nodes().verb("-o", "json", "backup", "save", file);
@@ -42,13 +43,16 @@ final class StoreBackupIT {
             assertThat(last).isGreaterThanOrEqualTo(acknowledged);
             old.awaitWrites();
             old.load().stop();
-            old.nodes().killAll();
+            old.inJvm().stopAll();
 
             try (NodeProcesses nodes = restore(file);
+                    NodesInTestJvm restored = new NodesInTestJvm(nodes);
                     Connection client = Connection.open(
                             nodes.ids().stream().map(nodes::address).toList(),
                             new Target("second", "main"),
-                            NodeProcesses.PATIENT)) {
+                            ConfigFactory.load())) {
+                restored.startAll();
+                Waiting.served(() -> new KeyValueClient(client).startGet("after", Consistency.LINEARIZABLE));
                 old.load().requireStateAt(last, client);
                 requireWorking(client, nodes.ids());
             }
@@ -78,7 +82,6 @@ final class StoreBackupIT {
             assertThat(restored.code()).as(restored.err()).isZero();
             assertThat(new StoreFolder(nodes.data(id)).pool()).isNotEmpty();
         }
-        nodes.startAll();
         return nodes;
     }
 

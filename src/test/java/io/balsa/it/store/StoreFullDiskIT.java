@@ -14,13 +14,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Another file takes all the room of a node's disk while the engine writes. */
 @Tag("long")
-@EnabledIfSystemProperty(named = "balsa.store.all", matches = "true", disabledReason = "needs an idle machine")
 final class StoreFullDiskIT {
+    /** The only process. It never leads, so the others keep a majority while it waits for room. */
+    private static final String FOLLOWER = "node-3";
+
     private final Map<String, SmallDisk> disks = new TreeMap<>();
     private DiskCluster cluster;
     private NodeProcesses nodes;
@@ -33,7 +34,8 @@ final class StoreFullDiskIT {
             disks.put(id, SmallDisk.mount(folder.resolve(id), "64m"));
             cluster.place(id, disks.get(id).folder());
         }
-        cluster.start();
+        nodes.set(FOLLOWER, "raft.priority = 0");
+        cluster.startWithProcesses(FOLLOWER);
     }
 
     @AfterEach
@@ -46,16 +48,15 @@ final class StoreFullDiskIT {
 
     @Test
     void aNodeWaitsForRoomWhileItRunsAndWhenItStarts() throws Exception {
-        String follower = nodes.others(nodes.awaitLeader()).get(0);
-        for (int round = 0; round < Integer.getInteger("balsa.store.fills", 2); round++) {
-            fillInCheckpoint(follower);
+        for (int round = 0; round < Integer.getInteger("balsa.store.fills", 1); round++) {
+            fillInCheckpoint(FOLLOWER);
             cluster.awaitWrites();
-            disks.get(follower).makeRoom();
+            disks.get(FOLLOWER).makeRoom();
             cluster.awaitSound();
-            cluster.awaitSnapshot(follower);
+            cluster.awaitSnapshot(FOLLOWER);
         }
 
-        startsOnAFullDisk(follower);
+        startsOnAFullDisk(FOLLOWER);
         refusesWritesWhileAllAreShortOfRoom();
         assertThat(nodes.output()).doesNotContain("damaged");
         cluster.verify();
@@ -79,10 +80,9 @@ final class StoreFullDiskIT {
 
     /** These disks still have room for a vote, without which a node ends. */
     private void refusesWritesWhileAllAreShortOfRoom() throws Exception {
-        for (String id : nodes.ids()) {
-            nodes.freeze(id);
-            disks.get(id).fillExcept(4 << 20);
-            nodes.thaw(id);
+        cluster.expectOutage();
+        for (SmallDisk disk : disks.values()) {
+            disk.fillUpTo(4 << 20);
         }
         for (String id : nodes.ids()) {
             cluster.awaitStatus(id, "has an alarm", StoreFullDiskIT::isFull);

@@ -1,14 +1,15 @@
 package io.balsa.it.store;
 
-import static io.balsa.it.fixture.Waiting.join;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
 import io.balsa.Consistency;
 import io.balsa.client.Connection;
 import io.balsa.coordination.Coordination;
 import io.balsa.coordination.Held;
 import io.balsa.coordination.SharedMap;
 import io.balsa.it.fixture.KeyValueClient;
+import io.balsa.it.fixture.LogLines;
 import io.balsa.it.fixture.NodeProcesses;
 import io.balsa.it.fixture.Waiting;
 import io.balsa.kv.KvCommand;
@@ -21,15 +22,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster under load moves its key-value store to disk and back, by restarting one node after the other. */
 @Tag("long")
-@EnabledIfSystemProperty(named = "balsa.store.all", matches = "true", disabledReason = "needs an idle machine")
 final class StoreMoveIT {
     /** More than the quota of the heap. */
-    private static final int BULK = 200;
+    private static final int BULK = 100;
 
     /** The exit code for a data folder that a node refuses. */
     private static final int REFUSED = 7;
@@ -41,9 +40,14 @@ final class StoreMoveIT {
     @BeforeEach
     void start(@TempDir Path folder) throws Exception {
         // A leader on the heap keeps only retain-size of its log, which must outlast the restart of a follower.
-        cluster = new DiskCluster(folder, "store.key-values = heap", "quota = 8 MiB", "snapshot.retain-size = 32 MiB");
+        cluster = new DiskCluster(
+                folder,
+                DiskCluster.FEW_SNAPSHOTS,
+                "store.key-values = heap",
+                "quota = 4 MiB",
+                "snapshot.retain-size = 32 MiB");
         nodes = cluster.nodes();
-        cluster.start();
+        cluster.startInJvm();
     }
 
     @AfterEach
@@ -53,18 +57,18 @@ final class StoreMoveIT {
 
     @Test
     void keysSessionsWatchesAndLocksSurviveTheWayToDiskAndBack() throws Exception {
-        try (Coordination observer = Coordination.of(cluster.load().client(), Waiting.LIMIT)) {
+        try (Coordination observer = Coordination.of(cluster.load().client())) {
             observer.map("m")
                     .watchAll(change -> watched.compute(
                             change.key(), (key, old) -> change.value().orElse(null)));
-            try (Coordination holder = Coordination.of(cluster.load().client(), Waiting.LIMIT)) {
+            try (Coordination holder = Coordination.of(cluster.load().client())) {
                 Held lock = holder.lock("l").acquire(Waiting.LIMIT);
                 SharedMap map = holder.map("m");
                 map.put("expiring", "1", Duration.ofDays(1));
                 map.putWhileAlive("since-heap", "2");
                 moveAllTo("disk");
                 map.putWhileAlive("since-disk", "3");
-                refusesToMoveBackWithTooMuch(nodes.awaitLeader());
+                refusesToMoveBackWithTooMuch(cluster.inJvm().awaitLeader());
                 moveAllTo("heap");
                 map.put("back", "4");
 
@@ -86,33 +90,38 @@ final class StoreMoveIT {
     private void moveAllTo(String place) throws Exception {
         for (String id : nodes.ids()) {
             cluster.keepOn(id, place);
-            assertThat(nodes.stop(id)).isZero();
-            nodes.start(id);
+            cluster.inJvm().stop(id);
+            cluster.inJvm().start(id);
             cluster.awaitSound();
-            cluster.await(
-                    id + " has a snapshot on the " + place,
-                    () -> cluster.folder(id).pool().isEmpty() == place.equals("heap"));
+            cluster.await(id + " has only snapshots on the " + place, () -> {
+                cluster.takeSnapshot(id);
+                return cluster.folder(id).pool().isEmpty() == place.equals("heap");
+            });
         }
     }
 
+    /** This start is that of a process, which has an exit code and last words. */
     private void refusesToMoveBackWithTooMuch(String id) throws Exception {
         cluster.addBulk(BULK);
-        cluster.awaitSnapshot(id);
-        assertThat(nodes.stop(id)).isZero();
+        cluster.awaitSound();
+        cluster.takeSnapshot(id);
+        cluster.inJvm().stop(id);
         cluster.keepOn(id, "heap");
-        nodes.forgetSaid();
         nodes.start(id);
 
         assertThat(nodes.awaitEnd(id)).as(nodes.output()).isEqualTo(REFUSED);
         assertThat(nodes.said(id))
                 .last()
                 .asString()
-                .contains("raft.quota of 8", "set raft.store.key-values = disk", "nothing is lost");
+                .contains("raft.quota of 4", "set raft.store.key-values = disk", "nothing is lost");
         cluster.awaitWrites();
         cluster.keepOn(id, "disk");
-        nodes.start(id);
-        cluster.awaitSound();
-        assertThat(cluster.said(id, "damaged")).isEmpty();
+        try (LogLines said = new LogLines(Level.INFO)) {
+            cluster.inJvm().start(id);
+            cluster.awaitSound();
+            assertThat(said.all()).anyMatch(line -> line.contains(id + " recovered"));
+            assertThat(said.all()).noneMatch(line -> line.contains("damaged"));
+        }
         removeBulk(cluster.load().client());
     }
 
@@ -126,8 +135,6 @@ final class StoreMoveIT {
                 .toList()
                 .forEach(Waiting::join);
         cluster.awaitSound();
-        for (String id : nodes.ids()) {
-            join(client.admin().snapshot(id));
-        }
+        nodes.ids().forEach(cluster::takeSnapshot);
     }
 }

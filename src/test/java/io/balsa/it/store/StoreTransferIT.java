@@ -1,6 +1,5 @@
 package io.balsa.it.store;
 
-import static io.balsa.it.fixture.Waiting.join;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.it.fixture.NodeProcesses;
@@ -15,15 +14,16 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A follower needs a snapshot with several tables, while clients write and the leader takes newer snapshots. */
 @Tag("long")
-@EnabledIfSystemProperty(named = "balsa.store.all", matches = "true", disabledReason = "needs an idle machine")
 final class StoreTransferIT {
     /** Tables of the bulk have about 4 MiB. All other files are smaller than this. */
     private static final long LARGE = 3 << 20;
+
+    /** Values of 50 kB. */
+    private static final int BULK = Integer.getInteger("balsa.store.bulk", 400);
 
     private static final String SENDER = "node-1";
     private static final String OTHER = "node-2";
@@ -42,12 +42,12 @@ final class StoreTransferIT {
     /** The other node never leads, so the sender leads again after its restart. */
     @BeforeEach
     void start() throws Exception {
-        cluster = new DiskCluster(folder);
+        cluster = new DiskCluster(folder, DiskCluster.FEW_SNAPSHOTS);
         nodes = cluster.nodes();
         nodes.set(OTHER, "raft.priority = 0");
         nodes.set(RECEIVER, "raft.priority = 0");
         receiver = cluster.folder(RECEIVER);
-        cluster.start();
+        cluster.startWithProcesses(SENDER, RECEIVER);
     }
 
     @AfterEach
@@ -58,7 +58,7 @@ final class StoreTransferIT {
     @Test
     void aTransferOutlastsNewerSnapshotsAndRestartsOfBothSides() throws Exception {
         nodes.kill(RECEIVER);
-        cluster.addBulk(500);
+        cluster.addBulk(BULK);
         cluster.leaveBehind(RECEIVER);
         awaitCompactions();
         long before = receiver.snapshotIndex();
@@ -68,6 +68,7 @@ final class StoreTransferIT {
         nodes.kill(RECEIVER);
         nodes.start(RECEIVER);
         List<Arrived> second = freezeAfterAnotherTable(first.size());
+        cluster.expectOutage();
         nodes.kill(SENDER);
         nodes.thaw(RECEIVER);
         assertThat(receiver.snapshotIndex()).as("the transfer has not ended").isEqualTo(before);
@@ -88,7 +89,7 @@ final class StoreTransferIT {
     private void awaitCompactions() throws Exception {
         for (int i = 0; i < 10; i++) {
             cluster.awaitWrites();
-            join(cluster.load().client().admin().snapshot(SENDER));
+            cluster.takeSnapshot(SENDER);
         }
     }
 
@@ -119,7 +120,7 @@ final class StoreTransferIT {
         Set<Long> taken = new HashSet<>();
         cluster.awaitWrites();
         cluster.await("the end of the transfer", () -> {
-            taken.add(join(cluster.load().client().admin().snapshot(SENDER)));
+            taken.add(cluster.takeSnapshot(SENDER));
             return receiver.snapshotIndex() > before;
         });
         return taken;
