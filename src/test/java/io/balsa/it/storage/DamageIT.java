@@ -2,10 +2,10 @@ package io.balsa.it.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.client.Connection;
 import io.balsa.it.fixture.KeyValueClient;
 import io.balsa.it.fixture.NodeLog;
 import io.balsa.it.fixture.NodeProcesses;
+import io.balsa.it.fixture.NodesInTestJvm;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -35,17 +35,15 @@ final class DamageIT {
 
     @BeforeEach
     void writeSomething() throws Exception {
-        nodes = new NodeProcesses(folder, 1);
-        nodes.startAll();
-        nodes.awaitLeader();
-        try (Connection connection = nodes.connect()) {
-            KeyValueClient client = new KeyValueClient(connection);
+        nodes = new NodeProcesses(folder, 1, "storage.segment-size = 1 MiB");
+        try (NodesInTestJvm writing = new NodesInTestJvm(nodes)) {
+            writing.startAll();
+            writing.awaitLeader();
+            KeyValueClient client = new KeyValueClient(writing.raft(NODE).connection());
             for (int i = 0; i < WRITES; i++) {
                 client.put("k" + i, "v");
             }
         }
-        assertThat(nodes.stop(NODE)).isZero();
-        nodes.forgetSaid();
     }
 
     @AfterEach
@@ -60,7 +58,7 @@ final class DamageIT {
         nodes.awaitLeader();
         assertThat(nodes.said(NODE))
                 .as("a warning")
-                .filteredOn(line -> line.contains(" WARN "))
+                .filteredOn(line -> line.contains(" WARN ") && !line.contains("short of processor time"))
                 .singleElement()
                 .asString()
                 .contains(

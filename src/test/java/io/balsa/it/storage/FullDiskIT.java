@@ -2,15 +2,18 @@ package io.balsa.it.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.Consistency;
 import io.balsa.client.Connection;
 import io.balsa.it.fixture.KeyValueClient;
 import io.balsa.it.fixture.NodeLog;
 import io.balsa.it.fixture.NodeProcesses;
+import io.balsa.it.fixture.NodesInTestJvm;
 import io.balsa.it.fixture.SmallDisk;
 import io.balsa.it.fixture.Waiting;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -20,38 +23,48 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three nodes, each with its own small disk. One of the disks is full for a while. */
+/** Three nodes, each with its own small disk. The disk of the preferred leader, a process, is full for a while. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("long")
 final class FullDiskIT {
+    private static final String FULL = "node-1";
     private static final int SEGMENT = 64 << 10;
     private static final String VALUE = "v".repeat(4000);
 
     private final Map<String, SmallDisk> disks = new TreeMap<>();
     private final Map<String, Long> acknowledged = new LinkedHashMap<>();
     private NodeProcesses nodes;
-    private String leader;
+    private NodesInTestJvm others;
+    private Connection connection;
+    private KeyValueClient client;
 
     @BeforeAll
     void start(@TempDir Path folder) throws Exception {
-        nodes = new NodeProcesses(
-                folder, NodeProcesses.STEADY_LEADER, "storage { segment-size = 64 KiB, full-retry-interval = 200 ms }");
+        nodes = new NodeProcesses(folder, "storage { segment-size = 64 KiB, full-retry-interval = 200 ms }");
+        others = new NodesInTestJvm(nodes);
+        connection = nodes.connect();
+        client = new KeyValueClient(connection);
         for (String id : nodes.ids()) {
             SmallDisk disk = SmallDisk.mount(folder.resolve(id), "4m");
             disks.put(id, disk);
             nodes.set(id, "raft.data-dir = \"" + disk.folder() + "\"");
         }
-        nodes.startAll();
+        nodes.set(FULL, "raft.priority = 2");
+        nodes.start(FULL);
+        nodes.others(FULL).forEach(others::start);
     }
 
     @BeforeEach
-    void findLeader() throws Exception {
-        leader = nodes.awaitLeader();
+    void awaitPreferredLeader() throws Exception {
+        nodes.await(FULL + " leads", () -> nodes.leads(FULL));
+        Waiting.served(() -> client.startGet("k", Consistency.LINEARIZABLE));
         nodes.forgetSaid();
     }
 
     @AfterAll
     void stop() throws Exception {
+        connection.close();
+        others.close();
         nodes.close();
         for (SmallDisk disk : disks.values()) {
             disk.close();
@@ -60,63 +73,56 @@ final class FullDiskIT {
 
     @Test
     void aLeaderWithAFullDiskHandsOverAndComesBackWhenThereIsRoom() throws Exception {
-        try (Connection connection = nodes.connect()) {
-            KeyValueClient client = new KeyValueClient(connection);
-            write(client, 10);
-            disks.get(leader).fillUpTo(SEGMENT / 2);
-            nodes.await("a full disk", () -> {
-                write(client, 1);
-                return said(leader, "the disk is full");
-            });
-            nodes.await("another leader", () -> nodes.others(leader).stream().anyMatch(nodes::leads));
-            assertThat(said(leader, leader + " hands over to ")).isTrue();
-            assertThat(nodes.verb("diagnose").text())
-                    .containsPattern("disk-full +" + leader + " +\\d+ s +its disk has");
-            write(client, 40);
-            assertThat(nodes.process(leader).isAlive()).isTrue();
+        write(10);
+        nodes.await(FULL + " leads", () -> nodes.leads(FULL));
+        disks.get(FULL).fillUpTo(SEGMENT / 2);
+        nodes.await("a full disk", () -> {
+            write(1);
+            return said("the disk is full");
+        });
+        others.awaitLeader();
+        assertThat(said(FULL + " hands over to ")).as(nodes.output()).isTrue();
+        assertThat(nodes.verb("diagnose").text()).containsPattern("disk-full +" + FULL + " +\\d+ s +its disk has");
+        write(40);
+        assertThat(nodes.process(FULL).isAlive()).isTrue();
 
-            disks.get(leader).makeRoom();
-            nodes.await("room", () -> said(leader, "the disk has room again"));
-            write(client, 10);
-        }
+        disks.get(FULL).makeRoom();
+        nodes.await("room", () -> said("the disk has room again"));
+        write(10);
         verify();
     }
 
     @Test
     void aNodeThatCannotSaveItsVoteEndsAndComesBackWhenThereIsRoom() throws Exception {
-        String full = nodes.others(leader).get(0);
-        try (Connection connection = nodes.connect()) {
-            write(new KeyValueClient(connection), 5);
-        }
-        disks.get(full).fillUpTo(0);
+        write(5);
+        SmallDisk disk = disks.get(FULL);
 
-        assertThat(nodes.stop(leader)).isZero();
-        Waiting.await("the end of " + full, () -> {
-            disks.get(full).fillUpTo(0); // the node may have been replacing a file, which frees the old one
-            return !nodes.process(full).isAlive();
+        Waiting.await("the end of " + FULL, () -> {
+            disk.fillUpTo(0); // the node may have been replacing a file, which frees the old one
+            connection.admin().nodes().transfer(nodes.address(FULL), Optional.empty());
+            return !nodes.process(FULL).isAlive();
         });
 
-        assertThat(nodes.awaitEnd(full)).isEqualTo(8);
-        assertThat(nodes.said(full).get(nodes.said(full).size() - 1))
-                .contains(" ERROR ")
-                .contains("cannot save term and vote")
-                .contains("No space left on device")
-                .contains("free space in " + disks.get(full).folder());
-        disks.get(full).makeRoom();
-        nodes.start(full, leader);
-        nodes.awaitLeader();
+        assertThat(nodes.awaitEnd(FULL)).isEqualTo(8);
+        assertThat(nodes.said(FULL))
+                .last()
+                .asString()
+                .contains(" ERROR ", "cannot save term and vote", "No space left on device")
+                .contains("free space in " + disk.folder());
+        disk.makeRoom();
+        nodes.start(FULL);
         verify();
     }
 
-    private void write(KeyValueClient client, int count) {
+    private void write(int count) {
         for (int i = 0; i < count; i++) {
             String key = "k" + acknowledged.size();
             acknowledged.put(key, client.put(key, VALUE));
         }
     }
 
-    private boolean said(String id, String words) throws Exception {
-        return nodes.said(id).stream().anyMatch(line -> line.contains(words));
+    private boolean said(String words) throws Exception {
+        return nodes.said(FULL).stream().anyMatch(line -> line.contains(words));
     }
 
     private void verify() throws Exception {

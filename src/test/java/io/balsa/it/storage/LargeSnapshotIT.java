@@ -26,8 +26,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -37,9 +37,9 @@ import org.junit.jupiter.api.io.TempDir;
  *
  * <p>Election timeouts are those of {@code reference.conf}, from 500 ms to 1 s.
  */
-@EnabledIfSystemProperty(named = "balsa.snapshot.mib", matches = "[1-9][0-9]*")
+@Tag("soak")
 final class LargeSnapshotIT {
-    private static final int MIB = Integer.getInteger("balsa.snapshot.mib", 0);
+    private static final int MIB = Integer.getInteger("balsa.snapshot.mib", 256);
     private static final int KILLS = Integer.getInteger("balsa.snapshot.kills", 6);
     private static final int VALUE = 64 << 10;
     private static final int VALUES = (MIB << 20) / VALUE;
@@ -47,7 +47,7 @@ final class LargeSnapshotIT {
     private static final int CALM_SECONDS = 20;
 
     /** A long timeout, because the answer to a request for a snapshot comes only when the snapshot is durable. */
-    private static final Config PATIENT =
+    private static final Config FOR_SNAPSHOTS =
             ConfigFactory.parseString("raft.client.timeout = 2 m").withFallback(ConfigFactory.load());
 
     @TempDir
@@ -72,7 +72,7 @@ final class LargeSnapshotIT {
             String late = nodes.others(leader).get(0);
             nodes.kill(late);
             fill();
-            try (Connection patient = nodes.connect(PATIENT);
+            try (Connection patient = nodes.connect(FOR_SNAPSHOTS);
                     CounterClient beat = CounterClient.start(nodes.connect(), "pulse")) {
                 operator = patient;
                 counterClient = beat;

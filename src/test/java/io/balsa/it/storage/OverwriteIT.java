@@ -3,10 +3,12 @@ package io.balsa.it.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.Applied;
+import io.balsa.Consistency;
 import io.balsa.client.Connection;
 import io.balsa.it.fixture.KeyValueClient;
 import io.balsa.it.fixture.NodeProcesses;
 import io.balsa.it.fixture.Shell;
+import io.balsa.it.fixture.Waiting;
 import io.balsa.protocol.reply.AdminReply.Status;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,8 +25,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -32,9 +34,9 @@ import org.junit.jupiter.api.io.TempDir;
  * as they are, the follower comes back by a snapshot, and a restart is short. {@code -Dbalsa.overwrites=2000000} writes
  * so often.
  */
-@EnabledIfSystemProperty(named = "balsa.overwrites", matches = "[1-9][0-9]*")
+@Tag("soak")
 final class OverwriteIT {
-    private static final int WRITES = Integer.getInteger("balsa.overwrites", 0);
+    private static final int WRITES = Integer.getInteger("balsa.overwrites", 1_000_000);
     private static final int KEYS = 100;
     private static final int AT_A_TIME = 500;
     private static final int LOOKS = 10;
@@ -111,6 +113,7 @@ final class OverwriteIT {
     private void overwrite(int from, int to) throws Exception {
         try (Connection connection = nodes.connect()) {
             KeyValueClient client = new KeyValueClient(connection);
+            Waiting.served(() -> client.startGet("key-0", Consistency.LINEARIZABLE));
             Deque<CompletableFuture<Applied>> open = new ArrayDeque<>();
             for (int i = from; i < to; i++) {
                 open.add(client.startPut("key-" + i % KEYS, i + VALUE).toCompletableFuture());
@@ -153,6 +156,7 @@ final class OverwriteIT {
         nodes.awaitEqualLogs();
         try (Connection connection = nodes.connect()) {
             KeyValueClient client = new KeyValueClient(connection);
+            Waiting.served(() -> client.startGet("key-0", Consistency.LINEARIZABLE));
             int last = WRITES / LOOKS * LOOKS;
             for (int i = last - KEYS; i < last; i++) {
                 assertThat(client.get("key-" + i % KEYS)).contains(i + VALUE);

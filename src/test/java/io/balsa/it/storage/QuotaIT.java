@@ -2,11 +2,13 @@ package io.balsa.it.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.Consistency;
 import io.balsa.client.Connection;
 import io.balsa.client.RefusedException;
 import io.balsa.client.delivery.Outcome;
 import io.balsa.coordination.Coordination;
 import io.balsa.coordination.Held;
+import io.balsa.it.fixture.KeyValueClient;
 import io.balsa.it.fixture.NodeProcesses;
 import io.balsa.it.fixture.Shell;
 import io.balsa.it.fixture.Waiting;
@@ -82,6 +84,7 @@ final class QuotaIT {
         }
         awaitAll("a quota is set", replica -> replica.quotaBytes() > 0);
         client = nodes.connect();
+        Waiting.served(() -> new KeyValueClient(client).startGet("0", Consistency.LINEARIZABLE));
     }
 
     /** Returns how many commands were sent until one was refused. */

@@ -3,10 +3,13 @@ package io.balsa.it.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.Applied;
+import io.balsa.Consistency;
 import io.balsa.client.Connection;
 import io.balsa.it.fixture.KeyValueClient;
 import io.balsa.it.fixture.NodeProcesses;
+import io.balsa.it.fixture.NodesInTestJvm;
 import io.balsa.it.fixture.Shell;
+import io.balsa.it.fixture.Waiting;
 import io.balsa.protocol.reply.AdminReply.Status;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -27,9 +30,9 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 final class SnapshotIT {
     private static final int KEYS = 100;
-    private static final int WRITES = 10_000;
-    private static final int AT_A_TIME = 200;
-    private static final int VALUE = 750;
+    private static final int WRITES = 4000;
+    private static final int AT_A_TIME = 100;
+    private static final int VALUE = 2000;
 
     /** The log without compaction would be about twice as large. */
     private static final long MOST_LOG_BYTES = 4 << 20;
@@ -40,23 +43,23 @@ final class SnapshotIT {
     @Test
     void aFollowerComesBackByASnapshotAndAllComeBackFromTheirs() throws Exception {
         try (NodeProcesses nodes = new NodeProcesses(
-                folder,
-                NodeProcesses.STEADY_LEADER,
-                "snapshot.max-log-size = 1 MiB",
-                "snapshot.retain-size = 256 KiB",
-                "snapshot.chunk-size = 8 KiB",
-                "storage.segment-size = 256 KiB",
-                "storage.tail-size = 1 MiB")) {
-            nodes.startAll();
-            String leader = nodes.awaitLeader();
-            String down = nodes.others(leader).get(0);
-            nodes.kill(down);
+                        folder,
+                        "snapshot.max-log-size = 1 MiB",
+                        "snapshot.retain-size = 256 KiB",
+                        "snapshot.chunk-size = 8 KiB",
+                        "storage.segment-size = 256 KiB",
+                        "storage.tail-size = 1 MiB");
+                NodesInTestJvm running = new NodesInTestJvm(nodes)) {
+            running.startAll();
+            String down = nodes.others(running.awaitLeader()).get(0);
+            running.stop(down);
             overwrite(nodes);
+            String leader = running.awaitLeader();
             nodes.await("a snapshot is taken", () -> nodes.awaitStatus(leader).snapshotIndex() > WRITES / 2);
             assertThat(logBytes(nodes.data(leader))).isLessThan(MOST_LOG_BYTES);
             Status before = nodes.awaitStatus(leader);
 
-            nodes.start(down);
+            running.start(down);
 
             nodes.await(
                     "it has caught up",
@@ -66,20 +69,20 @@ final class SnapshotIT {
                     .as("no server stood for election meanwhile")
                     .isEqualTo(before.term());
             triggerAndInspect(nodes);
-            restartAll(nodes);
+            restartAll(running);
+            verify(nodes);
         }
     }
 
-    private static void restartAll(NodeProcesses nodes) throws Exception {
-        nodes.killAll();
-        nodes.startAll();
-        nodes.awaitLeader();
-        verify(nodes);
+    private static void restartAll(NodesInTestJvm running) throws Exception {
+        running.stopAll();
+        running.startAll();
+        running.awaitLeader();
     }
 
     private static void overwrite(NodeProcesses nodes) {
         try (Connection connection = nodes.connect()) {
-            KeyValueClient client = new KeyValueClient(connection);
+            KeyValueClient client = served(connection);
             for (int i = 0; i < WRITES; i += AT_A_TIME) {
                 List<CompletableFuture<Applied>> open = new ArrayList<>();
                 IntStream.range(i, i + AT_A_TIME)
@@ -88,6 +91,12 @@ final class SnapshotIT {
                 open.forEach(CompletableFuture::join);
             }
         }
+    }
+
+    private static KeyValueClient served(Connection connection) {
+        KeyValueClient client = new KeyValueClient(connection);
+        Waiting.served(() -> client.startGet("key-0", Consistency.LINEARIZABLE));
+        return client;
     }
 
     private static String value(int i) {
@@ -106,7 +115,7 @@ final class SnapshotIT {
 
     private static void verify(NodeProcesses nodes) throws Exception {
         try (Connection connection = nodes.connect()) {
-            KeyValueClient client = new KeyValueClient(connection);
+            KeyValueClient client = served(connection);
             for (int key = 0; key < KEYS; key++) {
                 assertThat(client.get("key-" + key)).contains(value(WRITES - KEYS + key));
             }

@@ -3,6 +3,7 @@ package io.balsa.it.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.balsa.Consistency;
 import io.balsa.client.Connection;
 import io.balsa.it.fixture.CounterClients;
 import io.balsa.it.fixture.KeyValueClient;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
@@ -30,6 +32,7 @@ final class SyncOrderIT {
     private static final int WRITES = 100;
     private static final int CLIENTS = 50;
     private static final int SHARED_WRITES = 1500;
+    private static final long IDLE_MILLIS = 2000;
     private static final List<String> SYNCS =
             List.of("-D", "-f", "--seccomp-bpf", "-ttt", "-e", "trace=fdatasync,fsync");
     private static final Pattern SYNC = Pattern.compile("\\d+ +(\\d+)\\.(\\d{3})\\d* f(?:data)?sync\\(.*");
@@ -42,7 +45,7 @@ final class SyncOrderIT {
         assumeTrue(Shell.run("sh", "-c", "command -v strace").code() == 0, "skipped, there is no strace here");
         try (NodeProcesses nodes = new NodeProcesses(folder)) {
             // This node shows that the check can fail, so it must not lead.
-            nodes.set(UNSYNCED, "raft { storage.sync = off, election-timeout { min = 20 s, max = 30 s } }");
+            nodes.set(UNSYNCED, "raft { storage.sync = off, priority = 0 }");
             for (String id : nodes.ids()) {
                 nodes.trace(id, SyncOrder.OPTIONS, trace(id));
             }
@@ -67,34 +70,52 @@ final class SyncOrderIT {
     @Test
     void manyClientsShareASyncAndAnIdleNodeSyncsNothing() throws Exception {
         assumeTrue(Shell.run("sh", "-c", "command -v strace").code() == 0, "skipped, there is no strace here");
-        try (NodeProcesses nodes =
-                new NodeProcesses(folder, NodeProcesses.NO_VERIFICATION, NodeProcesses.STEADY_LEADER)) {
+        try (NodeProcesses nodes = new NodeProcesses(folder, 2, NodeProcesses.NO_VERIFICATION)) {
             nodes.ids().forEach(id -> nodes.trace(id, SYNCS, trace(id)));
             nodes.startAll();
             String leader = nodes.awaitLeader();
             long busy = System.currentTimeMillis();
-            try (Connection connection = nodes.connect();
+            try (Connection connection = served(nodes);
                     CounterClients counterClients = CounterClients.of(connection, "shared", CLIENTS)) {
                 counterClients.awaitMore(SHARED_WRITES);
                 counterClients.stop();
             }
-            nodes.awaitEqualLogs();
-            long idle = System.currentTimeMillis();
-            TimeUnit.SECONDS.sleep(3);
-            long end = System.currentTimeMillis();
+            long done = System.currentTimeMillis();
+            long idle = awaitIdleTime(nodes);
 
             Map<String, Pattern> ends = new TreeMap<>();
             nodes.ids().forEach(id -> ends.put(id, endOf(nodes.process(id), "killed by SIGKILL")));
             nodes.killAll();
             for (String id : nodes.ids()) {
                 awaitTrace(id, ends.get(id));
-                long shared = syncs(id, busy, idle);
+                long shared = syncs(id, busy, done);
                 assertThat(shared).as("syncs of %s, %s leads", id, leader).isBetween(1L, SHARED_WRITES / 2L);
-                assertThat(syncs(id, idle, end))
+                assertThat(syncs(id, idle, idle + IDLE_MILLIS))
                         .as("syncs of %s while idle", id)
                         .isZero();
             }
         }
+    }
+
+    /** Returns when a time without a new term has begun. An election, with its syncs, is no idle time. */
+    private static long awaitIdleTime(NodeProcesses nodes) throws Exception {
+        AtomicLong begin = new AtomicLong();
+        nodes.await("a time without an election", () -> {
+            String leader = nodes.awaitLeader();
+            long term = nodes.awaitStatus(leader).term();
+            nodes.awaitEqualLogs();
+            begin.set(System.currentTimeMillis());
+            TimeUnit.MILLISECONDS.sleep(IDLE_MILLIS);
+            return nodes.leads(leader)
+                    && nodes.ids().stream().allMatch(id -> nodes.awaitStatus(id).term() == term);
+        });
+        return begin.get();
+    }
+
+    private static Connection served(NodeProcesses nodes) {
+        Connection connection = nodes.connect();
+        Waiting.served(() -> new KeyValueClient(connection).startGet("k", Consistency.LINEARIZABLE));
+        return connection;
     }
 
     private long syncs(String id, long from, long to) throws IOException {
@@ -107,7 +128,7 @@ final class SyncOrderIT {
     }
 
     private static void write(NodeProcesses nodes, int count) throws Exception {
-        try (Connection connection = nodes.connect()) {
+        try (Connection connection = served(nodes)) {
             KeyValueClient client = new KeyValueClient(connection);
             for (int i = 0; i < count; i++) {
                 client.put("k" + i, "v");
