@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
  * through its HTTP port.
  */
 final class CoordinationIT {
-    private static final Duration SOON = Duration.ofSeconds(3);
+    private static final Duration SOON = Duration.ofMillis(300);
     private static final Duration LONG = Duration.ofSeconds(30);
 
     private static TestCluster cluster;
@@ -46,9 +46,7 @@ final class CoordinationIT {
 
     @BeforeAll
     static void start() {
-        cluster = ClientKind.servedBy(TestCluster.of(CountingMachine::new))
-                .setting("raft.client.timeout", "1 m")
-                .start();
+        cluster = ClientKind.servedBy(TestCluster.of(CountingMachine::new)).start();
     }
 
     @AfterAll

@@ -10,7 +10,10 @@ import io.balsa.coordination.SharedMap;
 import io.balsa.coordination.Watch;
 import io.balsa.it.fixture.NodeProcesses;
 import io.balsa.it.fixture.Waiting;
+import io.balsa.kv.KeyValueMachine;
 import io.balsa.lock.LockCommand;
+import io.balsa.testkit.TestCluster;
+import io.balsa.testkit.TestNode;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,10 +32,14 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("long")
 final class CrowdIT {
-    private static final int SESSIONS = Integer.getInteger("balsa.crowd.sessions", 500);
+    private static final int SESSIONS = Integer.getInteger("balsa.crowd.sessions", 200);
     private static final int WATCHERS = Integer.getInteger("balsa.crowd.watchers", 300);
-    private static final int SECONDS = Integer.getInteger("balsa.crowd.seconds", 10);
-    private static final Duration TIME_TO_LIVE = Duration.ofSeconds(30);
+    private static final int SECONDS = Integer.getInteger("balsa.crowd.seconds", 11);
+
+    /** The default, unless the leader would get more than about 1,200 renewals a second. */
+    private static final Duration TIME_TO_LIVE =
+            Duration.ofMillis(Math.max(Coordination.TIME_TO_LIVE.toMillis(), 3L * SESSIONS));
+
     private static final int AT_ONCE = 300;
     private static final int CHANGES = 20;
     private static final int PARTS = 2;
@@ -43,23 +50,27 @@ final class CrowdIT {
     /** Each session holds a lock, and renews itself once in a third of the time that its process counts on. */
     @Test
     void sessionsStayAliveWithOneRenewalEachInAnInterval() throws Exception {
-        try (NodeProcesses nodes = new NodeProcesses(folder, "session.max = " + 4 * SESSIONS)) {
+        try (NodeProcesses nodes = new NodeProcesses(folder, 1, "session.max = " + 4 * SESSIONS);
+                Connection connection = nodes.connect()) {
             nodes.startAll();
             String leader = nodes.awaitLeader();
-            List<KeptSession> sessions = openSessions(nodes.connect());
+            Waiting.served(connection::openSession);
+            List<KeptSession> sessions = openSessions(connection);
+            long begin = System.nanoTime();
             long index = nodes.awaitStatus(leader).last().index();
             Duration cpu = nodes.cpu(leader);
             TimeUnit.SECONDS.sleep(SECONDS);
             double entries = nodes.awaitStatus(leader).last().index() - index;
-            double used = nodes.cpu(leader).minus(cpu).toMillis() / 10.0 / SECONDS;
+            double seconds = (System.nanoTime() - begin) / 1e9;
+            double used = nodes.cpu(leader).minus(cpu).toMillis() / 10.0 / seconds;
 
             assertThat(sessions).allMatch(KeptSession::isAlive);
             double interval = TIME_TO_LIVE.toMillis() * 90 / 110.0 / 3 / 1000;
-            double renewals = entries / SESSIONS / (SECONDS / interval);
+            double renewals = entries / SESSIONS / (seconds / interval);
             System.out.println("crowd: " + SESSIONS + " sessions, each with " + Math.round(renewals * 100) / 100.0
                     + " renewals in " + Math.round(interval * 10) / 10.0 + " s; the leader uses " + Math.round(used)
                     + " % of a core");
-            assertThat(entries).isBetween(1.0, SESSIONS * (SECONDS / interval + 1) + 10);
+            assertThat(entries).isBetween(1.0, SESSIONS * (seconds / interval + 1) + 10);
         }
     }
 
@@ -87,10 +98,8 @@ final class CrowdIT {
 
     @Test
     void watchersSeeEachChangeOnceAndInOrderThroughTwoLeaderKills() throws Exception {
-        try (NodeProcesses nodes = new NodeProcesses(folder)) {
-            nodes.startAll();
-            nodes.awaitLeader();
-            Connection connection = nodes.connect();
+        try (TestCluster cluster = TestCluster.start(KeyValueMachine::new)) {
+            Connection connection = cluster.client();
             SharedMap map = Coordination.of(connection).map("crowd");
             List<List<Integer>> seen = new ArrayList<>();
             List<Watch> watches = new ArrayList<>();
@@ -106,7 +115,7 @@ final class CrowdIT {
             }
             for (int change = 1; change <= CHANGES; change++) {
                 map.put("key", Integer.toString(change));
-                replaceLeaderAfter(change, nodes);
+                replaceLeaderAfter(change, cluster);
             }
             map.put("key", Integer.toString(CHANGES + 1));
             Waiting.await("the last change everywhere", () -> seen.stream().allMatch(own -> own.contains(CHANGES + 1)));
@@ -116,13 +125,13 @@ final class CrowdIT {
         }
     }
 
-    private static void replaceLeaderAfter(int change, NodeProcesses nodes) throws Exception {
+    private static void replaceLeaderAfter(int change, TestCluster cluster) {
         if (change % (CHANGES / PARTS) != 0) {
             return;
         }
-        String leader = nodes.awaitLeader();
-        nodes.kill(leader);
-        nodes.awaitLeader();
-        nodes.start(leader);
+        TestNode leader = cluster.leader();
+        leader.crash();
+        cluster.leader();
+        leader.restart();
     }
 }

@@ -12,6 +12,7 @@ import io.balsa.it.hostile.HostileHost;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 final class HostileHostIT {
     private static final long SEED = Long.getLong("balsa.hostile.seed", 1);
-    private static final Duration TIME = Duration.ofSeconds(Long.getLong("balsa.hostile.seconds", 40));
+    private static final Duration TIME = Duration.ofSeconds(Long.getLong("balsa.hostile.seconds", 30));
 
     /** The drift gives a holder 1.6 of its 4 seconds to be told, on a machine that may be busy. */
     private static final String SETTINGS = """
@@ -37,7 +38,7 @@ final class HostileHostIT {
             raft.lease { heartbeat-timeout = 4 s, heartbeat-interval = 500 ms, lease-operation-timeout = 1 s }
             """;
 
-    /** A run in which one of these has not happened has checked too little. */
+    /** A run in which one of these has not happened has checked too little, so the host goes on until they have. */
     private static final List<String> MUST_HAPPEN = List.of(
             "granted lock",
             "granted semaphore",
@@ -51,8 +52,7 @@ final class HostileHostIT {
             "OutcomeUnknownException",
             "refused in a callback",
             "watched",
-            "registered",
-            "checked");
+            "registered");
 
     /** The same for each kind of client. */
     private static final List<String> MUST_SUCCEED =
@@ -82,18 +82,25 @@ final class HostileHostIT {
             assertThat(ended && host.exitValue() == 0)
                     .as("it has ended normally")
                     .isTrue();
-            assertThat(MUST_HAPPEN).allMatch(event -> said.contains("count " + event + ": "));
-            for (ClientKind kind : ClientKind.values()) {
-                assertThat(MUST_SUCCEED).allMatch(action -> said.contains("count done " + action + " " + kind));
-            }
+            assertThat(said).contains("count checked: ");
+            assertThat(awaited()).allMatch(event -> said.contains("count " + event + ": "));
         } finally {
             Waiting.join(host.destroyForcibly().onExit());
         }
     }
 
+    private static List<String> awaited() {
+        List<String> events = new ArrayList<>(MUST_HAPPEN);
+        for (ClientKind kind : ClientKind.values()) {
+            MUST_SUCCEED.forEach(action -> events.add("done " + action + " " + kind));
+        }
+        return events;
+    }
+
     private Config config() {
         Map<String, Object> own = new HashMap<>(Map.of(
                 "hostile.seed", SEED, "hostile.time", TIME.toSeconds() + " s", "raft.data-dir", folder.toString()));
+        own.put("hostile.awaited", awaited());
         own.put("hostile.http-ports", Ports.free(3));
         for (int i = 0; i < 3; i++) {
             own.put("raft.peers.node-" + i, "pekko://raft@127.0.0.1:" + Ports.free() + "/user/raft");

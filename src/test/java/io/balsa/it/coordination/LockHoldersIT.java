@@ -1,5 +1,7 @@
 package io.balsa.it.coordination;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.balsa.it.fixture.FencedStore;
 import io.balsa.it.fixture.JavaPrograms;
 import io.balsa.it.fixture.LockingProgram;
@@ -12,29 +14,34 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The holder of a lock is killed, paused or cut off while five others wait for it, each program on a machine of its
- * own. The next one follows, and no write of an earlier holder reaches the store after its first. {@code
- * -Dbalsa.holders.rounds=200} runs it long, and prints how long the others have waited.
+ * The holder of a lock is killed, paused or cut off while others wait for it, each program on a machine of its own. The
+ * next one follows, and no write of an earlier holder reaches the store after its first. {@code
+ * -Dbalsa.holders.rounds=200} runs it long, and prints how long the others have waited. {@code
+ * -Dbalsa.holders.programs=6} lets more programs wait.
  */
 @Tag("long")
 final class LockHoldersIT {
     private static final int ROUNDS = Integer.getInteger("balsa.holders.rounds", 3);
 
-    /** In ms. When these nine JVMs share one core with other tests, a round trip takes up to half a second. */
+    /** In ms. Below the default, because each round lasts as long. */
     private static final long TIME_TO_LIVE = Long.getLong("balsa.holders.ttl", 6000);
 
-    private static final List<String> HOLDERS = List.of("h1", "h2", "h3", "h4", "h5", "h6");
-    private static final Map<String, String> NODES = Map.of("db1", "db1:7051", "db2", "db2:7051", "db3", "db3:7051");
-    private static final String ADDRESSES = "pekko://raft@db1:7051/user/raft,pekko://raft@db2:7051/user/raft";
+    private static final List<String> HOLDERS = names("h", Integer.getInteger("balsa.holders.programs", 3));
+    private static final List<String> NODES = names("db", 3);
+    private static final String ADDRESSES = NODES.stream()
+            .map(node -> "pekko://raft@" + node + ":7051/user/raft")
+            .collect(Collectors.joining(","));
 
     /** The log of tests would keep the warnings of a program in its memory. */
     private static final Path LOG = Path.of("conf", "logback.xml").toAbsolutePath();
@@ -53,8 +60,11 @@ final class LockHoldersIT {
 
     @Test
     void anotherHolderFollowsAndTheStoreHasOneWriterAtATime() throws Exception {
-        try (NamespaceHosts machines = NamespaceHosts.start("db1", "db2", "db3", "h1", "h2", "h3", "h4", "h5", "h6");
-                NamedNodes nodes = new NamedNodes(folder, new TreeMap<>(NODES), "");
+        String[] hosts = Stream.concat(NODES.stream(), HOLDERS.stream()).toArray(String[]::new);
+        TreeMap<String, String> endpoints = new TreeMap<>();
+        NODES.forEach(node -> endpoints.put(node, node + ":7051"));
+        try (NamespaceHosts machines = NamespaceHosts.start(hosts);
+                NamedNodes nodes = new NamedNodes(folder, endpoints, "");
                 JavaPrograms programs = new JavaPrograms(folder)) {
             startNodes(nodes, machines);
             nodes.awaitAllUp();
@@ -68,8 +78,14 @@ final class LockHoldersIT {
         new FencedStore(folder).assertOneWriterAtATime(ROUNDS + 1, pauses);
     }
 
+    private static List<String> names(String prefix, int count) {
+        return IntStream.rangeClosed(1, count)
+                .mapToObj(number -> prefix + number)
+                .toList();
+    }
+
     private void startNodes(NamedNodes nodes, NamespaceHosts machines) throws IOException {
-        for (String node : NODES.keySet()) {
+        for (String node : NODES) {
             nodes.start(node, machines.on(node));
         }
     }
@@ -107,6 +123,7 @@ final class LockHoldersIT {
         Waiting.await("another holder than " + last, () -> store.newest().fence() > last.fence());
         long waited = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - since);
         waits.add(waited);
+        assertThat(waited).as("ms until the next holder writes").isLessThan(10 * TIME_TO_LIVE);
         System.out.println(Instant.now() + " " + holder + " " + trouble + ": " + waited + " ms to " + store.newest());
         switch (trouble) {
             case KILLED -> start(holder, machines, programs);

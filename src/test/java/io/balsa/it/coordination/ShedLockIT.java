@@ -36,7 +36,7 @@ final class ShedLockIT {
     private static final Duration SHORT = Duration.ofMillis(300);
 
     private static final TestCluster.Builder NODE =
-            TestCluster.of(CountingMachine::new).nodes(1).setting("raft.client.timeout", "1 m");
+            TestCluster.of(CountingMachine::new).nodes(1);
 
     private static TestCluster cluster;
     private static ExtensibleLockProvider one;

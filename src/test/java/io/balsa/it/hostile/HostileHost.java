@@ -27,6 +27,7 @@ import java.util.function.Consumer;
 public final class HostileHost {
     private static final int PROGRAMS = 3;
     private static final Duration OUTAGE = Program.TIME_TO_LIVE.plusSeconds(1);
+    private static final Duration OVERTIME = Duration.ofMinutes(2);
 
     private final Config config = ConfigFactory.load();
     private final Ledger ledger = new Ledger();
@@ -89,7 +90,7 @@ public final class HostileHost {
         startWorkers();
         played.run();
         long end = System.nanoTime() + time.toNanos();
-        for (int round = 0; round < Fault.values().length || end - System.nanoTime() > 0; round++) {
+        for (int round = 0; round < Fault.values().length || goesOn(end); round++) {
             block(Duration.ofMillis(random.nextInt(3000, 6000)));
             Fault fault = Fault.values()[round < Fault.values().length ? round : random.nextInt(Fault.values().length)];
             ledger.announceFault(true);
@@ -98,6 +99,12 @@ public final class HostileHost {
             Mischief.expecting(ledger, fault.name(), () -> play(fault));
         }
         Mischief.expecting(ledger, "the last checks", this::finish);
+    }
+
+    /** Goes on beyond the end, for a limited time, while an event of {@code hostile.awaited} has not been counted. */
+    private boolean goesOn(long end) {
+        boolean complete = ledger.counts().keySet().containsAll(config.getStringList("hostile.awaited"));
+        return end + (complete ? 0 : OVERTIME.toNanos()) - System.nanoTime() > 0;
     }
 
     private static boolean works(Coordination shared) {
@@ -204,7 +211,7 @@ public final class HostileHost {
     private void finish() {
         over = true;
         await(() -> workers.stream().noneMatch(Thread::isAlive));
-        Coordination shared = Coordination.of(programs.get(0).connection(), Duration.ofMinutes(1));
+        Coordination shared = Coordination.of(programs.get(0).connection());
         await(() -> works(shared));
         try {
             for (String name : List.of("lock", "jdk", "lease", "election", "from a listener")) {
