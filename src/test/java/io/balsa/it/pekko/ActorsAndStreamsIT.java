@@ -9,6 +9,7 @@ import io.balsa.client.LogGapException;
 import io.balsa.client.RefusedException;
 import io.balsa.client.UnavailableException;
 import io.balsa.it.fixture.CountingMachine;
+import io.balsa.it.fixture.FirstAnswer;
 import io.balsa.it.fixture.PekkoApplications;
 import io.balsa.it.fixture.Relays;
 import io.balsa.it.fixture.Waiting;
@@ -74,6 +75,9 @@ final class ActorsAndStreamsIT {
         List<ActorSystem<Void>> all = applications.startFirst(count);
         system = all.get(count - 1);
         balsa = Balsa.get(system);
+        if (count >= nodes) {
+            all.forEach(each -> FirstAnswer.await(Balsa.get(each)));
+        }
         return all;
     }
 
@@ -211,7 +215,7 @@ final class ActorsAndStreamsIT {
             PekkoApplications.stop(all.get(node));
             long last = Waiting.join(ask(ECHO)).index();
             Waiting.await("entry " + last, () -> seen.size() >= last);
-            applications.start(node);
+            applications.startServed(node);
         }
 
         List<Long> indexes = List.copyOf(seen);
@@ -235,8 +239,9 @@ final class ActorsAndStreamsIT {
                 String node = applications.config(i).getString("raft.peers.node-" + i);
                 applications.start(
                         i, network.attach(i, PeerAddress.parse(node).port()).atPath("raft.extension"));
-                Waiting.join(balsa.connection().admin().nodes().status(node));
+                Waiting.served(() -> balsa.connection().admin().nodes().status(node));
             }
+            FirstAnswer.await(balsa);
             List<AtomicLong> seen = Stream.generate(AtomicLong::new).limit(3).toList();
             seen.forEach(last -> BalsaStreams.entries(balsa, 1).runForeach(entry -> last.set(entry.index()), system));
             writeAndAwait(seen);

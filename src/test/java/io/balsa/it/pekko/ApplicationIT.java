@@ -181,6 +181,7 @@ final class ApplicationIT {
         shop = shop(conf(0));
         shop.systemActorOf(observer(paged::add, told::add), "observer", MailboxSelector.bounded(1_000));
         other = ActorSystem.create(Behaviors.setup(this::subscribers), "office", PekkoSettings.complete(conf(1)));
+        awaitServed(shop);
     }
 
     @AfterEach
@@ -231,10 +232,20 @@ final class ApplicationIT {
         }
     }
 
-    private Applied submit(byte[] command) throws Exception {
+    /** Waits until the cold node of such an application applies a command. */
+    static void awaitServed(ActorSystem<RaftClient.Command> shop) throws Exception {
+        byte[] put = new KvCommand.Put(new byte[] {0}, new byte[0]).encode();
+        Waiting.await("a command is applied", () -> submit(shop, put) instanceof Outcome.Done);
+    }
+
+    static Outcome<Applied> submit(ActorSystem<RaftClient.Command> shop, byte[] command) {
         CompletableFuture<Outcome<Applied>> answer = new CompletableFuture<>();
         shop.tell(new RaftClient.Submit(command, answer::complete));
-        return ((Outcome.Done<Applied>) answer.get(Waiting.LIMIT.toSeconds(), TimeUnit.SECONDS)).value();
+        return Waiting.join(answer);
+    }
+
+    private Applied submit(byte[] command) {
+        return ((Outcome.Done<Applied>) submit(shop, command)).value();
     }
 
     private LogEntry next(String path) throws InterruptedException {
@@ -272,9 +283,8 @@ final class ApplicationIT {
         Files.writeString(
                 place.resolve("application.conf"),
                 text.replaceAll("\\b7051\\b", ports.get(0).toString())
-                                .replaceAll("\\b7052\\b", ports.get(1).toString())
-                                .replace("/var/lib/shop", folder.toString())
-                        + "raft.client.timeout = 1 m");
+                        .replaceAll("\\b7052\\b", ports.get(1).toString())
+                        .replace("/var/lib/shop", folder.toString()));
         try (URLClassLoader loader = new URLClassLoader(new URL[] {place.toUri().toURL()})) {
             return ConfigFactory.load(loader);
         }

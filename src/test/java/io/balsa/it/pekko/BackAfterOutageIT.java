@@ -61,6 +61,9 @@ final class BackAfterOutageIT {
             nodes.startAll();
             List<ActorSystem<Void>> members = applications.startFirst(2);
             PekkoApplications.join(members);
+            for (ActorSystem<Void> member : members) {
+                PekkoApplications.awaitLeases(member);
+            }
             List<RecipientRef<String>> ways =
                     members.stream().flatMap(member -> init(member).stream()).toList();
             List<Answer> before = ways.stream().map(this::ask).toList();

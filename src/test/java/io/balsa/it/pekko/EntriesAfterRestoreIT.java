@@ -30,7 +30,7 @@ final class EntriesAfterRestoreIT {
     void theStreamFailsWithAGap() throws Exception {
         try (PekkoApplications applications = new PekkoApplications(folder, 1, SETTINGS)) {
             ActorSystem<Void> node = applications.start(0);
-            ActorSystem<Void> reader = applications.start(1);
+            ActorSystem<Void> reader = applications.startServed(1);
             Balsa balsa = Balsa.get(reader);
             for (int i = 0; i < 20; i++) {
                 Waiting.join(balsa.connection().submit(new byte[] {'e', 7}));

@@ -7,6 +7,7 @@ import io.balsa.Raft;
 import io.balsa.config.BadConfigException;
 import io.balsa.coordination.Coordination;
 import io.balsa.it.fixture.CountingMachine;
+import io.balsa.it.fixture.FirstAnswer;
 import io.balsa.it.fixture.LogLines;
 import io.balsa.it.fixture.PekkoApplications;
 import io.balsa.it.fixture.Waiting;
@@ -45,7 +46,7 @@ final class ExtensionIT {
                 """;
         try (PekkoApplications applications = new PekkoApplications(folder, 1, COUNTER + settings)) {
             applications.create(applications.setup(0));
-            Balsa client = Balsa.get(applications.start(1));
+            Balsa client = Balsa.get(applications.startServed(1));
 
             Waiting.join(client.connection().submit(COMMAND));
 
@@ -72,7 +73,7 @@ final class ExtensionIT {
     @Test
     void theNodeServesUntilPekkoClusterHasEndedAndStopsBeforeTheApplication() {
         try (PekkoApplications applications = new PekkoApplications(folder, 1, COUNTER)) {
-            ActorSystem<Void> first = applications.start(0);
+            ActorSystem<Void> first = applications.startServed(0);
             Raft raft = Balsa.get(first).raft();
             Waiting.join(raft.submit(COMMAND));
             CoordinatedShutdown.get(first)
@@ -81,38 +82,41 @@ final class ExtensionIT {
 
             PekkoApplications.stop(first);
 
-            assertThat(count(Balsa.get(applications.start(0)))).isEqualTo(2);
+            assertThat(count(Balsa.get(applications.startServed(0)))).isEqualTo(2);
             assertThat(Waiting.join(raft.whenStopped())).isTrue();
         }
     }
 
+    /** A node declines to lead until it has run for an election timeout. So the youngest node is made leader first. */
     @Test
     void aLeaderThatEndsHandsOver() throws Exception {
-        String patient = "raft.election-timeout { min = 3 s, max = 4 s }";
-        try (LogLines log = new LogLines(RaftNode.class);
-                PekkoApplications applications = new PekkoApplications(folder, 3, COUNTER + patient)) {
+        try (PekkoApplications applications = new PekkoApplications(folder, 3, COUNTER);
+                LogLines log = new LogLines(RaftNode.class)) {
             List<ActorSystem<Void>> all = applications.startFirst(3);
-            all.forEach(system -> Waiting.join(Balsa.get(system).raft().submit(COMMAND)));
+            all.forEach(system -> FirstAnswer.await(Balsa.get(system)));
+            Raft youngest = Balsa.get(all.get(2)).raft();
+            Waiting.await("node-2 leads", () -> {
+                Waiting.join(youngest.admin().transferLeadership("node-2").handle((moved, declined) -> null));
+                return youngest.isLeader();
+            });
+            Waiting.join(youngest.submit(COMMAND));
 
-            PekkoApplications.stop(all.stream()
-                    .filter(system -> Balsa.get(system).raft().isLeader())
-                    .findFirst()
-                    .orElseThrow());
+            PekkoApplications.stop(all.get(2));
 
-            log.await("asked by the leader");
+            log.await("asked by the leader node-2");
         }
     }
 
     @Test
     void theNodeOutlivesADownedApplicationAndServesTheNextOne() throws Exception {
         try (PekkoApplications applications = new PekkoApplications(folder, 1, COUNTER + CLUSTER)) {
-            Raft raft = down(applications.start(0));
+            Raft raft = down(applications.startServed(0));
 
             Waiting.join(raft.submit(COMMAND));
-            ActorSystem<Void> next = applications.start(0);
+            ActorSystem<Void> next = applications.startServed(0);
 
             assertThat(Balsa.get(next).raft()).isSameAs(raft);
-            Waiting.join(Balsa.get(next).tryLease());
+            PekkoApplications.awaitLeases(next);
             PekkoApplications.stop(next);
             assertThat(Waiting.join(raft.whenStopped())).isTrue();
         }
@@ -121,7 +125,7 @@ final class ExtensionIT {
     @Test
     void aDownedApplicationLosesItsElectionsAlthoughItsNodeGoesOn() throws Exception {
         try (PekkoApplications applications = new PekkoApplications(folder, 1, CLUSTER)) {
-            ActorSystem<Void> system = applications.start(0);
+            ActorSystem<Void> system = applications.startServed(0);
             CompletableFuture<Object> elected = new CompletableFuture<>();
             Coordination.of(Balsa.get(system), Duration.ofSeconds(5))
                     .election("jobs")
@@ -142,7 +146,7 @@ final class ExtensionIT {
 
             assertThatThrownBy(() -> Balsa.get(ended)).isInstanceOf(RuntimeException.class);
 
-            assertThat(count(Balsa.get(applications.start(0)))).isZero();
+            assertThat(count(Balsa.get(applications.startServed(0)))).isZero();
         }
     }
 
@@ -171,6 +175,8 @@ final class ExtensionIT {
         try (PekkoApplications applications = new PekkoApplications(folder, 1, "")) {
             ActorSystem<Void> system =
                     applications.create(applications.setup(0).withSetup(BalsaSetup.create(CountingMachine::new)));
+
+            FirstAnswer.await(Balsa.get(system));
 
             Balsa.get(system).raft().submit(new byte[0]); // the counter reads the first byte
 

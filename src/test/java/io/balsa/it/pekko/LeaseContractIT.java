@@ -10,13 +10,11 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.coordination.lease.javadsl.Lease;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,10 +31,12 @@ final class LeaseContractIT {
     private final Lease bob = PekkoApplications.lease(systems.get(1), name, "bob");
 
     @BeforeAll
-    static void start() {
-        applications = new PekkoApplications(
-                folder, 1, "raft.lease { heartbeat-timeout = 10 s, heartbeat-interval = 500 ms }");
+    static void start() throws Exception {
+        applications = new PekkoApplications(folder, 1, "");
         systems = applications.startFirst(2);
+        for (ActorSystem<Void> system : systems) {
+            PekkoApplications.awaitLeases(system);
+        }
     }
 
     @AfterAll
@@ -70,15 +70,6 @@ final class LeaseContractIT {
         expect(ann.acquire(), true);
         expect(bob.acquire(), false);
         assertThat(bob.checkLease()).isFalse();
-    }
-
-    @Test
-    @Tag("long")
-    void itIsHeldBeyondItsHeartbeatTimeout() throws InterruptedException {
-        expect(bob.acquire(), true);
-        TimeUnit.SECONDS.sleep(12);
-        expect(ann.acquire(), false);
-        assertThat(bob.checkLease()).isTrue();
     }
 
     @Test

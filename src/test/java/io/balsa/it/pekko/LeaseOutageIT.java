@@ -25,8 +25,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 final class LeaseOutageIT {
     private static final String SETTINGS = """
-            raft.lease { heartbeat-timeout = 15 s, heartbeat-interval = 500 ms, lease-operation-timeout = 1 s }
-            patient-lease = ${raft.lease} { lease-class = io.balsa.pekko.BalsaLease, lease-operation-timeout = 1 m }
+            raft.lease { heartbeat-timeout = 10 s, heartbeat-interval = 500 ms, lease-operation-timeout = 1 s }
+            usual-lease = ${raft.lease} { lease-class = io.balsa.pekko.BalsaLease, lease-operation-timeout = 5 s }
             pekko.cluster.sharding.use-lease = raft.lease
             """;
 
@@ -38,7 +38,7 @@ final class LeaseOutageIT {
         try (PekkoApplications applications = new PekkoApplications(folder, 3, SETTINGS)) {
             List<ActorSystem<Void>> systems = applications.startFirst(3);
             PekkoApplications.awaitLeases(systems.get(0));
-            Lease held = LeaseProvider.get(systems.get(0)).getLease("held", "patient-lease", "ann");
+            Lease held = LeaseProvider.get(systems.get(0)).getLease("held", "usual-lease", "ann");
             CompletableFuture<Long> lostAt = new CompletableFuture<>();
             long begin = System.nanoTime();
             assertThat(Waiting.join(held.acquire(why -> lostAt.complete(System.nanoTime()))))
@@ -48,7 +48,7 @@ final class LeaseOutageIT {
 
             long asked = System.nanoTime();
             CompletableFuture<Boolean> heldAtTimeout = CompletableFuture.supplyAsync(
-                    held::checkLease, CompletableFuture.delayedExecutor(13, TimeUnit.SECONDS));
+                    held::checkLease, CompletableFuture.delayedExecutor(9, TimeUnit.SECONDS));
             assertThat(PekkoApplications.lease(systems.get(0), "held", "bob").acquire())
                     .failsWithin(Duration.ofSeconds(10))
                     .withThrowableThat()
@@ -60,7 +60,7 @@ final class LeaseOutageIT {
                     "without a majority acquire fails after " + failed + " ms, a lease is kept " + kept + " ms");
             assertThat(kept)
                     .as("heartbeat-timeout less the drift of two clocks")
-                    .isGreaterThanOrEqualTo(15_000 * 90 / 110);
+                    .isGreaterThanOrEqualTo(10_000 * 90 / 110);
             assertThat(Waiting.join(heldAtTimeout)).isFalse();
         }
     }

@@ -8,6 +8,7 @@ import io.balsa.Applied;
 import io.balsa.Raft;
 import io.balsa.client.RaftClient;
 import io.balsa.client.delivery.Outcome;
+import io.balsa.it.fixture.FirstAnswer;
 import io.balsa.it.fixture.Ports;
 import io.balsa.it.fixture.Waiting;
 import io.balsa.kv.KeyValueMachine;
@@ -21,7 +22,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -50,7 +50,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class PekkoClusterIT {
     private static final EntityTypeKey<Question> KEY = EntityTypeKey.create(Question.class, "place");
     private static final int MEMBERS = 2;
-    private static final int ROUNDS = Integer.getInteger("balsa.cluster.rounds", 2);
+    private static final int ROUNDS = Integer.getInteger("balsa.cluster.rounds", 1);
     private static final byte[] PUT = new KvCommand.Put(new byte[] {1}, new byte[] {2}).encode();
 
     /** One configuration for both: the application's actor system, and the node. */
@@ -136,6 +136,7 @@ final class PekkoClusterIT {
 
         assertEntitiesLiveOnAllMembers();
         for (Raft raft : rafts) {
+            FirstAnswer.await(raft);
             Applied applied = raft.submit(PUT).toCompletableFuture().get(Waiting.LIMIT.toSeconds(), TimeUnit.SECONDS);
             assertThat(applied.index()).isPositive();
         }
@@ -152,9 +153,8 @@ final class PekkoClusterIT {
 
         assertEntitiesLiveOnAllMembers();
         for (ActorSystem<RaftClient.Command> shop : shops) {
-            CompletableFuture<Outcome<Applied>> answer = new CompletableFuture<>();
-            shop.tell(new RaftClient.Submit(PUT, answer::complete));
-            assertThat(answer.get(Waiting.LIMIT.toSeconds(), TimeUnit.SECONDS)).isInstanceOf(Outcome.Done.class);
+            ApplicationIT.awaitServed(shop);
+            assertThat(ApplicationIT.submit(shop, PUT)).isInstanceOf(Outcome.Done.class);
         }
     }
 

@@ -24,6 +24,7 @@ final class PekkoExamplesIT {
     void runsAndEndsOnSigterm(String example, String output, @TempDir Path folder) throws Exception {
         List<String> settings = List.of(
                 "-Draft.peers.example=pekko://raft@127.0.0.1:" + Ports.free() + "/user/raft",
+                // An example sends its only commands while its node is still cold.
                 "-Draft.client.timeout=1m",
                 "-Draft.rehearsal=off",
                 "-Dpekko.remote.artery.bind.bind-timeout=1m",

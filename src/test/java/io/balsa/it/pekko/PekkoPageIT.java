@@ -2,10 +2,8 @@ package io.balsa.it.pekko;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.typesafe.config.ConfigFactory;
 import io.balsa.Applied;
 import io.balsa.coordination.Coordination;
-import io.balsa.it.fixture.JavaPrograms;
 import io.balsa.it.fixture.PekkoApplications;
 import io.balsa.it.fixture.Ports;
 import io.balsa.it.fixture.Waiting;
@@ -15,10 +13,15 @@ import io.balsa.model.Payload;
 import io.balsa.pekko.Balsa;
 import io.balsa.pekko.BalsaMessages.Submit;
 import io.balsa.pekko.BalsaStreams;
+import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.regex.Pattern;
@@ -35,45 +38,61 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The code and the configuration that the manual shows for Pekko applications. */
 @Tag("long")
-public final class PekkoPageIT {
+final class PekkoPageIT {
     @TempDir
     private Path folder;
 
     private record Stored(Applied applied, Throwable failure) {}
 
-    public static void main(String... args) {
+    private static ActorSystem<Void> start() {
         // begin start
         ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "shop");
         Balsa balsa = Balsa.get(system);
         long starts = Coordination.of(balsa).counter("starts").increment();
         System.out.println("this is start " + starts);
         // end start
+        return system;
     }
 
     @Test
-    void threeProcessesCommit() throws Exception {
+    void threeApplicationsCommit() throws Exception {
         String text = Files.readString(Path.of("src/site/markdown/pekko.md"))
                 .split("```hocon", -1)[1]
                 .split("```", -1)[0];
         String free = Pattern.compile("705\\d").matcher(text).replaceAll(port -> Integer.toString(Ports.free()));
-        List<String> nodes = List.of("node-1", "node-2", "node-3");
-        try (JavaPrograms programs = new JavaPrograms(folder)) {
-            for (String node : nodes) {
-                programs.start(
-                        node,
-                        getClass(),
-                        ConfigFactory.parseString(free + "pekko.logger-startup-timeout = 1 m, raft.node-id = " + node));
-            }
-            for (String node : nodes) {
-                programs.await(node, "this is start [123]");
-            }
+        List<CompletableFuture<ActorSystem<Void>>> starts = new ArrayList<>();
+        for (String node : List.of("node-1", "node-2", "node-3")) {
+            starts.add(startWith(free + "raft { warmup = off, node-id = " + node + " }\n"));
         }
+        try {
+            List<ActorSystem<Void>> systems = starts.stream().map(Waiting::join).toList();
+
+            assertThat(Coordination.of(Balsa.get(systems.get(0)))
+                            .counter("starts")
+                            .get())
+                    .isEqualTo(3);
+        } finally {
+            starts.forEach(start ->
+                    Waiting.join(start.thenAccept(PekkoApplications::stop).exceptionally(failed -> null)));
+        }
+    }
+
+    /** Runs the code of the page on a thread that finds this text as its {@code application.conf}. */
+    private CompletableFuture<ActorSystem<Void>> startWith(String conf) throws IOException {
+        Path place = Files.createTempDirectory(folder, "application");
+        Files.writeString(place.resolve("application.conf"), conf + "raft.data-dir = \"" + place + "\"");
+        ClassLoader loader = new URLClassLoader(new URL[] {place.toUri().toURL()});
+        return CompletableFuture.supplyAsync(PekkoPageIT::start, task -> {
+            Thread thread = new Thread(task);
+            thread.setContextClassLoader(loader);
+            thread.start();
+        });
     }
 
     @Test
     void actorsAndStreamsWrite() throws Exception {
         try (PekkoApplications applications = new PekkoApplications(folder, 1, "")) {
-            ActorSystem<Void> system = applications.start(0);
+            ActorSystem<Void> system = applications.startServed(0);
             byte[] command = new KvCommand.Increment(new byte[1], 1).encode();
             List<LogEntry> view = new CopyOnWriteArrayList<>();
             TestProbe<Stored> stored = TestProbe.create(system);

@@ -13,6 +13,7 @@ import io.balsa.config.system.IncompatibleLibrariesException;
 import io.balsa.example.Bank;
 import io.balsa.example.BankV2;
 import io.balsa.it.fixture.CountingMachine;
+import io.balsa.it.fixture.FirstAnswer;
 import io.balsa.it.fixture.JavaPrograms;
 import io.balsa.it.fixture.Ports;
 import io.balsa.it.fixture.TlsClient;
@@ -73,12 +74,17 @@ final class PekkoVersionsIT {
     static final class Working {
         private Working() {}
 
-        public static void main(String[] args) {
+        public static void main(String[] args) throws Exception {
             ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "shop");
+            Waiting.await(
+                    "leases work",
+                    () -> Waiting.join(Balsa.get(system).tryLease().handle((done, failure) -> failure == null)));
+            Connection client = connect();
+            FirstAnswer.await(client);
             Lease lease = LeaseProvider.get(system).getLease("lease", "raft.lease", "owner");
             boolean leased = Waiting.join(lease.acquire()) && lease.checkLease() && Waiting.join(lease.release());
             byte[] command = {'e', 7};
-            byte[] reply = Waiting.join(connect().submit(command)).reply();
+            byte[] reply = Waiting.join(client.submit(command)).reply();
             System.out.println(Version.current() + " leased " + leased + ", replied " + reply[1] + ", " + typed());
         }
 
@@ -124,7 +130,14 @@ final class PekkoVersionsIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"1.1.0, false", "1.1.0, true", "1.7.1, false", "1.7.1, true"})
+    @Tag("soak")
+    @CsvSource({"1.1.0, false", "1.7.1, true"})
+    void theyDoSoOverTheOtherTransport(String version, boolean tls) throws Exception {
+        theEndsOfTheRangeWorkAndCheckFrames(version, tls);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1.1.0, true", "1.7.1, false"})
     void theEndsOfTheRangeWorkAndCheckFrames(String version, boolean tls) throws Exception {
         try (JavaPrograms programs = new JavaPrograms(folder)) {
             programs.start("shop", command(version, Working.class, tls));
@@ -170,9 +183,8 @@ final class PekkoVersionsIT {
         Path password = CertificateAuthority.password(folder.resolve("password"));
         return ConfigFactory.parseString("""
                         raft {
-                          cluster-id = shop, node-id = n, data-dir = data, rehearsal = off, client.timeout = 1 m
+                          cluster-id = shop, node-id = n, data-dir = data, rehearsal = off
                           extension.state-machine = "io.balsa.it.fixture.CountingMachine"
-                          lease.lease-operation-timeout = 1 m
                         }
                         """)
                 .withFallback(ConfigFactory.parseMap(Map.of(
@@ -180,8 +192,6 @@ final class PekkoVersionsIT {
                         "pekko://raft@127.0.0.1:" + port + "/user/raft",
                         "raft.tls.enabled",
                         tls,
-                        "raft.tls.handshake-timeout",
-                        "1 m",
                         "raft.tls.key-store",
                         keys.toString(),
                         "raft.tls.trust-store",

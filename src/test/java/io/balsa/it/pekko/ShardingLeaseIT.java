@@ -6,12 +6,11 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueFactory;
 import io.balsa.it.fixture.JavaPrograms;
-import io.balsa.it.fixture.NodeProcesses;
 import io.balsa.it.fixture.PekkoApplications;
 import io.balsa.it.fixture.Waiting;
+import io.balsa.kv.KeyValueMachine;
 import io.balsa.pekko.Balsa;
-import java.io.IOException;
-import java.nio.file.Files;
+import io.balsa.testkit.TestCluster;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
@@ -36,11 +35,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A thousand shards with leases in two applications, beside three nodes that {@code bin/node.sh} has started. */
+/** Shards with leases in two processes, beside three nodes. {@code -Dbalsa.shards=1000} is the long run. */
 @Tag("long")
 public final class ShardingLeaseIT {
-    private static final int SHARDS = 1000;
-    private static final int TIMEOUT_SECONDS = 15;
+    private static final int SHARDS = Integer.getInteger("balsa.shards", 40);
+
+    /** Half of the default, because the test waits twice for this time. */
+    private static final int TIMEOUT_SECONDS = 10;
+
     private static final String SETTINGS = """
             pekko.actor.provider = cluster
             pekko.actor.serialization-bindings {
@@ -49,7 +51,6 @@ public final class ShardingLeaseIT {
             }
             pekko.cluster.sharding { use-lease = raft.lease, lease-retry-interval = 2 s, rebalance-interval = 1 h }
             pekko.cluster.sharding { retry-interval = 500 ms, passivation.strategy = none }
-            raft.cluster-id = it
             raft.lease.heartbeat-interval = 500 ms
             """;
 
@@ -100,16 +101,15 @@ public final class ShardingLeaseIT {
 
     @Test
     void shardsKeepTheirLeasesWithoutTheRaftLeaderAndMoveWhenTheirProcessDies() throws Exception {
-        try (NodeProcesses nodes = new NodeProcesses(folder);
+        try (TestCluster nodes = TestCluster.start(KeyValueMachine::new);
                 PekkoApplications applications = new PekkoApplications(folder, 0, settings(nodes));
                 JavaPrograms programs = new JavaPrograms(folder)) {
-            nodes.startAll();
             ActorSystem<Void> system = applications.start(0);
             Address other = joinWithOther(system, applications.config(1), programs);
             List<Place> before = places(system);
             assertThat(before).allMatch(place -> place.fence() > 0);
 
-            nodes.kill(nodes.awaitLeader());
+            nodes.leader().crash();
             TimeUnit.SECONDS.sleep(TIMEOUT_SECONDS); // a lease that is not renewed is lost by now
             assertThat(places(system)).isEqualTo(before);
 
@@ -120,8 +120,9 @@ public final class ShardingLeaseIT {
         }
     }
 
-    private static String settings(NodeProcesses nodes) throws IOException {
-        return Files.readString(nodes.conf()) + SETTINGS + "raft.lease.heartbeat-timeout = " + TIMEOUT_SECONDS + " s";
+    private static String settings(TestCluster nodes) {
+        return PekkoApplications.clientOf(nodes) + SETTINGS + "raft.lease.heartbeat-timeout = " + TIMEOUT_SECONDS
+                + " s";
     }
 
     private Address joinWithOther(ActorSystem<Void> system, Config config, JavaPrograms programs) throws Exception {

@@ -68,14 +68,12 @@ public final class SingletonLeaseIT {
         FencedStore store = new FencedStore(folder);
         try (PekkoApplications applications = new PekkoApplications(folder, 3, SETTINGS);
                 JavaPrograms programs = new JavaPrograms(folder)) {
-            for (String name : NAMES) {
-                programs.start(name, getClass(), applications.config(NAMES.indexOf(name)));
-            }
+            List<String> down = NAMES;
             for (int round = 0; round < ROUNDS; round++) {
+                start(down, programs, applications);
                 programs.signal(interrupt("STOP", programs, store), "CONT");
-                String killed = interrupt("KILL", programs, store);
-                programs.kill(killed);
-                programs.start(killed, getClass(), applications.config(NAMES.indexOf(killed)));
+                down = List.of(interrupt("KILL", programs, store));
+                down.forEach(programs::kill);
             }
         }
         waits.sort(null);
@@ -83,6 +81,12 @@ public final class SingletonLeaseIT {
                 + " late writes, the next writes after a median of " + waits.get(ROUNDS) + " ms, at most "
                 + Collections.max(waits) + " ms");
         store.assertOneWriterAtATime(2 * ROUNDS + 1, ROUNDS);
+    }
+
+    private void start(List<String> names, JavaPrograms programs, PekkoApplications applications) throws IOException {
+        for (String name : names) {
+            programs.start(name, getClass(), applications.config(NAMES.indexOf(name)));
+        }
     }
 
     /** Sends a signal to the process with the singleton, waits for a successor, and returns the name of the first. */

@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.sbr.SplitBrainResolver;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,7 +34,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("long")
 @EnabledOnOs(value = OS.LINUX, disabledReason = "needs several loopback addresses")
 final class SplitBrainIT {
-    private static final int ROUNDS = Integer.getInteger("balsa.splits.rounds", 1);
+    private static final int ROUNDS = Integer.getInteger("balsa.splits.rounds", 2);
     private static final int NODES = 3;
     private static final int FIRST_HALF = 2;
 
@@ -41,7 +42,6 @@ final class SplitBrainIT {
     private static final int CLIENT = 4;
 
     private static final String SETTINGS = """
-            raft.lease.lease-operation-timeout = 10 s
             pekko.actor.provider = cluster
             pekko.cluster {
               downing-provider-class = "org.apache.pekko.cluster.sbr.SplitBrainResolverProvider"
@@ -85,7 +85,14 @@ final class SplitBrainIT {
         return IntStream.range(0, ROUNDS * kinds.length).mapToObj(i -> new Split(kinds[i % kinds.length], i % 2 == 1));
     }
 
+    /** The half with most nodes may have to elect a leader within the default timeout of the lease. */
+    @Test
+    void oneOfTwoEqualHalvesLivesWhenTheNodesAreSplitToo() throws Exception {
+        exactlyOneHalfLives(new Split(Kind.EVEN, true));
+    }
+
     @ParameterizedTest
+    @Tag("soak")
     @MethodSource("splits")
     void exactlyOneHalfLives(Split split) throws Exception {
         try (LogLines resolver = new LogLines(SplitBrainResolver.class);

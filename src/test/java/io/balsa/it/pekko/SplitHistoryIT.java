@@ -5,14 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.balsa.it.fixture.LogLines;
-import io.balsa.it.fixture.NodeProcesses;
 import io.balsa.it.fixture.PekkoApplications;
 import io.balsa.it.fixture.Ports;
 import io.balsa.it.fixture.Relays;
 import io.balsa.it.fixture.Waiting;
+import io.balsa.kv.KeyValueMachine;
 import io.balsa.model.PeerAddress;
+import io.balsa.testkit.TestCluster;
+import io.balsa.testkit.TestNode;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -51,7 +52,7 @@ final class SplitHistoryIT {
 
     /** When two splits follow each other, {@code release-after} of the first ends between the two halves' attempts. */
     private static final String SETTINGS = """
-            raft.lease { heartbeat-timeout = 6 s, heartbeat-interval = 300 ms, lease-operation-timeout = 10 s }
+            raft.lease { heartbeat-timeout = 6 s, heartbeat-interval = 300 ms }
             pekko.actor.provider = cluster
             pekko.cluster {
               downing-provider-class = "org.apache.pekko.cluster.sbr.SplitBrainResolverProvider"
@@ -126,22 +127,19 @@ final class SplitHistoryIT {
     @ParameterizedTest
     @MethodSource("histories")
     void oneHalfLivesWithTheNodesApart(List<Incident> history) throws Exception {
-        try (NodeProcesses nodes = new NodeProcesses(folder);
+        try (TestCluster nodes = TestCluster.start(KeyValueMachine::new);
                 PekkoApplications applications =
-                        new PekkoApplications(folder, 0, Files.readString(nodes.conf()) + SETTINGS)) {
-            nodes.startAll();
+                        new PekkoApplications(folder, 0, PekkoApplications.clientOf(nodes) + SETTINGS)) {
             start(applications, Collections.nCopies(MEMBERS, ConfigFactory.empty()));
-            play(history, lasts -> pauseMost(nodes, lasts));
+            play(history, lasts -> separate(nodes, lasts));
         }
     }
 
-    private static void pauseMost(NodeProcesses nodes, boolean paused) throws Exception {
-        for (String id : nodes.others("node-1")) {
-            if (paused) {
-                nodes.freeze(id);
-            } else {
-                nodes.thaw(id);
-            }
+    private static void separate(TestCluster nodes, boolean lasts) {
+        if (lasts) {
+            nodes.nodes().forEach(TestNode::isolate);
+        } else {
+            nodes.heal();
         }
     }
 
