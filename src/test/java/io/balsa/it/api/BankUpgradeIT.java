@@ -3,78 +3,51 @@ package io.balsa.it.api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
-import io.balsa.Raft;
+import io.balsa.cli.InProcessClient;
 import io.balsa.client.Connection;
 import io.balsa.client.RefusedException;
 import io.balsa.example.Bank;
 import io.balsa.example.BankV2;
-import io.balsa.it.fixture.JavaPrograms;
-import io.balsa.it.fixture.Ports;
 import io.balsa.it.fixture.Shell;
 import io.balsa.it.fixture.Waiting;
+import io.balsa.testkit.TestCluster;
+import io.balsa.testkit.TestNode;
 import io.balsa.typed.TypedClient;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
-/** Three processes go from the tutorial's bank to its second version, while a client keeps sending transfers. */
+/** Three nodes go from the tutorial's bank to its second version, while a client keeps sending transfers. */
 @Tag("long")
 final class BankUpgradeIT {
-    private static final List<String> NODES = List.of("node-1", "node-2", "node-3");
     private static final int LOOPS = 8;
 
-    private final String settings =
-            "raft { cluster-id = bank, warmup = off, client.timeout = 2 m, verify.interval = 1 s"
-                    + NODES.stream()
-                            .map(node -> ", peers." + node + " = \"127.0.0.1:" + Ports.free() + "\"")
-                            .collect(Collectors.joining())
-                    + ", snapshot.max-log-entries = 2000 }";
+    /** Before each step of the upgrade. So a node starts from a snapshot and a part of the log. */
+    private static final int TRANSFERS = 300;
+
+    @AutoClose
+    private final TestCluster cluster = TestCluster.of(Bank::new)
+            .setting("raft.verify.interval", "1 s")
+            .setting("raft.snapshot.max-log-entries", 500)
+            .start();
+
+    private final Connection connection = cluster.client();
+    private final TypedClient bank = TypedClient.of(connection);
     private final AtomicLong transfers = new AtomicLong();
     private volatile boolean ending;
 
-    @TempDir
-    private Path folder;
-
-    @AutoClose
-    private JavaPrograms programs;
-
-    @AutoClose
-    private Connection connection;
-
-    private TypedClient bank;
-
-    /** A node with the version that its configuration names. */
-    static final class Node {
-        private Node() {}
-
-        public static void main(String[] args) {
-            Config config = ConfigFactory.load();
-            try (Raft raft = Raft.start(config, config.getInt("version") == 1 ? new Bank() : new BankV2())) {
-                System.out.println("started");
-                raft.whenStopped().toCompletableFuture().join();
-            }
-        }
-    }
-
     @Test
     void nothingIsLostAndOldCodeStaysOut() throws Exception {
-        startAll();
         List<CompletableFuture<Void>> loops = IntStream.range(0, LOOPS)
                 .mapToObj(loop -> shuttle("account-" + loop))
                 .toList();
-        for (String node : NODES) {
+        for (TestNode node : cluster.nodes()) {
             awaitTransfers();
             assertThatThrownBy(() -> Waiting.join(bank.submit(new BankV2.Freeze("bob"))))
                     .hasRootCauseInstanceOf(RefusedException.class)
@@ -88,30 +61,16 @@ final class BankUpgradeIT {
         loops.forEach(Waiting::join);
 
         expectTheSecondVersion();
-        programs.kill("node-1");
-        start("node-1", 1);
-        Waiting.await("node-1 refuses to start", () -> programs.said("node-1")
-                .toString()
-                .contains("to version 2, and this code plays only up to version 1"));
-        assertThat(programs.said("node-1")).doesNotContain("started");
+        assertThatThrownBy(() -> cluster.nodes().get(0).restart(Bank::new))
+                .hasMessageContaining("to version 2, and this code plays only up to version 1");
     }
 
-    private void startAll() throws IOException {
-        programs = new JavaPrograms(folder);
-        for (String node : NODES) {
-            start(node, 1);
-        }
-        connection = Connection.open(ConfigFactory.parseString(settings));
-        bank = TypedClient.of(connection);
-    }
-
-    private void upgrade(String node) throws Exception {
-        if (node.equals("node-3")) {
+    private void upgrade(TestNode node) {
+        if (node.id().equals("node-3")) {
             assertThat(status()).containsPattern("node-1 +1 +1 to 2").containsPattern("node-3 +1 +1\n");
         }
-        programs.stop(node);
-        start(node, 2);
-        programs.await(node, "started");
+        node.restart(BankV2::new);
+        cluster.awaitApplied();
     }
 
     private void expectTheSecondVersion() throws Exception {
@@ -120,7 +79,7 @@ final class BankUpgradeIT {
         assertThat(Waiting.join(bank.submit(new Bank.Transfer("bob", "ann", 1))))
                 .isFalse();
         assertThat(Waiting.join(connection.admin().verify(Waiting.LIMIT))).satisfies(verification -> {
-            assertThat(verification.digests()).hasSize(NODES.size());
+            assertThat(verification.digests()).hasSize(3);
             assertThat(verification.isSound()).isTrue();
         });
     }
@@ -152,19 +111,15 @@ final class BankUpgradeIT {
     }
 
     private void awaitTransfers() throws Exception {
-        long wanted = transfers.get() + 1000;
+        long wanted = transfers.get() + TRANSFERS;
         Waiting.await("more transfers", () -> transfers.get() >= wanted);
     }
 
-    private String status() throws Exception {
-        Path file = Files.writeString(folder.resolve("client.conf"), settings);
-        String client = Shell.HOME.resolve("bin/client.sh").toString();
-        return Shell.run(client, "--config", file.toString(), "--timeout", Waiting.OF_VERBS, "-o", "table", "status")
-                .text();
-    }
-
-    private void start(String node, int version) throws IOException {
-        String own = "\nraft.node-id = " + node + "\nversion = " + version;
-        programs.start(node, Node.class, ConfigFactory.parseString(settings + own));
+    private String status() {
+        String endpoints =
+                String.join(",", cluster.nodes().stream().map(TestNode::address).toList());
+        InProcessClient.Ended ended =
+                InProcessClient.run(Shell.HOME, "--endpoints", endpoints, "-o", "table", "status");
+        return new String(ended.out(), StandardCharsets.UTF_8) + ended.err();
     }
 }

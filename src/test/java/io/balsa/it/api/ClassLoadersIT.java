@@ -63,7 +63,7 @@ final class ClassLoadersIT {
 
             try (Raft raft = Raft.start(node, machine);
                     Connection client = Connection.open(nodes, new Target("shop", "main"), ConfigFactory.load(node))) {
-                long index = Waiting.join(client.submit(COMMAND)).index();
+                long index = Waiting.served(() -> client.submit(COMMAND)).index();
 
                 assertThat(Waiting.join(raft.submit(COMMAND)).index()).isGreaterThan(index);
                 assertThat(Waiting.join(ofMachine)).isSameAs(Raft.class.getClassLoader());
@@ -83,7 +83,7 @@ final class ClassLoadersIT {
                     BalsaSetup.create(() -> machine)));
             Thread.currentThread().setContextClassLoader(FOREIGN);
 
-            Waiting.join(Balsa.get(system).raft().submit(COMMAND));
+            Waiting.served(() -> Balsa.get(system).raft().submit(COMMAND));
 
             assertThat(Waiting.join(ofMachine)).isSameAs(application);
             assertThat(Thread.currentThread().getContextClassLoader()).isSameAs(FOREIGN);

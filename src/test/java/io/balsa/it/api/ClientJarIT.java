@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
 import io.balsa.Raft;
+import io.balsa.it.fixture.FirstAnswer;
 import io.balsa.it.fixture.Ports;
 import io.balsa.it.fixture.Shell;
 import io.balsa.kv.KeyValueMachine;
@@ -56,6 +57,7 @@ final class ClientJarIT {
         Path source = Files.writeString(folder.resolve("Invoice.java"), program);
 
         try (Raft raft = start(port)) {
+            FirstAnswer.await(raft);
             raft.admin().promote("node-1").toCompletableFuture().join();
             String java = ProcessHandle.current().info().command().orElseThrow();
             Shell.Result result = Shell.run(java, "-XX:TieredStopAtLevel=1", "-cp", fiveJars(), source.toString());
@@ -75,7 +77,6 @@ final class ClientJarIT {
                         "raft.node-id", "node-1",
                         "raft.peers.node-1", "127.0.0.1:" + Ports.free(),
                         "raft.data-dir", folder.resolve("data").toString(),
-                        "raft.client.timeout", "1 m",
                         "raft.warmup", "off",
                         "raft.http.embedded", "on",
                         "raft.http.port", port)),

@@ -37,7 +37,6 @@ import io.balsa.typed.TypedClient;
 import io.balsa.typed.TypedDiskMachine;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -56,6 +55,7 @@ final class DiskMachineIT {
 
     @Test
     void aMachineOutlivesRestartsAndAnUpgradeBesideABankAndALock() throws Exception {
+        served(Raft.start(config(), new EventLog())).close(); // so that the page does not meet a cold JVM
         runThePage(config());
         try (Raft raft = start(new EventLog())) {
             useAllMachines(raft, 2);
@@ -145,7 +145,7 @@ final class DiskMachineIT {
                     BalsaSetup.create(() -> NamedMachines.of(new Bank()).with("slow", slow));
             Balsa balsa = Balsa.get(applications.create(applications.setup(0).withSetup(setup)));
             TypedClient client = TypedClient.of(balsa.connection().machine("slow"));
-            join(client.submit(new Put(1)));
+            Waiting.served(() -> client.submit(new Put(1)));
 
             CompletionStage<Long> count = client.read(new SlowCount());
             assertThat(join(slow.reader)).contains("raft.store-dispatcher");
@@ -161,7 +161,12 @@ final class DiskMachineIT {
     }
 
     private Raft start(StateMachine log) {
-        return Raft.start(config(), NamedMachines.of(log).with("bank", new Bank()));
+        return served(Raft.start(config(), NamedMachines.of(log).with("bank", new Bank())));
+    }
+
+    private static Raft served(Raft raft) {
+        Waiting.served(() -> TypedClient.of(raft).read(new Read("cart-7", 1)));
+        return raft;
     }
 
     private Config config() {
@@ -175,9 +180,7 @@ final class DiskMachineIT {
                         "data-dir",
                         folder.toString(),
                         "warmup",
-                        "off",
-                        "client.timeout",
-                        Duration.ofMinutes(1)))
+                        "off"))
                 .atKey("raft");
     }
 }

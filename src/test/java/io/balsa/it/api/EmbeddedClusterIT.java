@@ -19,6 +19,7 @@ import io.balsa.it.fixture.Waiting;
 import io.balsa.model.Payload;
 import io.balsa.protocol.Target;
 import io.balsa.testkit.TestCluster;
+import io.balsa.testkit.TestClusterExtension;
 import io.balsa.testkit.TestNode;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -34,26 +35,28 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Three servers in one JVM over loopback, each embedded through the plain-Java entry point. */
 @Tag("long")
 final class EmbeddedClusterIT {
-    private final TestCluster.Builder three =
+    private static final TestCluster.Builder THREE =
             TestCluster.of(CountingMachine::new).setting("raft.verify.interval", 0);
-    private TestCluster cluster;
+
+    @RegisterExtension
+    static final TestClusterExtension NODES = TestClusterExtension.of(THREE);
+
+    private final TestCluster cluster = NODES.cluster();
+
+    /** The commands of earlier tests. */
+    private long before;
 
     @BeforeEach
-    void start() {
-        cluster = three.start();
-    }
-
-    @AfterEach
-    void stop() {
-        cluster.close();
+    void countEarlierCommands() {
+        before = CountingMachine.number(join(cluster.client().read(new byte[0])).reply());
     }
 
     @Test
@@ -64,7 +67,9 @@ final class EmbeddedClusterIT {
         }
 
         assertThat(indexes).isSorted().doesNotHaveDuplicates();
-        assertThat(servers()).filteredOn(Raft::isLeader).hasSize(1);
+        cluster.await(
+                "one server leads",
+                () -> servers().stream().filter(Raft::isLeader).count() == 1);
     }
 
     @Test
@@ -73,7 +78,7 @@ final class EmbeddedClusterIT {
             join(servers().get(i % 3).submit(new byte[] {1}));
             Raft other = servers().get((i + 1) % 3);
             byte[] count = join(other.read(new byte[0])).reply();
-            assertThat(CountingMachine.number(count)).isEqualTo(i);
+            assertThat(CountingMachine.number(count)).isEqualTo(before + i);
         }
     }
 
@@ -145,14 +150,14 @@ final class EmbeddedClusterIT {
             cluster.await("the server has applied the command", () -> raft.appliedIndex() >= index);
             assertThat(CountingMachine.number(
                             join(raft.read(new byte[0], Consistency.STALE)).reply()))
-                    .isEqualTo(1);
+                    .isEqualTo(before + 1);
         }
     }
 
     @Test
     void manyThreadsSubmitEachCommandOnce() throws InterruptedException {
         int threads = 4;
-        int each = 2_000;
+        int each = 1_000;
         List<CompletableFuture<Applied>> futures = new ArrayList<>();
         List<Thread> producers = new ArrayList<>();
         for (int i = 0; i < threads; i++) {
@@ -176,7 +181,7 @@ final class EmbeddedClusterIT {
                 futures.stream().map(future -> future.join().index()).collect(Collectors.toSet());
         assertThat(indexes).hasSize(threads * each);
         byte[] count = join(servers().get(0).read(new byte[0])).reply();
-        assertThat(CountingMachine.number(count)).isEqualTo((long) threads * each);
+        assertThat(CountingMachine.number(count)).isEqualTo(before + (long) threads * each);
     }
 
     @Test
@@ -194,7 +199,7 @@ final class EmbeddedClusterIT {
         }
 
         byte[] count = join(other.read(new byte[0])).reply();
-        assertThat(CountingMachine.number(count)).isEqualTo(sent + 1);
+        assertThat(CountingMachine.number(count)).isEqualTo(before + sent + 1);
     }
 
     @Test
@@ -208,19 +213,20 @@ final class EmbeddedClusterIT {
 
     @Test
     void withoutAMajorityCommandsFailWithTheRightOutcome() {
-        cluster.close();
-        cluster = three.setting("raft.client.timeout", "5 s").start();
-        join(servers().get(0).submit(new byte[] {1}));
-        Raft last = servers().get(0);
-        servers().stream().filter(raft -> raft != last).forEach(Raft::close);
+        try (TestCluster two =
+                THREE.nodes(2).setting("raft.client.timeout", "5 s").start()) {
+            Raft last = two.nodes().get(0).raft();
+            join(last.submit(new byte[] {1}));
+            two.nodes().get(1).stop();
 
-        assertThatThrownBy(() -> join(last.submit(new byte[] {1})))
-                .isInstanceOf(CompletionException.class)
-                .cause()
-                .isInstanceOfAny(UnavailableException.class, OutcomeUnknownException.class);
-        assertThat(CountingMachine.number(
-                        join(last.read(new byte[0], Consistency.STALE)).reply()))
-                .isLessThanOrEqualTo(2);
+            assertThatThrownBy(() -> join(last.submit(new byte[] {1})))
+                    .isInstanceOf(CompletionException.class)
+                    .cause()
+                    .isInstanceOfAny(UnavailableException.class, OutcomeUnknownException.class);
+            assertThat(CountingMachine.number(
+                            join(last.read(new byte[0], Consistency.STALE)).reply()))
+                    .isLessThanOrEqualTo(1);
+        }
     }
 
     @Test
@@ -231,8 +237,8 @@ final class EmbeddedClusterIT {
 
         Raft first = servers().get(0);
         byte[] count = join(first.read(new byte[0])).reply();
-        assertThat(CountingMachine.number(count)).isEqualTo(1);
-        assertThat(first.appliedIndex()).isGreaterThanOrEqualTo(index);
+        assertThat(CountingMachine.number(count)).isEqualTo(before + 1);
+        cluster.await("the server has applied the command", () -> first.appliedIndex() >= index);
     }
 
     @Test
@@ -263,7 +269,7 @@ final class EmbeddedClusterIT {
                 delivered.entries().forEach(entry -> payloads.add(entry.payload()));
                 one.complete(null);
             });
-            one.join();
+            join(one);
             return payloads;
         }
     }

@@ -51,7 +51,7 @@ final class EmbeddedLogIT {
         root.setLevel(Level.DEBUG);
         byte[] secret = "e-the-secret".getBytes(UTF_8);
         int added;
-        try (TestCluster cluster = logging.setting("raft.client.timeout", "1 m").start()) {
+        try (TestCluster cluster = logging.start()) {
             cluster.nodes().forEach(node -> Waiting.join(node.raft().submit(secret)));
             added = -said().size();
             for (int i = 0; i < REQUESTS; i++) {

@@ -2,6 +2,7 @@ package io.balsa.it.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.typesafe.config.ConfigFactory;
 import io.balsa.cli.local.LocalCluster;
 import io.balsa.cli.local.NodeCommand;
 import io.balsa.cli.local.NodeProcess;
@@ -12,6 +13,7 @@ import io.balsa.it.fixture.Shell;
 import io.balsa.it.fixture.Waiting;
 import io.balsa.show.ClusterView;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
@@ -23,12 +25,17 @@ import org.junit.jupiter.api.io.TempDir;
 final class EmbeddedProcessIT {
     private static final String PROGRAM = "io.balsa.bench.InsideNode";
 
+    /** A node declines to lead until it has run for the shortest election timeout. */
+    private static final Duration DECLINES_AFTER_START = ConfigFactory.load().getDuration("raft.election-timeout.min");
+
     @TempDir
     private Path folder;
 
     @Test
     void aProgramThatIsStoppedTransfersItsLeadership() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(program(), folder, 3, List.of())) {
+            cluster.awaitApplied(1);
+            Thread.sleep(DECLINES_AFTER_START.toMillis());
             ClusterView before = cluster.awaitLeader(0);
             NodeProcess leader = cluster.node(before.leader().orElseThrow());
 

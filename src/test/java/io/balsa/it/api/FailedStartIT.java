@@ -8,6 +8,7 @@ import com.typesafe.config.ConfigFactory;
 import io.balsa.Raft;
 import io.balsa.client.Connection;
 import io.balsa.it.fixture.CountingMachine;
+import io.balsa.it.fixture.FirstAnswer;
 import io.balsa.it.fixture.Ports;
 import io.balsa.it.fixture.Waiting;
 import io.balsa.machine.StateMachine;
@@ -174,7 +175,8 @@ final class FailedStartIT {
         String address = "pekko://lonely" + port + "@127.0.0.1:" + port + "/user/raft";
         try (Raft raft = start(Map.of());
                 Connection connection = Connection.open(List.of(address), TARGET, config(Map.of()))) {
-            raft.submit(new byte[] {1}).toCompletableFuture().get(Waiting.LIMIT.toSeconds(), TimeUnit.SECONDS);
+            Waiting.served(() -> raft.submit(new byte[] {1}));
+            FirstAnswer.await(connection);
             connection
                     .admin()
                     .nodes()
@@ -201,8 +203,6 @@ final class FailedStartIT {
                         "node-1",
                         "raft.rehearsal",
                         "off",
-                        "raft.client.timeout",
-                        "1 m",
                         "raft.data-dir",
                         folder.toString(),
                         "raft.peers.node-1",
@@ -213,7 +213,7 @@ final class FailedStartIT {
         Waiting.await(
                 "an end of all threads that keep the process", () -> threads().isEmpty());
         try (Raft raft = start(Map.of())) {
-            raft.submit(new byte[] {1}).toCompletableFuture().get(Waiting.LIMIT.toSeconds(), TimeUnit.SECONDS);
+            Waiting.served(() -> raft.submit(new byte[] {1}));
         }
     }
 

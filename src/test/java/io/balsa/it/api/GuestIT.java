@@ -11,6 +11,7 @@ import io.balsa.coordination.Coordination;
 import io.balsa.coordination.Held;
 import io.balsa.it.fixture.ClientKind;
 import io.balsa.it.fixture.EachClientKind;
+import io.balsa.it.fixture.FirstAnswer;
 import io.balsa.it.fixture.GuestProgram;
 import io.balsa.it.fixture.JavaPrograms;
 import io.balsa.it.fixture.LogLines;
@@ -114,6 +115,7 @@ final class GuestIT {
                 Raft raft = Raft.start(config(), machine);
                 Connection client = client(kind, raft);
                 Coordination shared = Coordination.of(client, Duration.ofSeconds(6))) {
+            FirstAnswer.await(client);
             Held held = shared.lock("a").acquire(Waiting.LIMIT);
             client.submit(new byte[] {2}).thenRun(() -> Waiting.join(unblocked));
             machine.mayGoOn.complete(null);
@@ -130,6 +132,7 @@ final class GuestIT {
     @Test
     void afterAMistakeOfTheStateMachineRequestsNameIt() {
         try (Raft raft = Raft.start(config(), new Machine())) {
+            FirstAnswer.await(raft);
             CompletionStage<Boolean> stopped = raft.whenStopped();
 
             assertThat(raft.submit(new byte[] {1}))
@@ -151,7 +154,7 @@ final class GuestIT {
     void anErrorOfASubscriberEndsItsSubscriptionAndNotTheClient(ClientKind kind) {
         try (Raft raft = Raft.start(config(), new Machine());
                 Connection client = client(kind, raft)) {
-            Waiting.join(client.submit(new byte[] {0}));
+            Waiting.served(() -> client.submit(new byte[] {0}));
 
             assertThat(client.subscribe(1, delivered -> {
                         throw new NoClassDefFoundError("a mistake of the program");
@@ -173,7 +176,6 @@ final class GuestIT {
                         "cluster-id", "it",
                         "node-id", "n",
                         "rehearsal", "off",
-                        "client.timeout", "1 m",
                         "http.embedded", "on",
                         "http.port", httpPort,
                         "data-dir", folder.toString(),

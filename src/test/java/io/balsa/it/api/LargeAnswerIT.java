@@ -42,10 +42,7 @@ final class LargeAnswerIT {
     /** The follower has no vote, so it never leads. */
     @BeforeAll
     static void start() {
-        cluster = ClientKind.servedBy(TestCluster.of(Sizes::new))
-                .nodes(2)
-                .setting("raft.client.timeout", "1 m")
-                .start();
+        cluster = ClientKind.servedBy(TestCluster.of(Sizes::new)).nodes(2).start();
         follower = cluster.followers().get(0);
         join(cluster.client().admin().demote(follower.id()));
     }

@@ -11,6 +11,7 @@ import io.balsa.client.RequestQueue;
 import io.balsa.config.ClientSettings;
 import io.balsa.config.PekkoSettings;
 import io.balsa.it.fixture.CountingMachine;
+import io.balsa.it.fixture.Waiting;
 import io.balsa.protocol.Target;
 import io.balsa.testkit.TestCluster;
 import io.balsa.testkit.TestNode;
@@ -28,10 +29,7 @@ import org.junit.jupiter.api.Test;
 final class ManyClientsIT {
     private static final int CLIENTS = 50;
     private static final int ROUNDS = 10;
-    private static final Config CONFIG = PekkoSettings.at(
-            PekkoSettings.complete(ConfigFactory.load(ConfigFactory.parseString("raft.client.timeout = 1 m"))),
-            "127.0.0.1",
-            0);
+    private static final Config CONFIG = PekkoSettings.at(PekkoSettings.complete(ConfigFactory.load()), "127.0.0.1", 0);
 
     @AutoClose("shutdownTestKit")
     private final ActorTestKit kit = ActorTestKit.create("clients", CONFIG);
@@ -41,6 +39,7 @@ final class ManyClientsIT {
         try (TestCluster cluster = TestCluster.start(CountingMachine::new)) {
             List<RequestQueue> clients =
                     Stream.generate(() -> client(cluster)).limit(CLIENTS).toList();
+            clients.forEach(client -> Waiting.served(() -> client.read(new byte[1], Consistency.LINEARIZABLE)));
             IntStream.range(0, ROUNDS).forEach(round -> submitWhile(clients, () -> {}));
             submitWhile(clients, cluster.leader()::stop);
             IntStream.range(0, ROUNDS).forEach(round -> submitWhile(clients, () -> {}));

@@ -7,6 +7,7 @@ import com.typesafe.config.ConfigFactory;
 import io.balsa.Raft;
 import io.balsa.coordination.Coordination;
 import io.balsa.example.Teller;
+import io.balsa.it.fixture.FirstAnswer;
 import io.balsa.it.fixture.JavaPrograms;
 import io.balsa.it.fixture.Ports;
 import io.balsa.it.fixture.Shell;
@@ -37,6 +38,7 @@ final class ReadmeIT {
 
         try (Raft raft = Raft.start(node(address), new KeyValueMachine());
                 Coordination shared = Coordination.of(raft)) {
+            FirstAnswer.await(raft);
             shared.counter("visits").increment();
             Shell.Result result = Shell.run(
                     Map.of("JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1"),
@@ -76,7 +78,6 @@ final class ReadmeIT {
     private Config node(String address) {
         return ConfigFactory.parseMap(Map.of(
                 "raft.cluster-id", "readme",
-                "raft.client.timeout", "1 m",
                 "raft.warmup", "off",
                 "raft.node-id", "node-1",
                 "raft.data-dir", folder.toString(),
