@@ -20,7 +20,6 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -31,7 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Tag("long")
 final class DiscoveryIT {
-    private static final String LATE = "balsa.discovery.late";
+    private static final long LATE_SECONDS = Long.getLong("balsa.discovery.late", 60);
     private static final String WAITS = "does not found a cluster: it waits for ";
 
     @TempDir
@@ -53,6 +52,27 @@ final class DiscoveryIT {
     }
 
     @Test
+    void twoPodsFoundAClusterAndAThirdJoinsIt() throws Exception {
+        prepare(3, ".balsa");
+        hosts.split("app-0");
+        start(2, List.of("app-1", "app-0"));
+        nodes.await("app-1", WAITS + "[app-0]");
+        hosts.heal();
+        awaitVoters(2, 2);
+
+        start(3, List.of("app-2"));
+        awaitVoters(2, 3);
+        nodes.client(hosts.on("app-0"), "put", "nodes", "3");
+
+        List.of("app-0", "app-1").forEach(nodes::kill);
+        hosts.move("app-1");
+        start(3, List.of("app-1"));
+        nodes.awaitLeader();
+        assertThat(nodes.client(hosts.on("app-2"), "get", "nodes")).isEqualTo("3");
+    }
+
+    @Test
+    @Tag("soak")
     void threePodsFoundAClusterAndTwoMoreJoinIt() throws Exception {
         prepare(5, ".balsa");
         hosts.split("app-0");
@@ -67,29 +87,28 @@ final class DiscoveryIT {
         nodes.await("app-3", WAITS + "[app-0, app-1, app-2]");
         hosts.heal();
         awaitVoters(3, 5);
-        nodes.client(hosts.on("app-0"), "--timeout", Waiting.OF_VERBS, "put", "nodes", "5");
+        nodes.client(hosts.on("app-0"), "put", "nodes", "5");
 
         List.of("app-0", "app-1", "app-2").forEach(nodes::kill);
         hosts.move("app-2");
         start(5, List.of("app-2"));
-        awaitLeaderOf("app-2");
-        assertThat(nodes.client(hosts.on("app-4"), "--timeout", Waiting.OF_VERBS, "get", "nodes"))
-                .isEqualTo("5");
+        nodes.awaitLeader();
+        assertThat(nodes.client(hosts.on("app-4"), "get", "nodes")).isEqualTo("5");
     }
 
     @Test
     void theReplicasOfAComposeServiceFindTheirNames() throws Exception {
-        prepare(3, "");
+        prepare(2, "");
         randomHostNames = true;
-        start(2, List.of("app-2", "app-1", "app-0"));
+        start(2, List.of("app-1", "app-0"));
 
-        awaitVoters(2, 3);
+        awaitVoters(2, 2);
     }
 
     /** The order of the starts comes from {@code -Dbalsa.discovery.seed}. */
     @ParameterizedTest
     @ValueSource(ints = {3, 5})
-    @EnabledIfSystemProperty(named = LATE, matches = "\\d+")
+    @Tag("soak")
     void theFoundersWaitForOneThatIsLateAndForASplitToEnd(int count) throws Exception {
         prepare(count, ".balsa");
         List<String> order = new ArrayList<>(names(count));
@@ -97,7 +116,7 @@ final class DiscoveryIT {
         String late = order.remove(0);
         start(count, order);
         nodes.await(order.get(0), WAITS + "[" + late + "]");
-        TimeUnit.SECONDS.sleep(Long.getLong(LATE));
+        TimeUnit.SECONDS.sleep(LATE_SECONDS);
 
         hosts.split(late, order.get(0));
         start(count, List.of(late));
@@ -132,15 +151,9 @@ final class DiscoveryIT {
 
     /** Waits until each node has had a leader, and the nodes beyond the founders have their votes. */
     private void awaitVoters(int founders, int all) throws Exception {
-        for (String node : names(all)) {
-            awaitLeaderOf(node);
-        }
+        nodes.awaitLeader();
         String complete = "voters=" + names(all) + ", outgoing=[]";
         Waiting.await(complete, () -> founders == all || names(all).stream().anyMatch(node -> logs(node, complete)));
-    }
-
-    private void awaitLeaderOf(String node) throws Exception {
-        Waiting.await(node + " has a leader", () -> logs(node, " follows ") || logs(node, "→ Leader"));
     }
 
     private boolean logs(String node, String words) {

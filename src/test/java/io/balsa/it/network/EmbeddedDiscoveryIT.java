@@ -7,6 +7,7 @@ import com.typesafe.config.ConfigFactory;
 import io.balsa.Raft;
 import io.balsa.client.ClusterStatus;
 import io.balsa.it.fixture.CountingMachine;
+import io.balsa.it.fixture.FirstAnswer;
 import io.balsa.it.fixture.Ports;
 import io.balsa.it.fixture.Waiting;
 import io.balsa.pekko.Balsa;
@@ -45,7 +46,7 @@ final class EmbeddedDiscoveryIT {
             Config config = withTls("node-" + number).withFallback(discovery(address, 2, true));
             nodes.add(Raft.start(config, new CountingMachine()));
         }
-        Waiting.await("a leader", () -> nodes.stream().anyMatch(Raft::isLeader));
+        nodes.forEach(FirstAnswer::await);
 
         Waiting.await("three voters", () -> voters() == 3);
         // The status may show a joint configuration, which needs both founders. It commits before this command does.
@@ -92,8 +93,6 @@ final class EmbeddedDiscoveryIT {
                 "it",
                 "raft.warmup",
                 false,
-                "raft.client.timeout",
-                Waiting.OF_VERBS,
                 "raft.data-dir",
                 folder.toString(),
                 "raft.discovery.address",

@@ -19,39 +19,27 @@ import org.junit.jupiter.api.io.TempDir;
 /** Host names that get their address late, or change it. A hosts file for the JVM takes the place of a name server. */
 @Tag("long")
 final class HostNamesIT {
-    /** A node must start although its name has no address yet, as when a machine boots or a container is created. */
-    @Test
-    void aNodeWaitsUntilItsOwnNameIsKnown(@TempDir Path folder) throws Exception {
-        hosts(folder, "127.0.0.1 localhost");
-        try (NamedNodes nodes = nodes(folder, "n1")) {
-            nodes.start("n1", List.of());
-            nodes.await("n1", "knows this name; waiting");
-
-            hosts(folder, "127.0.0.1 n1.test");
-
-            nodes.awaitAllUp();
-        }
-    }
-
     /**
-     * Gives a node another address, as a new container has. Both nodes are needed to commit, and each must connect to
-     * the other.
+     * A node must start although its name has no address yet, as when a machine boots. Later it gets another address,
+     * as a new container does. Both nodes are needed to commit, and each must connect to the other.
      */
     @Test
-    void aNodeThatComesBackUnderAnotherAddressIsFoundThere(@TempDir Path folder) throws Exception {
-        hosts(folder, "127.0.0.1 n1.test\n127.0.0.2 n2.test");
+    void aNodeWaitsForItsNameAndIsFoundUnderAnotherAddress(@TempDir Path folder) throws Exception {
+        hosts(folder, "127.0.0.1 n1.test");
         try (NamedNodes nodes = nodes(folder, "n1", "n2")) {
             nodes.start("n1", List.of());
             nodes.start("n2", List.of());
-            nodes.awaitAllUp();
-            nodes.client(List.of(), "put", "k", "one");
+            nodes.await("n2", "knows this name; waiting");
+            hosts(folder, "127.0.0.1 n1.test\n127.0.0.2 n2.test");
+            nodes.awaitLeader();
 
             nodes.kill("n2");
             hosts(folder, "127.0.0.1 n1.test\n127.0.0.3 n2.test");
             nodes.start("n2", List.of());
             nodes.awaitAllUp();
 
-            nodes.client(List.of(), "--timeout", "20s", "put", "k", "two");
+            // The time in which n1 must forget the old address. By default a JVM remembers it for 30 s.
+            nodes.client(List.of(), "--timeout", "20s", "put", "k", "v");
         }
     }
 

@@ -2,20 +2,21 @@ package io.balsa.it.network;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.balsa.Applied;
 import io.balsa.Raft;
 import io.balsa.client.Connection;
+import io.balsa.client.ConnectionSource;
 import io.balsa.it.fixture.CountingMachine;
+import io.balsa.it.fixture.FirstAnswer;
 import io.balsa.it.fixture.Ports;
+import io.balsa.it.fixture.Waiting;
 import io.balsa.protocol.Target;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,10 +29,6 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 @Tag("long")
 final class HostSpellingIT {
-    private static final int LIMIT = 60;
-    private static final Config PATIENT =
-            ConfigFactory.parseString("raft.client.timeout = " + LIMIT + " s").withFallback(ConfigFactory.load());
-
     @TempDir
     Path folder;
 
@@ -58,33 +55,25 @@ final class HostSpellingIT {
         int port = Ports.free();
         String typed = "pekko://raft@LOCALHOST:" + port + "/user/raft";
         try (Raft server = node("n1", "localhost:" + port, "localhost:" + Ports.free(), "raft.peers.n2");
-                Connection client = Connection.open(List.of(typed), new Target("spelling", "main"), PATIENT)) {
-            assertThat(client.admin()
-                            .nodes()
-                            .status(typed)
-                            .toCompletableFuture()
-                            .get(LIMIT, TimeUnit.SECONDS)
+                Connection client =
+                        Connection.open(List.of(typed), new Target("spelling", "main"), ConfigFactory.load())) {
+            assertThat(Waiting.served(() -> client.admin().nodes().status(typed))
                             .node())
                     .isEqualTo("n1");
-            assertThat(client.submit("echo".getBytes(StandardCharsets.UTF_8))
-                            .toCompletableFuture()
-                            .get(LIMIT, TimeUnit.SECONDS)
-                            .index())
-                    .isPositive();
+            assertThat(submit(client).index()).isPositive();
             assertThat(submit(server).index()).isPositive();
         }
     }
 
-    private static Applied submit(Raft raft) throws Exception {
-        byte[] command = "echo".getBytes(StandardCharsets.UTF_8);
-        return raft.submit(command).toCompletableFuture().get(LIMIT, TimeUnit.SECONDS);
+    private static Applied submit(ConnectionSource client) {
+        FirstAnswer.await(client);
+        return Waiting.join(client.connection().submit("echo".getBytes(StandardCharsets.UTF_8)));
     }
 
     private Raft node(String id, String first, String second, String... without) {
         Map<String, Object> settings = new HashMap<>();
         settings.put("raft.cluster-id", "spelling");
         settings.put("raft.rehearsal", "off");
-        settings.put("raft.client.timeout", LIMIT + " s");
         settings.put("raft.data-dir", folder.toString());
         settings.put("raft.node-id", id);
         settings.put("raft.peers.n1", "pekko://raft@" + first + "/user/raft");

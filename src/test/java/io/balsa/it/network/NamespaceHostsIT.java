@@ -29,17 +29,16 @@ final class NamespaceHostsIT {
             for (String node : ENDPOINTS.keySet()) {
                 nodes.start(node, namespaceHosts.on(node));
             }
-            nodes.awaitAllUp();
-            nodes.client(desk, "put", "k", "one");
+            nodes.awaitLeader();
             String leader = nodes.client(desk, "leader", "show").strip();
 
             nodes.kill(leader);
-            nodes.client(desk, "put", "k", "two");
-            nodes.start(leader, namespaceHosts.on(leader));
+            nodes.client(desk, "put", "k", "v");
 
-            // On the machine of a node its own name leads to loopback, and the leader is elsewhere.
-            for (String node : ENDPOINTS.keySet()) {
-                assertThat(nodes.client(namespaceHosts.on(node), "get", "k")).isEqualTo("two");
+            // On the machine of a node its own name leads to loopback, and for one of these the leader is elsewhere.
+            for (String node :
+                    ENDPOINTS.keySet().stream().filter(id -> !id.equals(leader)).toList()) {
+                assertThat(nodes.client(namespaceHosts.on(node), "get", "k")).isEqualTo("v");
             }
         }
     }

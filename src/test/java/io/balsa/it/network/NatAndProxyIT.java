@@ -25,12 +25,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Three programs without Pekko and Scala, which no node can dial: one behind NAT, one behind HAProxy, and one behind an
  * HAProxy that checks the health of the nodes. Each holds a lock, counts, and watches its counter.
+ *
+ * <p>They have the default timeout and time to live. So this holds the promise of {@code client.md} that commands are
+ * answered and locks stay when one node fails.
  */
 @Tag("long")
 final class NatAndProxyIT {
@@ -43,7 +45,7 @@ final class NatAndProxyIT {
     private static final List<String> PROGRAMS = List.of(LAPTOP, PLAIN, CHECKING);
 
     private static final String PROXY = "http://127.0.0.1:8080";
-    private static final String SILENCE = "balsa.proxy.silence";
+    private static final long SILENCE_SECONDS = Long.getLong("balsa.proxy.silence", 60);
 
     /** How many changes each program must see after a fault, before that fault ends. */
     private static final int PROGRESS = 10;
@@ -115,10 +117,20 @@ final class NatAndProxyIT {
     @Test
     void nothingIsDoneTwiceOrLostAndTheLocksAreKept() throws Exception {
         followTheHintForNat();
-        startProgram(LAPTOP, LAPTOP, "http://db1:8051,http://db2:8051,http://db3:8051");
-        startProgram(PLAIN, PLAIN, PROXY);
-        startProgram(CHECKING, CHECKING, PROXY);
+        startPrograms();
+
+        play(Fault.PAUSED, nodeOf(PLAIN));
+        play(Fault.CUT_OFF, nodeOf(CHECKING));
+        nodes.kill(nodeOf(LAPTOP));
         awaitProgress();
+
+        endPrograms();
+    }
+
+    @Test
+    @Tag("soak")
+    void eachProgramOutlastsEachFaultOfItsNode() throws Exception {
+        startPrograms();
 
         playOnTheNodeOfEachProgram(Fault.PAUSED);
         playOnTheNodeOfEachProgram(Fault.CUT_OFF);
@@ -126,6 +138,17 @@ final class NatAndProxyIT {
             play(Fault.KILLED, node);
         }
 
+        endPrograms();
+    }
+
+    private void startPrograms() throws Exception {
+        startProgram(LAPTOP, LAPTOP, "http://db1:8051,http://db2:8051,http://db3:8051");
+        startProgram(PLAIN, PLAIN, PROXY);
+        startProgram(CHECKING, CHECKING, PROXY);
+        awaitProgress();
+    }
+
+    private void endPrograms() throws Exception {
         Files.createFile(folder.resolve(CountingProgram.END));
         for (String program : PROGRAMS) {
             Waiting.await(program + " ends", () -> !programs.isAlive(program));
@@ -135,13 +158,13 @@ final class NatAndProxyIT {
 
     /** HAProxy closes a connection after 50 seconds without a byte. */
     @Test
-    @EnabledIfSystemProperty(named = SILENCE, matches = "\\d+")
+    @Tag("soak")
     void aSilentWatchKeepsItsConnection() throws Exception {
         startProgram(CountingProgram.WATCHER, PLAIN, PROXY);
         programs.await(CountingProgram.WATCHER, "watches");
         String before = awaitTunnel(PLAIN);
 
-        TimeUnit.SECONDS.sleep(Long.getLong(SILENCE));
+        TimeUnit.SECONDS.sleep(SILENCE_SECONDS);
 
         assertThat(awaitTunnel(PLAIN)).isEqualTo(before);
         assertThat(curl("db1", "-X", "PUT", "-d", "1", "db1:8051/api/v1/kv/counts%2F" + CountingProgram.WATCHER))

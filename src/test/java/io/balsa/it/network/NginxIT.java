@@ -8,6 +8,7 @@ import io.balsa.client.Connection;
 import io.balsa.coordination.Coordination;
 import io.balsa.coordination.Held;
 import io.balsa.coordination.Registration;
+import io.balsa.it.fixture.FirstAnswer;
 import io.balsa.it.fixture.HttpNodes;
 import io.balsa.it.fixture.JavaPrograms;
 import io.balsa.it.fixture.NamespaceHosts;
@@ -62,6 +63,7 @@ final class NginxIT {
         nodes.awaitNewestFormats();
     }
 
+    /** The time to live is long, so that only the release and the removal can free the lock and the key. */
     @Test
     void aReleaseARemovalAndAWatchOutlastARefusal() throws Exception {
         CompletableFuture<Optional<String>> seen = new CompletableFuture<>();
@@ -69,6 +71,7 @@ final class NginxIT {
         startNginx(linesOfThePage());
         try (Connection client = open();
                 Coordination shared = Coordination.of(client, LIMIT)) {
+            FirstAnswer.await(client);
             Held held = shared.lock("l").acquire(LIMIT);
             Registration registration = shared.map("nodes").register("one", "up");
             shared.map("m").watch("k", change -> seen.complete(change.value()));
@@ -110,7 +113,6 @@ final class NginxIT {
     }
 
     private Connection open() {
-        return Connection.open(ConfigFactory.parseMap(
-                Map.of("raft.client.endpoints", "http://127.0.0.1:" + port, "raft.client.timeout", "1 m")));
+        return Connection.open(ConfigFactory.parseMap(Map.of("raft.client.endpoints", "http://127.0.0.1:" + port)));
     }
 }

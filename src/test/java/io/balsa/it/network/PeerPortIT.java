@@ -11,6 +11,7 @@ import io.balsa.it.fixture.NodeProcesses;
 import io.balsa.it.fixture.Shell;
 import io.balsa.it.fixture.StrangeFrames;
 import io.balsa.it.fixture.TlsClient;
+import io.balsa.it.fixture.Waiting;
 import io.balsa.tls.CertificateAuthority;
 import io.balsa.transport.ArteryFrames;
 import java.io.IOException;
@@ -50,7 +51,7 @@ final class PeerPortIT {
     /** The most files and connections that a node may have open. */
     private static final int FILES = 400;
 
-    private static final Pattern USED = Pattern.compile("used (\\d+)K");
+    private static final Pattern USED = Pattern.compile("(?m)^Total +\\d+ +(\\d+)");
 
     /** Processor time that a node may use in a second without work. */
     private static final double IDLE_CORES = 0.5;
@@ -66,22 +67,20 @@ final class PeerPortIT {
     }
 
     @Test
-    void unknownSendersHaveNoLastingCost() throws Exception {
-        try (NodeProcesses nodes = new NodeProcesses(folder, 1)) {
-            start(nodes);
-
-            send(nodes, port -> new Socket(InetAddress.getLoopbackAddress(), port), FRAMES, HALF_MESSAGES);
-        }
-    }
-
-    /** A node must always be able to open files and connections, for its log, its peers and its clients. */
-    @Test
-    void connectionsLeaveFilesToTheNode() throws Exception {
-        List<Socket> open = new ArrayList<>();
+    void unknownSendersHaveNoLastingCostAndLeaveFilesToTheNode() throws Exception {
         try (NodeProcesses nodes = new NodeProcesses(folder, 1)) {
             nodes.limitFiles(NODE, FILES);
             start(nodes);
 
+            send(nodes, port -> new Socket(InetAddress.getLoopbackAddress(), port), FRAMES, HALF_MESSAGES);
+            takeAllFiles(nodes);
+        }
+    }
+
+    /** A node must always be able to open files and connections, for its log, its peers and its clients. */
+    private static void takeAllFiles(NodeProcesses nodes) throws Exception {
+        List<Socket> open = new ArrayList<>();
+        try {
             for (int i = 0; i < FILES; i++) {
                 open.add(new Socket(InetAddress.getLoopbackAddress(), nodes.port(NODE)));
             }
@@ -133,8 +132,10 @@ final class PeerPortIT {
         nodes.set(NODE, "raft." + NodeProcesses.NO_VERIFICATION);
         nodes.jvm("-Xmx256m -XX:+ExitOnOutOfMemoryError");
         nodes.startAll();
-        nodes.awaitLeader();
-        put(nodes);
+        try (Connection connection = nodes.connect()) {
+            nodes.awaitLeader();
+            Waiting.served(() -> new KeyValueClient(connection).startPut("k", "v"));
+        }
     }
 
     /** Sends a message that makes the node write a log line. */
@@ -175,16 +176,16 @@ final class PeerPortIT {
     }
 
     private static void assertAsBefore(NodeProcesses nodes, long heap) throws Exception {
-        int lines = nodes.said(NODE).size();
+        int lines = lines(nodes).size();
         long begin = System.nanoTime();
         long cpu = cpu(nodes);
         TimeUnit.SECONDS.sleep(1);
         double cores = (double) (cpu(nodes) - cpu) / (System.nanoTime() - begin);
 
         assertThat(cores).as("cores in use").isLessThan(IDLE_CORES);
-        assertThat(nodes.said(NODE)).as("says no more").hasSize(lines);
+        assertThat(lines(nodes)).as("says no more").hasSize(lines);
         assertThat(heap(nodes)).as("KiB in use").isLessThan(heap + HEAP_KIB);
-        assertThat(nodes.said(NODE).stream().filter(line -> line.contains(" WARN ") || line.contains(" ERROR ")))
+        assertThat(lines(nodes).stream().filter(line -> line.contains(" WARN ") || line.contains(" ERROR ")))
                 .as("a line for each kind")
                 .hasSizeBetween(1, 10);
         put(nodes);
@@ -214,6 +215,13 @@ final class PeerPortIT {
         }
     }
 
+    /** Returns the lines of the node, but not those about a busy machine. */
+    private static List<String> lines(NodeProcesses nodes) throws IOException {
+        return nodes.said(NODE).stream()
+                .filter(line -> !line.contains("processor time"))
+                .toList();
+    }
+
     private static String said(NodeProcesses nodes) throws IOException {
         return String.join("\n", nodes.said(NODE));
     }
@@ -227,11 +235,10 @@ final class PeerPortIT {
     private static long heap(NodeProcesses nodes) throws Exception {
         String pid = Long.toString(nodes.process(NODE).pid());
         String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
-        Shell.run(jcmd, pid, "GC.run");
-        String info = Shell.run(jcmd, pid, "GC.heap_info").text();
+        String info = Shell.run(jcmd, pid, "GC.class_histogram").text();
         Matcher used = USED.matcher(info);
         assertThat(used.find()).as(info).isTrue();
-        return Long.parseLong(used.group(1));
+        return Long.parseLong(used.group(1)) >> 10;
     }
 
     private Path file(String name) {

@@ -6,7 +6,9 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueFactory;
+import io.balsa.cli.InProcessClient;
 import io.balsa.client.Connection;
+import io.balsa.it.fixture.FirstAnswer;
 import io.balsa.it.fixture.GarbageBytes;
 import io.balsa.it.fixture.Impostor;
 import io.balsa.it.fixture.NodeProcesses;
@@ -85,7 +87,11 @@ final class SecurityIT {
         nodes.clients(keys(OURS.issue(file("alice"), "urn:balsa:admin:alice")));
         nodes.startAll();
         nodes.awaitLeader();
+        for (String id : nodes.ids()) {
+            nodes.awaitStatus(id);
+        }
         client = nodes.connect();
+        FirstAnswer.await(client);
         commit();
     }
 
@@ -108,6 +114,7 @@ final class SecurityIT {
             assertThat(nodes.process(id).isAlive()).as(id + " lives").isTrue();
             List<String> warnings = nodes.said(id).stream()
                     .filter(line -> line.contains(" WARN ") || line.contains(" ERROR "))
+                    .filter(line -> !line.contains("short of processor time"))
                     .toList();
             assertThat(warnings).as(id + " says little").hasSizeLessThan(15 * (int) (1 + seconds / 60));
         }
@@ -157,13 +164,8 @@ final class SecurityIT {
 
     @Test
     void aClientWithoutTlsGetsAHintThatItNeedsIt() throws Exception {
-        Shell.Result result = Shell.run(
-                Shell.HOME.resolve("bin/client.sh").toString(),
-                "--endpoints",
-                nodes.endpoint("node-1"),
-                "--timeout",
-                "1s",
-                "status");
+        InProcessClient.Ended result =
+                InProcessClient.run(Shell.HOME, "--endpoints", nodes.endpoint("node-1"), "--timeout", "1s", "status");
 
         assertThat(result.code()).isEqualTo(3);
         assertThat(result.err()).contains("speaks TLS and this client does not", "raft.tls.enabled = on");
@@ -264,7 +266,7 @@ final class SecurityIT {
     }
 
     private static Config keys(Path store) {
-        return ConfigFactory.parseString("raft.tls.enabled = on, raft.client.timeout = " + Waiting.OF_VERBS)
+        return ConfigFactory.parseString("raft.tls.enabled = on")
                 .withValue("raft.tls.key-store", value(store))
                 .withValue("raft.tls.trust-store", value(file("trust")))
                 .withValue("raft.tls.password-file", value(file("password")));

@@ -17,6 +17,7 @@ import io.balsa.it.fixture.Waiting;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,11 +34,18 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Three cold nodes with half a core each, and six clients that start with them: all with the shipped flags, timeouts
- * and time to live.
+ * and time to live. Holds the promise for small machines: all clients are served within a minute, the term stays at 3
+ * or less, and after a pause of the leader of 2 s all are served again within 10 s and have kept their locks.
  */
 @Tag("long")
 final class SmallMachineIT {
     private static final int MILLICORES = 500;
+    private static final Duration AFTER_START = Duration.ofMinutes(1);
+    private static final Duration PAUSE = Duration.ofSeconds(2);
+    private static final Duration AFTER_PAUSE = Duration.ofSeconds(10);
+
+    /** Starts the node when its input ends. {@code bin/node.sh} chooses flags by the limit that it has at its start. */
+    private static final String LATER = "#!/bin/sh\nread -r _\nexec \"$REAL_NODE\" \"$@\"\n";
 
     /** Longer than the default time to live, so that a session that is not renewed in time is lost. */
     private static final Duration WATCHED = Duration.ofSeconds(12);
@@ -61,7 +69,16 @@ final class SmallMachineIT {
             this.shared = Coordination.of(connection);
         }
 
-        boolean isServed() {
+        /** Asks until it is served, and returns whether that was before the deadline. */
+        boolean isServedBefore(long deadline) {
+            boolean served = false;
+            while (!served && System.nanoTime() - deadline < 0) {
+                served = isServed();
+            }
+            return served && System.nanoTime() - deadline < 0;
+        }
+
+        private boolean isServed() {
             try {
                 lock = lock.or(() ->
                         Optional.of(shared.lock(name).acquire(Waiting.LIMIT).onLost(losses::add)));
@@ -83,16 +100,16 @@ final class SmallMachineIT {
         try (ProcessorLimit limit = new ProcessorLimit();
                 NodeProcesses nodes = new NodeProcesses(folder)) {
             connect(nodes, start(nodes, limit));
-            nodes.await("all are served", this::areAllServed);
+            assertAllServedWithin(AFTER_START, nodes);
             String leader = nodes.awaitLeader();
             long term = nodes.awaitStatus(leader).term();
             assertThat(term).as(nodes.output()).isLessThanOrEqualTo(3);
 
             nodes.freeze(leader);
-            Thread.sleep(2_000);
+            Thread.sleep(PAUSE.toMillis());
             nodes.thaw(leader);
             for (long end = System.nanoTime() + WATCHED.toNanos(); System.nanoTime() - end < 0; Thread.sleep(200)) {
-                nodes.await("all are served after the pause", this::areAllServed);
+                assertAllServedWithin(AFTER_PAUSE, nodes);
             }
 
             assertThat(losses).as(nodes.output()).isEmpty();
@@ -103,8 +120,13 @@ final class SmallMachineIT {
 
     /** Returns the HTTP addresses. */
     private List<String> start(NodeProcesses nodes, ProcessorLimit limit) throws IOException {
-        Files.writeString(nodes.conf(), Files.readString(nodes.conf()).replace("rehearsal = off", ""));
-        nodes.runFrom(Shell.HOME, Map.of("JAVA_OPTS", "-Xmx512m -XX:ActiveProcessorCount=1"));
+        nodes.asShipped();
+        nodes.jvm("-XX:ActiveProcessorCount=1");
+        Path script =
+                Files.writeString(Files.createDirectory(folder.resolve("bin")).resolve("node.sh"), LATER);
+        Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwx------"));
+        nodes.runFrom(
+                folder, Map.of("REAL_NODE", Shell.HOME.resolve("bin/node.sh").toString()));
         List<String> endpoints = new ArrayList<>();
         for (String id : nodes.ids()) {
             endpoints.add(nodes.serveHttp(id));
@@ -114,6 +136,7 @@ final class SmallMachineIT {
             } catch (IOException refused) {
                 NamespaceHosts.skipUnlessEmpty("the right to make control groups", refused.toString());
             }
+            nodes.process(id).getOutputStream().close();
         }
         return endpoints;
     }
@@ -126,10 +149,13 @@ final class SmallMachineIT {
         }
     }
 
-    private boolean areAllServed() {
+    private void assertAllServedWithin(Duration limit, NodeProcesses nodes) throws IOException {
+        long deadline = System.nanoTime() + limit.toNanos();
         List<CompletableFuture<Boolean>> answers = programs.stream()
-                .map(program -> CompletableFuture.supplyAsync(program::isServed, threads))
+                .map(program -> CompletableFuture.supplyAsync(() -> program.isServedBefore(deadline), threads))
                 .toList();
-        return answers.stream().map(Waiting::join).reduce(true, Boolean::logicalAnd);
+        assertThat(answers.stream().map(Waiting::join).toList())
+                .as("served within %s s%s", limit.toSeconds(), nodes.output())
+                .containsOnly(true);
     }
 }
