@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three nodes and a client, each on its own machine, connected by host names alone. */
+/** Nodes and a client, each on its own machine, connected by host names alone. */
 @Tag("long")
 final class NamespaceHostsIT {
     private static final Map<String, String> ENDPOINTS =
@@ -21,8 +21,25 @@ final class NamespaceHostsIT {
     @TempDir
     private Path folder;
 
+    /** On the machine of a node its own name leads to loopback, and for one of the two the leader is elsewhere. */
     @Test
-    void aClusterWorksByHostNamesAloneAndGoesOnWithoutItsLeader() throws Exception {
+    void aClusterWorksByHostNamesAlone() throws Exception {
+        try (NamespaceHosts machines = NamespaceHosts.start("db1", "db2", "desk");
+                NamedNodes nodes = new NamedNodes(folder, new TreeMap<>(ENDPOINTS).headMap("db3"), "")) {
+            nodes.start("db1", machines.on("db1"));
+            nodes.start("db2", machines.on("db2"));
+            nodes.awaitLeader();
+
+            nodes.client(machines.on("desk"), "put", "k", "v");
+
+            assertThat(nodes.client(machines.on("db1"), "get", "k")).isEqualTo("v");
+            assertThat(nodes.client(machines.on("db2"), "get", "k")).isEqualTo("v");
+        }
+    }
+
+    @Test
+    @Tag("soak")
+    void itGoesOnWithoutItsLeader() throws Exception {
         try (NamespaceHosts namespaceHosts = NamespaceHosts.start("db1", "db2", "db3", "desk");
                 NamedNodes nodes = new NamedNodes(folder, new TreeMap<>(ENDPOINTS), "")) {
             List<String> desk = namespaceHosts.on("desk");
@@ -35,7 +52,6 @@ final class NamespaceHostsIT {
             nodes.kill(leader);
             nodes.client(desk, "put", "k", "v");
 
-            // On the machine of a node its own name leads to loopback, and for one of these the leader is elsewhere.
             for (String node :
                     ENDPOINTS.keySet().stream().filter(id -> !id.equals(leader)).toList()) {
                 assertThat(nodes.client(namespaceHosts.on(node), "get", "k")).isEqualTo("v");

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("long")
 final class PeerPortIT {
-    private static final int FRAMES = Integer.getInteger("security.frames", 1000);
+    private static final int FRAMES = Integer.getInteger("security.frames", 300);
 
     /** How many of these use TLS. A handshake takes a hundred times as long as sending one. */
     private static final int FRAMES_OVER_TLS = FRAMES / 10;

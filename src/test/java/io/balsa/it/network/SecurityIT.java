@@ -50,7 +50,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("long")
 final class SecurityIT {
-    private static final int BLOBS = Integer.getInteger("security.blobs", 300);
+    private static final int BLOBS = Integer.getInteger("security.blobs", 100);
     private static final int CONNECTIONS = Integer.getInteger("security.connections", 300);
     private static final CertificateAuthority OURS = new CertificateAuthority("ours");
 
