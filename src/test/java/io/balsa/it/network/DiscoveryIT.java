@@ -62,13 +62,13 @@ final class DiscoveryIT {
 
         start(3, List.of("app-2"));
         awaitVoters(2, 3);
-        nodes.client(hosts.on("app-0"), "put", "nodes", "3");
+        firstRequest("app-0", "put", "nodes", "3");
 
         List.of("app-0", "app-1").forEach(nodes::kill);
         hosts.move("app-1");
         start(3, List.of("app-1"));
         nodes.awaitLeader();
-        assertThat(nodes.client(hosts.on("app-2"), "get", "nodes")).isEqualTo("3");
+        assertThat(firstRequest("app-2", "get", "nodes")).isEqualTo("3");
     }
 
     @Test
@@ -87,13 +87,13 @@ final class DiscoveryIT {
         nodes.await("app-3", WAITS + "[app-0, app-1, app-2]");
         hosts.heal();
         awaitVoters(3, 5);
-        nodes.client(hosts.on("app-0"), "put", "nodes", "5");
+        firstRequest("app-0", "put", "nodes", "5");
 
         List.of("app-0", "app-1", "app-2").forEach(nodes::kill);
         hosts.move("app-2");
         start(5, List.of("app-2"));
         nodes.awaitLeader();
-        assertThat(nodes.client(hosts.on("app-4"), "get", "nodes")).isEqualTo("5");
+        assertThat(firstRequest("app-4", "get", "nodes")).isEqualTo("5");
     }
 
     @Test
@@ -126,6 +126,13 @@ final class DiscoveryIT {
         }
         hosts.heal();
         awaitVoters(count, count);
+    }
+
+    /** The verb is the first request of a cold JVM to cold nodes, so its time includes making all connections. */
+    private String firstRequest(String machine, String... verb) throws IOException, InterruptedException {
+        List<String> words = new ArrayList<>(List.of("--timeout", "30s"));
+        words.addAll(List.of(verb));
+        return nodes.client(hosts.on(machine), words.toArray(String[]::new));
     }
 
     private void prepare(int machines, String domain) throws Exception {
