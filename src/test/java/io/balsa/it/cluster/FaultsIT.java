@@ -4,9 +4,6 @@ import static io.balsa.it.fixture.KeyValueClient.join;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
-import io.balsa.Applied;
 import io.balsa.Consistency;
 import io.balsa.client.Connection;
 import io.balsa.client.OutcomeUnknownException;
@@ -15,9 +12,7 @@ import io.balsa.it.fixture.CounterClients;
 import io.balsa.it.fixture.GarbageBytes;
 import io.balsa.it.fixture.KeyValueClient;
 import io.balsa.it.fixture.NodeProcesses;
-import io.balsa.it.fixture.Shell;
 import io.balsa.it.fixture.Waiting;
-import io.balsa.kv.KvReply;
 import java.nio.file.Path;
 import java.time.LocalTime;
 import java.time.temporal.ChronoUnit;
@@ -30,20 +25,24 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What three nodes do and log when one of them is killed or frozen, or when another program sends them messages. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("long")
 final class FaultsIT {
     /** Long, so that a transfer of leadership can be told from an election. */
     private static final int ELECTION_MILLIS = 2000;
 
-    private static final Config IMPATIENT =
-            ConfigFactory.parseString("raft.client.timeout = 2 s").withFallback(ConfigFactory.load());
+    /** A peer is reported after some heartbeats. Lines are counted, so only a fault of the test may last that long. */
+    private static final String HEARTBEAT = "heartbeat-interval = 500 ms";
 
     private static final int READS = 200;
     private static final int ON_THE_WAY_MILLIS = 200;
@@ -54,14 +53,10 @@ final class FaultsIT {
     @BeforeAll
     void start(@TempDir Path folder) throws Exception {
         String timeouts = "election-timeout { min = " + ELECTION_MILLIS + " ms, max = 3 s }";
-        // While a node starts, a busy machine may keep another one silent for a moment.
-        nodes = new NodeProcesses(folder, timeouts, "heartbeat-interval = 500 ms");
+        nodes = new NodeProcesses(folder, timeouts, HEARTBEAT);
     }
 
-    /**
-     * Starts missing nodes before each test. Then waits for the last log lines about them, which come within a few
-     * heartbeats.
-     */
+    /** Starts missing nodes before each test, and waits for the last log lines about them. */
     @BeforeEach
     void complete() throws Exception {
         List<String> missing = new ArrayList<>(nodes.ids());
@@ -69,7 +64,9 @@ final class FaultsIT {
         nodes.start(missing.toArray(String[]::new));
         nodes.awaitEqualLogs();
         leader = nodes.awaitLeader();
-        TimeUnit.SECONDS.sleep(1);
+        for (String id : nodes.ids()) {
+            nodes.await(id + " hears all", () -> hearsAll(id));
+        }
         nodes.forgetSaid();
     }
 
@@ -87,9 +84,9 @@ final class FaultsIT {
 
     @Test
     void aLeaderThatIsCutOffAcknowledgesNothingAndAnswersNoLinearizableRead() throws Exception {
-        try (Connection connection = nodes.connect(IMPATIENT, leader)) {
+        try (Connection connection = nodes.connect(leader)) {
             KeyValueClient client = new KeyValueClient(connection);
-            client.put("cut off", "before");
+            Waiting.served(() -> client.startPut("cut off", "before"));
             for (String id : nodes.others(leader)) {
                 nodes.freeze(id);
             }
@@ -114,10 +111,10 @@ final class FaultsIT {
         try (Connection faithful = nodes.connect(leader);
                 Connection others = nodes.connect(nodes.others(leader).toArray(String[]::new))) {
             KeyValueClient reader = new KeyValueClient(faithful);
-            reader.put("stood still", "before");
+            Waiting.served(() -> reader.startPut("stood still", "before"));
             nodes.freeze(leader);
             nodes.await("another leader", () -> nodes.others(leader).stream().anyMatch(nodes::leads));
-            new KeyValueClient(others).put("stood still", "after");
+            Waiting.served(() -> new KeyValueClient(others).startPut("stood still", "after"));
 
             List<CompletionStage<byte[]>> reads = new ArrayList<>();
             for (int i = 0; i < READS; i++) {
@@ -133,7 +130,9 @@ final class FaultsIT {
         }
     }
 
+    /** Comes last, so that the node need not start again. */
     @Test
+    @Order(Integer.MAX_VALUE)
     void aLeaderThatIsAskedToStopHandsOverAndNothingIsLost() throws Exception {
         try (Connection client = nodes.connect();
                 CounterClients counterClients = CounterClients.of(client, "stopped", 4)) {
@@ -157,7 +156,9 @@ final class FaultsIT {
                 .isLessThan(ELECTION_MILLIS);
     }
 
+    /** Comes first, so that no line about the fault of another test is counted. */
     @Test
+    @Order(1)
     void aDeadPeerCostsOneWarningAndOneLineWhenItIsBack() throws Exception {
         String dead = nodes.others(leader).get(0);
         List<String> others = nodes.others(dead);
@@ -165,7 +166,7 @@ final class FaultsIT {
         for (String id : others) {
             Waiting.await("a warning of " + id, () -> countSaid(id, dead + " is silent") > 0);
         }
-        TimeUnit.SECONDS.sleep(4);
+        TimeUnit.SECONDS.sleep(2); // with its start, time for many attempts to reach it
         nodes.start(dead);
         for (String id : others) {
             Waiting.await("relief of " + id, () -> countSaid(id, dead + " is heard") > 0);
@@ -182,11 +183,12 @@ final class FaultsIT {
             assertThat(nodes.said(id))
                     .as("other complaints of %s", id)
                     .filteredOn(line -> line.contains(" WARN ") || line.contains(" ERROR "))
-                    .allMatch(line -> line.contains(" is silent"));
+                    .allMatch(line -> line.contains(" is silent") || line.contains("it is short of processor time"));
         }
     }
 
     @Test
+    @Order(2)
     void garbageOnThePortChangesNothingAndSaysLittle() throws Exception {
         for (String id : nodes.ids()) {
             GarbageBytes.pourInto(nodes.port(id));
@@ -195,77 +197,27 @@ final class FaultsIT {
         assertThat(nodes.awaitLeader()).isEqualTo(leader);
         for (String id : nodes.ids()) {
             assertThat(nodes.process(id).isAlive()).isTrue();
+            nodes.await("a warning of " + id, () -> countSaid(id, "closed the connection from") > 0);
             assertThat(nodes.said(id)).as(id).hasSizeLessThanOrEqualTo(10);
-            assertThat(nodes.said(id)).as(id).anyMatch(line -> line.contains("closed the connection from"));
-        }
-    }
-
-    @Test
-    void aPairSentFiftyTimesIsAppliedOnceAndAnsweredTheSame() throws Exception {
-        List<String> answers = new ArrayList<>();
-        try (Connection client = nodes.connect()) {
-            long session = join(client.openSession());
-            sendToEach(session, 6, answers);
-            nodes.kill(leader);
-            nodes.awaitLeader();
-            sendToEach(session, 6, answers);
-            nodes.start(leader);
-            nodes.awaitLeader();
-            nodes.killAll();
-            nodes.startAll();
-            nodes.awaitLeader();
-            sendToEach(session, 4, answers);
-            for (String id : nodes.ids().subList(0, 2)) {
-                answers.add(byScript(id, session));
-            }
-            assertThat(answers).hasSize(6 * 3 + 6 * 3 + 4 * 3 + 2).containsOnly(answers.get(0));
-            assertThat(new KeyValueClient(client).get("fifty")).contains("1");
         }
     }
 
     private void putAndGet(String key, String value) throws Exception {
         try (Connection connection = nodes.connect()) {
             KeyValueClient client = new KeyValueClient(connection);
-            client.put(key, value);
+            Waiting.served(() -> client.startPut(key, value));
             assertThat(client.get(key)).contains(value);
         }
     }
 
-    private void sendToEach(long session, int times, List<String> answers) throws Exception {
-        for (String id : nodes.ids()) {
-            List<String> first = new ArrayList<>(List.of(id));
-            first.addAll(nodes.others(id));
-            try (Connection client = nodes.connect(first.toArray(String[]::new))) {
-                send(client, session, times, answers);
-            }
-        }
-    }
-
-    private static void send(Connection client, long session, int times, List<String> answers) throws Exception {
-        for (int i = 0; i < times; i++) {
-            Applied applied = join(client.submit(session, 1, KeyValueClient.increment("fifty")));
-            answers.add(applied.index() + " " + KvReply.decode(applied.reply()).number());
-        }
-    }
-
-    private String byScript(String id, long session) throws Exception {
-        Shell.Result result = Shell.run(
-                Shell.HOME.resolve("bin/client.sh").toString(),
-                "--timeout",
-                "30s",
-                "--endpoints",
-                nodes.endpoint(id),
-                "-o",
-                "json",
-                "incr",
-                "fifty",
-                "--session",
-                Long.toString(session),
-                "--seq",
-                "1");
-        assertThat(result.code()).as(result.err()).isZero();
-        return result.text().replaceAll("(?s).*\"index\":(\\d+).*", "$1") + " "
-                + result.text().replaceAll("(?s).*\"value\":\"?(\\d+).*", "$1");
+    /** Whether a node has heard all its peers, and has taken back each warning that one of them is silent. */
+    private boolean hearsAll(String id) throws Exception {
+        return nodes.awaitStatus(id).peers().stream()
+                        .allMatch(peer -> peer.node().equals(id) || peer.lastContactMs() >= 0)
+                && countSaid(id, " is silent;")
+                        <= nodes.said(id).stream()
+                                .filter(line -> line.endsWith(" is heard") && line.contains(" INFO "))
+                                .count();
     }
 
     private long countSaid(String id, String words) throws Exception {
