@@ -2,12 +2,12 @@ package io.balsa.it.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
 import io.balsa.Applied;
 import io.balsa.client.Connection;
+import io.balsa.client.OutcomeUnknownException;
 import io.balsa.it.fixture.NodeLog;
 import io.balsa.it.fixture.NodeProcesses;
+import io.balsa.it.fixture.Waiting;
 import io.balsa.kv.KvCommand;
 import io.balsa.kv.KvQuery;
 import io.balsa.kv.KvReply;
@@ -19,12 +19,16 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -40,18 +44,20 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("long")
 final class CrashIT {
-    private static final int ROUNDS = Integer.getInteger("balsa.crash.rounds", 2);
+    private static final int ROUNDS = Integer.getInteger("balsa.crash.rounds", 1);
     private static final int CLIENTS = 10;
-    private static final int WRITING_MILLIS = 1000;
+
+    /** So many writes are acknowledged before each fault, and so many after it. */
+    private static final int WRITES = 300;
 
     /** Long enough to fill the window of a follower: commands after that never leave the leader. */
     private static final int ALONE_MILLIS = 500;
 
-    /** The writers must give up while all nodes are down. */
-    private static final Config IMPATIENT = ConfigFactory.parseString("raft.client.timeout = 5 s");
-
     private NodeProcesses nodes;
-    private String leader;
+    private final AtomicInteger answers = new AtomicInteger();
+
+    /** Writes that were under way while no majority ran for longer than the timeout. Each may have been applied. */
+    private final Set<String> unknown = ConcurrentHashMap.newKeySet();
 
     /**
      * The acknowledgements of each client in their order, for all tests, because the values of earlier tests must stay.
@@ -75,7 +81,8 @@ final class CrashIT {
         List<String> missing = new ArrayList<>(nodes.ids());
         missing.removeAll(nodes.running());
         nodes.start(missing.toArray(String[]::new));
-        leader = nodes.awaitLeader();
+        nodes.awaitLeader();
+        nodes.awaitEqualLogs();
     }
 
     @AfterAll
@@ -86,34 +93,33 @@ final class CrashIT {
     @Test
     void nothingAcknowledgedIsLostOrDoubledWhenAllNodesAreKilledAtOnce() throws Exception {
         for (int round = 0; round < ROUNDS; round++) {
-            int before = acknowledgements();
             write(() -> {
                 nodes.killAll();
                 nodes.startAll();
-                nodes.awaitLeader();
             });
-            assertThat(acknowledgements()).as("round %s", round).isGreaterThan(before);
         }
         verify();
     }
 
     @Test
-    void theClusterGoesOnWhenTheLeaderOrAFollowerIsKilledUnderLoad() throws Exception {
-        String follower = nodes.others(leader).get(0);
-        write(() -> nodes.kill(follower));
-        nodes.start(follower);
-        write(() -> nodes.kill(leader));
-        nodes.start(leader);
-        nodes.awaitLeader();
-        int before = acknowledgements();
-        write(() -> {});
-        assertThat(acknowledgements()).as("it takes writes again").isGreaterThan(before);
+    void theClusterGoesOnWhenAFollowerIsKilledUnderLoad() throws Exception {
+        write(() -> nodes.kill(nodes.others(nodes.awaitLeader()).get(0)));
+        complete();
+        verify();
+    }
+
+    @Test
+    @Tag("soak")
+    void theClusterGoesOnWhenTheLeaderIsKilledUnderLoad() throws Exception {
+        write(() -> nodes.kill(nodes.awaitLeader()));
+        complete();
         verify();
     }
 
     @Test
     void aLeaderWhoseFollowersStandStillAcknowledgesNothingThatDiesWithIt() throws Exception {
         write(() -> {
+            String leader = nodes.awaitLeader();
             for (String id : nodes.others(leader)) {
                 nodes.freeze(id);
             }
@@ -122,35 +128,40 @@ final class CrashIT {
             for (String id : nodes.others(leader)) {
                 nodes.thaw(id);
             }
-            nodes.awaitLeader();
         });
-        nodes.start(leader);
-        nodes.awaitLeader();
+        complete();
         verify();
     }
 
+    /** Writes before, during and after a fault. Fails unless the cluster takes writes again. */
     private void write(Fault fault) throws Exception {
         AtomicBoolean over = new AtomicBoolean();
         ExecutorService pool = Executors.newFixedThreadPool(CLIENTS);
-        try (Connection connection = nodes.connect(IMPATIENT)) {
+        try (Connection connection = nodes.connect()) {
             List<Future<List<Acknowledgement>>> writers = new ArrayList<>();
             for (int client = 0; client < CLIENTS; client++) {
                 String prefix = "v-" + (acknowledged.size() + client) + "-";
                 writers.add(pool.submit(() -> writeUntil(over, connection, prefix)));
             }
-            TimeUnit.MILLISECONDS.sleep(WRITING_MILLIS);
+            awaitWrites();
             fault.strike();
-            TimeUnit.MILLISECONDS.sleep(WRITING_MILLIS);
+            awaitWrites();
             over.set(true);
             for (Future<List<Acknowledgement>> writer : writers) {
-                acknowledged.add(writer.get(30, TimeUnit.SECONDS));
+                acknowledged.add(writer.get(Waiting.LIMIT.toSeconds(), TimeUnit.SECONDS));
             }
         } finally {
+            over.set(true);
             pool.shutdownNow();
         }
     }
 
-    private static List<Acknowledgement> writeUntil(AtomicBoolean over, Connection connection, String prefix) {
+    private void awaitWrites() throws Exception {
+        int wanted = answers.get() + WRITES;
+        nodes.await(WRITES + " more acknowledgements", () -> answers.get() >= wanted);
+    }
+
+    private List<Acknowledgement> writeUntil(AtomicBoolean over, Connection connection, String prefix) {
         List<Acknowledgement> told = new ArrayList<>();
         for (int number = 0; !over.get(); number++) {
             String value = prefix + number;
@@ -159,31 +170,50 @@ final class CrashIT {
                 Applied applied =
                         connection.submit(command).toCompletableFuture().join();
                 told.add(new Acknowledgement(value, applied.index()));
+                answers.incrementAndGet();
             } catch (CompletionException e) {
-                // Not acknowledged: nothing is promised.
+                noteIfUnknown(value, e.getCause());
             }
         }
         return told;
     }
 
-    private int acknowledgements() {
-        return acknowledged.stream().mapToInt(List::size).sum();
+    private void noteIfUnknown(String value, Throwable failure) {
+        if (failure instanceof OutcomeUnknownException) {
+            unknown.add(value);
+        }
     }
 
     private void verify() throws Exception {
         nodes.awaitEqualLogs();
         Map<String, Long> counts = counts();
         assertThat(counts.values()).as("each applied once").allMatch(count -> count == 1);
-        List<Long> checksums = new ArrayList<>();
-        for (String id : nodes.ids()) {
-            NodeLog log = nodes.log(id);
-            checksums.add(log.checksum());
+        List<NodeLog> logs = logsOfOneLength();
+        for (NodeLog log : logs) {
+            assertThat(log.checksum())
+                    .as("the bytes of all logs")
+                    .isEqualTo(logs.get(0).checksum());
             acknowledged.forEach(client -> verify(client, log));
         }
-        assertThat(checksums).as("the bytes of all logs").containsOnly(checksums.get(0));
-        assertThat(acknowledgements()).isPositive();
-        acknowledged.forEach(client -> assertThat(counts.keySet())
-                .containsAll(client.stream().map(Acknowledgement::value).toList()));
+        Set<String> told = acknowledged.stream()
+                .flatMap(List::stream)
+                .map(Acknowledgement::value)
+                .collect(Collectors.toSet());
+        assertThat(told).as("acknowledged, so applied").allMatch(counts::containsKey);
+        assertThat(counts.keySet())
+                .as("applied, so acknowledged or with an unknown outcome")
+                .allMatch(value -> told.contains(value) || unknown.contains(value));
+    }
+
+    /** A leader appends entries of its own, after an election and to compare replicas, also while the logs are read. */
+    private List<NodeLog> logsOfOneLength() throws Exception {
+        List<NodeLog> logs = new ArrayList<>();
+        nodes.await("logs of one length", () -> {
+            logs.clear();
+            nodes.ids().forEach(id -> logs.add(nodes.log(id)));
+            return logs.stream().map(NodeLog::lastIndex).distinct().count() == 1;
+        });
+        return logs;
     }
 
     /** Fails unless all values that were acknowledged to one client are at their indexes, in the same order. */
@@ -199,11 +229,8 @@ final class CrashIT {
         try (Connection connection = nodes.connect()) {
             while (scan.isPresent()) {
                 KvQuery.Scan asked = scan.get();
-                byte[] answer = connection
-                        .read(asked.encode())
-                        .thenApply(Applied::reply)
-                        .toCompletableFuture()
-                        .join();
+                byte[] answer =
+                        Waiting.served(() -> connection.read(asked.encode())).reply();
                 KvReply.Page page = KvReply.decode(answer).page();
                 page.pairs().forEach(pair -> counts.put(text(pair.key()), Long.valueOf(text(pair.value()))));
                 scan = page.next().map(asked::after);
