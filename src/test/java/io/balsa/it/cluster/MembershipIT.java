@@ -17,7 +17,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -26,31 +25,33 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("long")
 final class MembershipIT {
-    private static final int ROUNDS = Integer.getInteger("balsa.member.rounds", 0);
-
-    /** A new node has to start and to catch up before it can be promoted. */
-    private static final String LONG = "2m";
+    private static final int ROUNDS = Integer.getInteger("balsa.member.rounds", 1);
 
     @TempDir
     private Path folder;
 
+    /** The new node is a process, because it starts from the file that {@code member add} prints. */
     @Test
     void aNewNodeTakesThePlaceOfTheLeader() throws Exception {
-        try (NodeProcesses nodes = new NodeProcesses(folder)) {
-            nodes.startAll();
-            String first = nodes.awaitLeader();
+        try (NodeProcesses nodes = new NodeProcesses(folder);
+                NodesInThisJvm here = new NodesInThisJvm(folder)) {
+            here.start(nodes.ids());
+            nodes.awaitNewestFormats();
             done(nodes, "put", "k", "v");
             String fresh = join(nodes);
+            nodes.awaitEqualLogs();
+            String first = here.awaitLeader(nodes);
             done(nodes, "member", "promote", fresh);
             done(nodes, "member", "remove", first);
-            nodes.kill(first);
+            here.stop(first);
             nodes.forget(first);
-            nodes.awaitLeader();
+            here.awaitLeader(nodes);
             nodes.awaitEqualLogs();
 
-            nodes.killAll();
-            nodes.startAll();
-            nodes.awaitLeader();
+            nodes.kill(fresh);
+            here.stopAll();
+            here.start(nodes.ids());
+            here.awaitLeader(nodes);
             nodes.awaitEqualLogs();
             assertThat(done(nodes, "get", "k")).isEqualTo("v");
             String list = done(nodes, "member", "list");
@@ -59,7 +60,7 @@ final class MembershipIT {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "balsa.member.rounds", matches = "[1-9][0-9]*")
+    @Tag("soak")
     void everyNodeIsReplacedUnderLoadWhileLeadersAreKilled() throws Exception {
         SplittableRandom random = new SplittableRandom(1);
         // New nodes begin with a snapshot. Otherwise each round would take longer than the one before.
@@ -90,6 +91,8 @@ final class MembershipIT {
         for (int size = 5; size <= 7; size += 2) {
             String one = join(nodes);
             String two = join(nodes);
+            nodes.awaitCaughtUp(one, nodes.awaitLeader());
+            nodes.awaitCaughtUp(two, nodes.awaitLeader());
             whileKillingTheLeader(nodes, random, () -> untilDone(nodes, "member", "promote", one, two));
         }
         List<String> leave = new ArrayList<>(List.of("member", "remove"));
@@ -183,17 +186,13 @@ final class MembershipIT {
     }
 
     private static String done(NodeProcesses nodes, String... verb) throws IOException {
-        Shell.Result result = askFor(LONG, nodes, verb);
+        Shell.Result result = ask(nodes, verb);
         assertThat(result.code()).as("%s%s", result.err(), nodes.output()).isZero();
         return result.text().strip();
     }
 
     private static Shell.Result ask(NodeProcesses nodes, String... verb) {
-        return askFor("20s", nodes, verb);
-    }
-
-    private static Shell.Result askFor(String timeout, NodeProcesses nodes, String... verb) {
-        List<String> line = new ArrayList<>(List.of("-o", "text", "--timeout", timeout));
+        List<String> line = new ArrayList<>(List.of("-o", "text"));
         line.addAll(List.of(verb));
         return nodes.verb(line.toArray(String[]::new));
     }

@@ -2,6 +2,8 @@ package io.balsa.it.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
+import io.balsa.it.fixture.LogLines;
 import io.balsa.it.fixture.NodeProcesses;
 import io.balsa.it.fixture.Ports;
 import io.balsa.it.fixture.Waiting;
@@ -21,36 +23,36 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 final class RefusedNodeIT {
     private static final String NODE = "node-3";
+    private static final String REFUSAL = "node-3 is refused by node-1, node-2";
 
     @TempDir
     Path folder;
 
     @Test
     void logsWhyItsPeersRefuseItAndReturnsWithItsOldFolder() throws Exception {
-        try (NodeProcesses nodes = new NodeProcesses(folder)) {
-            int http = Ports.free();
-            nodes.startAll();
-            nodes.awaitLeader();
-            assertThat(nodes.verb("put", "k", "v").code()).isZero();
+        try (LogLines log = new LogLines(Level.ERROR);
+                NodeProcesses nodes = new NodeProcesses(folder);
+                NodesInThisJvm here = new NodesInThisJvm(folder)) {
+            here.start(nodes.ids());
+            nodes.awaitNewestFormats();
             nodes.awaitEqualLogs();
-            nodes.stop(NODE);
+            here.stop(NODE);
             Path aside = Files.move(nodes.data(NODE), folder.resolve("aside"));
 
-            nodes.set(NODE, "raft.http = { enabled = on, port = " + http + " }");
-            nodes.serveHttp();
-            nodes.start(NODE);
-            nodes.await("the reason", () -> nodes.said(NODE).stream()
-                    .anyMatch(line -> line.contains("node-3 is refused by node-1, node-2")
-                            && line.contains("client.sh member replace")
-                            && line.contains("Its data folder is " + nodes.data(NODE))));
+            int http = Ports.free();
+            String withHttp = "raft.http { embedded = on, port = " + http + " }";
+            here.start(NODE, withHttp);
+            log.await(REFUSAL);
+            assertThat(log.all()).anySatisfy(line -> assertThat(line)
+                    .contains(REFUSAL, "client.sh member replace", "Its data folder is " + nodes.data(NODE)));
             HttpResponse<String> ready = ready(http);
             assertThat(ready.statusCode()).isEqualTo(503);
-            assertThat(ready.body()).contains("node-3 is refused by node-1, node-2");
+            assertThat(ready.body()).contains(REFUSAL);
 
-            nodes.stop(NODE);
+            here.stop(NODE);
             Files.move(nodes.data(NODE), folder.resolve("empty"));
             Files.move(aside, nodes.data(NODE));
-            nodes.start(NODE);
+            here.start(NODE, withHttp);
             nodes.awaitEqualLogs();
             nodes.await("readiness", () -> isReady(http));
         }

@@ -3,12 +3,14 @@ package io.balsa.it.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import ch.qos.logback.classic.Level;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.balsa.cli.InProcessClient;
 import io.balsa.it.fixture.JavaPrograms;
+import io.balsa.it.fixture.LogLines;
 import io.balsa.it.fixture.NodeProcesses;
 import io.balsa.it.fixture.Ports;
 import io.balsa.it.fixture.RawHttp;
@@ -37,7 +39,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * The data of a released cluster is upgraded with a quota below its state, while clients of that release follow the
- * log. The data has the ports of the nodes, so the test is skipped when one is in use.
+ * log. Only the release runs in processes. The data has the ports of the nodes, so the test is skipped when one is in
+ * use.
  */
 @Tag("long")
 final class ReleasedClusterIT {
@@ -56,6 +59,12 @@ final class ReleasedClusterIT {
     @AutoClose
     private JavaPrograms programs;
 
+    @AutoClose
+    private NodesInThisJvm here;
+
+    @AutoClose
+    private final LogLines log = new LogLines(Level.WARN);
+
     private Release release;
 
     @ParameterizedTest
@@ -63,19 +72,22 @@ final class ReleasedClusterIT {
     void aClusterAboveItsQuotaOpensAndIsTold(Release released) throws Exception {
         release = released;
         programs = new JavaPrograms(folder);
-        Path old = Version.of(release, folder).home();
+        here = new NodesInThisJvm(folder);
+        Version old = Version.of(release, folder);
         startNodes(old);
-        List<String> followers = startClients(old);
         done("put", PADDING, "v".repeat(20_000));
+        List<String> followers = startClients(old);
 
-        restartFirstNode("65 KiB");
+        programs.stop(FIRST);
+        startFirstNode("65 KiB");
         assertTold();
         Map<String, String> pairs =
                 pairs(JSON.readTree(release.file("scan.json").toFile()));
         pairs.put(PADDING, "v".repeat(20_000));
         assertThat(pairs(JSON.readTree(done("-o", "json", "scan")))).isEqualTo(pairs);
         done("verify");
-        restartFirstNode("64 KiB");
+        here.stop(FIRST);
+        startFirstNode("64 KiB");
         deleteSome(pairs);
         done("put", "after-the-deletes", "v");
 
@@ -89,57 +101,57 @@ final class ReleasedClusterIT {
     }
 
     /** The first node runs the release, so the cluster stays at its format level and has no quota. */
-    private void startNodes(Path old) throws Exception {
+    private void startNodes(Version old) throws Exception {
         release.unpackInto(folder);
         for (String id : release.data().keySet()) {
             Config conf = ConfigFactory.parseFile(release.file(id + ".conf").toFile());
             int port = PeerAddress.parse(conf.getString("raft.peers." + id)).port();
             assumeTrue(Ports.reserve(port), "port " + port + " is in use");
             httpPorts.put(id, Ports.free());
+            Files.writeString(
+                    folder.resolve(id + ".conf"),
+                    "include file(\"" + release.file(id + ".conf").toAbsolutePath() + "\")\n"
+                            + "raft { rehearsal = off, http.port = " + httpPorts.get(id) + " }");
         }
-        start(FIRST, old, "");
-        for (String id : httpPorts.tailMap("node-2").keySet()) {
-            start(id, Shell.HOME, "raft.quota = 65 KiB");
-        }
-        for (String id : httpPorts.keySet()) {
-            programs.await(id, ".*(follows|→ Leader).*");
-        }
-    }
-
-    private void restartFirstNode(String quota) throws Exception {
-        programs.stop(FIRST);
-        start(FIRST, Shell.HOME, "raft.quota = " + quota);
-        programs.await(FIRST, ".*raises the alarm quota-exceeded.*");
+        String script = old.home().resolve("bin/node.sh").toString();
+        programs.start(FIRST, List.of("env", "JAVA_OPTS=" + NodeProcesses.JAVA_OPTS, script, FIRST + ".conf"));
+        httpPorts.tailMap("node-2").keySet().forEach(id -> start(id, "65 KiB"));
+        programs.await(FIRST, ".*(follows|→ Leader).*");
         for (int port : httpPorts.values()) {
-            Waiting.await("/health names the quota", () -> health(port).contains("of its quota of " + quota));
+            Waiting.await("the node is ready", () -> get(port, "/ready").startsWith("HTTP/1.1 200"));
         }
     }
 
-    private void start(String id, Path home, String setting) throws IOException {
-        Path conf = Files.writeString(
-                folder.resolve(id + ".conf"),
-                "include file(\"" + release.file(id + ".conf").toAbsolutePath() + "\")\n" + setting
-                        + "\nraft { rehearsal = off, http.port = " + httpPorts.get(id) + " }");
-        String script = home.resolve("bin/node.sh").toString();
-        programs.start(id, List.of("env", "JAVA_OPTS=" + NodeProcesses.JAVA_OPTS, script, conf.toString()));
+    private void startFirstNode(String quota) throws Exception {
+        start(FIRST, quota);
+        for (int port : httpPorts.values()) {
+            Waiting.await("/health names the quota", () -> get(port, "/health").contains("of its quota of " + quota));
+        }
     }
 
-    /** Starts a subscriber, and a watcher if the release has one. */
-    private List<String> startClients(Path old) throws IOException {
-        String script = old.resolve("bin/client.sh").toString();
+    private void start(String id, String quota) {
+        here.start(id, "raft { http.embedded = on, quota = " + quota + " }");
+    }
+
+    /** Starts a subscriber, and a watcher if the release has one, and waits until they follow the log. */
+    private List<String> startClients(Version old) throws Exception {
+        String script = old.home().resolve("bin/client.sh").toString();
         String from = release.expected().getString("entry.index");
         List<String> verbs =
                 release.formatLevel() < FormatLevel.THIRD ? List.of("subscribe") : List.of("subscribe", "watch");
         for (String verb : verbs) {
             programs.start(verb, List.of(script, "--config", conf(), verb, "--from", from));
         }
+        for (String verb : verbs) {
+            programs.await(verb, ".*" + PADDING + ".*");
+        }
         return verbs;
     }
 
-    private static String health(int port) {
+    private static String get(int port, String path) {
         try {
             return RawHttp.exchange(
-                    port, "GET /health HTTP/1.1", "Host: 127.0.0.1:" + port, "Connection: close", "", "");
+                    port, "GET " + path + " HTTP/1.1", "Host: 127.0.0.1:" + port, "Connection: close", "", "");
         } catch (IOException notListening) {
             return "";
         }
@@ -147,7 +159,10 @@ final class ReleasedClusterIT {
 
     private void assertTold() throws Exception {
         for (String id : httpPorts.keySet()) {
-            programs.await(id, ".*raises the alarm quota-exceeded.*raft.quota");
+            String alarm = id + " raises the alarm quota-exceeded";
+            log.await(alarm);
+            assertThat(log.all())
+                    .anySatisfy(line -> assertThat(line).contains(alarm).endsWith("raft.quota"));
         }
         assertThat(new String(verb("diagnose").out(), StandardCharsets.UTF_8)).contains("quota-exceeded");
         InProcessClient.Ended refused = verb("put", "refused-key", "v");
@@ -172,7 +187,7 @@ final class ReleasedClusterIT {
     }
 
     private InProcessClient.Ended verb(String... words) {
-        List<String> line = new ArrayList<>(List.of("--config", conf(), "--timeout", Waiting.OF_VERBS));
+        List<String> line = new ArrayList<>(List.of("--config", conf()));
         line.addAll(List.of(words));
         return InProcessClient.run(Shell.HOME, line.toArray(String[]::new));
     }

@@ -31,7 +31,13 @@ final class TraceIT {
 
     @Test
     void aLifeOfACluster() throws IOException {
-        long index = liveOnce("%n.jsonl").index();
+        Life life = liveOnce("%n.jsonl");
+
+        assertEachTraceIsComplete(life.index());
+        assertWhatOneNodeSendsAnotherReceives(life.leader());
+    }
+
+    private void assertEachTraceIsComplete(long index) throws IOException {
         int leaders = 0;
         for (String node : NODES) {
             List<JsonNode> lines = read(folder.resolve(node + ".jsonl"));
@@ -47,9 +53,7 @@ final class TraceIT {
         assertThat(leaders).isPositive();
     }
 
-    @Test
-    void whatOneNodeSendsAnotherReceives() throws IOException {
-        String leader = liveOnce("%n.jsonl").leader();
+    private void assertWhatOneNodeSendsAnotherReceives(String leader) throws IOException {
         // Two followers may never have had anything to say to each other. A leader speaks to everybody, and of the
         // answers those of a majority must have come before the end.
         int answering = 0;
@@ -86,8 +90,7 @@ final class TraceIT {
     /** Elects, commits and closes. */
     private Life liveOnce(String file) {
         TestCluster.Builder traced = TestCluster.of(CountingMachine::new)
-                .setting("raft.trace.file", folder.resolve(file).toString())
-                .setting("raft.client.timeout", "1 m");
+                .setting("raft.trace.file", folder.resolve(file).toString());
         try (TestCluster cluster = traced.start()) {
             submit(cluster, COMMANDS);
             List<Life> lived = new ArrayList<>();

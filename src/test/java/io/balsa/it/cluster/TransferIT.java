@@ -9,7 +9,7 @@ import io.balsa.it.fixture.CounterClient;
 import io.balsa.it.fixture.KeyValueClient;
 import io.balsa.it.fixture.NodeProcesses;
 import io.balsa.it.fixture.Shell;
-import io.balsa.protocol.reply.AdminReply.Status;
+import io.balsa.it.fixture.Waiting;
 import io.balsa.protocol.reply.AdminReply.Transferred.Refusal;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -20,8 +20,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -30,9 +30,12 @@ import org.junit.jupiter.api.io.TempDir;
  * long nothing is acknowledged. {@code -Dbalsa.transfer.rounds=200} runs it long.
  *
  * <p>Election timeouts are those of {@code reference.conf}, from 500 ms to 1 s.
+ * The test measures, so it needs an idle machine.
  */
+@Tag("long")
+@Tag("soak")
 final class TransferIT {
-    private static final int ROUNDS = Integer.getInteger("balsa.transfer.rounds", 0);
+    private static final int ROUNDS = Integer.getInteger("balsa.transfer.rounds", 20);
     private static final int CLIENTS = 2;
     private static final int CALM_BEATS = 10;
     private static final int LEAST_ELECTION_TIMEOUT = 500;
@@ -58,7 +61,6 @@ final class TransferIT {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "balsa.transfer.rounds", matches = "[1-9][0-9]*")
     void leadershipMovesToEveryVoterThatCanTakeIt() throws Exception {
         try (NodeProcesses processes = new NodeProcesses(folder)) {
             nodes = processes;
@@ -76,6 +78,7 @@ final class TransferIT {
                 ContendingClients contendingClients = new ContendingClients(connections, CLIENTS)) {
             operator = asking;
             counterClient = beat;
+            Waiting.served(() -> new KeyValueClient(asking).startPut("warm", "up"));
             for (int round = 0; round < ROUNDS; round++) {
                 Target target = Target.values()[round < 4 ? round : random.nextInt(4)];
                 offer(target)
@@ -172,10 +175,7 @@ final class TransferIT {
         } else {
             nodes.start(nextLeader);
         }
-        long end = nodes.status(nodes.awaitLeader()).map(Status::commitIndex).orElse(0L);
-        nodes.await(
-                nextLeader + " holds what there was",
-                () -> nodes.status(nextLeader).map(Status::applied).orElse(-1L) >= end);
+        nodes.awaitCaughtUp(nextLeader, nodes.awaitLeader());
     }
 
     private void verify() {

@@ -2,20 +2,24 @@ package io.balsa.it.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.client.Connection;
 import io.balsa.it.fixture.ContendingClient;
 import io.balsa.it.fixture.ContendingClients;
 import io.balsa.it.fixture.CounterClient;
+import io.balsa.it.fixture.KeyValueClient;
 import io.balsa.it.fixture.NodeProcesses;
 import io.balsa.it.fixture.Shell;
 import io.balsa.it.fixture.Version;
+import io.balsa.it.fixture.Waiting;
 import io.balsa.model.FormatLevel;
 import io.balsa.protocol.reply.AdminReply;
-import io.balsa.protocol.reply.AdminReply.Status;
 import io.balsa.released.Release;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,8 +27,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Clusters of two versions. Nodes of a released version are replaced one by one by nodes of this build, and these by
- * the released ones again, while clients go on: no command fails, nothing acknowledged is lost, and what the clients
- * were told fits some order.
+ * released ones again, while clients go on: no command fails, nothing acknowledged is lost, and what the clients
+ * were told fits some order. The released nodes are processes, and those of this build run in this JVM.
  */
 @Tag("long")
 final class VersionsIT {
@@ -49,13 +53,26 @@ final class VersionsIT {
 
     /** For releases with locks. The first key expires during the upgrade. */
     private static final String COORDINATION = """
-            put brief x --ttl 10s
+            put brief x --ttl 5s
             put lasting x --ttl 1h
             lock door -- true
             """;
 
     @TempDir
     private Path folder;
+
+    @AutoClose
+    private NodeProcesses nodes;
+
+    @AutoClose
+    private NodesInThisJvm today;
+
+    private CounterClient counterClient;
+
+    /** Starts a node with the data that it has. */
+    private interface Start {
+        void of(String id) throws Exception;
+    }
 
     /** Which node is next. */
     private enum Turn {
@@ -70,85 +87,92 @@ final class VersionsIT {
         }
     }
 
-    static List<Release> releases() {
-        return Release.all();
+    @ParameterizedTest
+    @MethodSource("io.balsa.released.Release#all")
+    void aClusterIsUpgradedNodeByNodeAndItsLeaderGoesBackUnderLoad(Release release) throws Exception {
+        upgrade(release, 1);
     }
 
     @ParameterizedTest
-    @MethodSource("releases")
-    void aClusterIsUpgradedNodeByNodeAndBackUnderLoad(Release release) throws Exception {
+    @MethodSource("io.balsa.released.Release#all")
+    @Tag("soak")
+    void aClusterIsUpgradedNodeByNodeAndAllGoBackUnderLoad(Release release) throws Exception {
+        upgrade(release, 3);
+    }
+
+    private void upgrade(Release release, int goingBack) throws Exception {
         Version released = Version.of(release, folder);
         String verbs = release.formatLevel() < FormatLevel.THIRD ? VERBS : COORDINATION + VERBS;
-        List<ContendingClient.Note> notes;
-        try (NodeProcesses nodes = new NodeProcesses(folder)) {
-            (hasOlderFormats(release) ? released : Version.TODAY).start(nodes, nodes.ids());
-            nodes.awaitLeader();
-            check(Version.TODAY.ask(nodes, verbs));
-            notes = replaceUnderLoad(nodes, release, released);
-            nodes.awaitEqualLogs();
-            nodes.await("the key has expired", () -> nodes.verb("get", "brief").code() == 1);
-            assertThat(nodes.verb("verify").code())
-                    .as("the upgraded replicas agree")
-                    .isZero();
-            check(released.ask(nodes, verbs));
-        }
+        nodes = new NodeProcesses(folder);
+        today = new NodesInThisJvm(folder);
+        nodes.runFrom(released.home(), Map.of());
+        nodes.startAll();
+        nodes.awaitLeader();
+        nodes.await("the formats of the release are in use", () -> nodes.ids().stream()
+                .allMatch(id -> level(id) == release.formatLevel()));
+        List<ContendingClient.Note> notes = replaceUnderLoad(release, verbs, goingBack);
+        nodes.awaitEqualLogs();
+        nodes.await("the key has expired", () -> nodes.verb("get", "brief").code() == 1);
+        assertThat(nodes.verb("verify").code())
+                .as("the upgraded replicas agree")
+                .isZero();
+        check(released.ask(nodes, verbs));
         ContendingClients.judge(notes);
-        assertThat(notes).hasSizeGreaterThan(100);
     }
 
-    /** Otherwise nothing is held back, and the cluster begins with this build: the first upgrade would be the last. */
-    private static boolean hasOlderFormats(Release release) {
-        return release.formatLevel() < FormatLevel.NEWEST;
-    }
-
-    private static boolean isNewest(Release release) {
-        return releases().stream().allMatch(other -> other.formatLevel() <= release.formatLevel());
-    }
-
-    /** Up, back while that is possible, and up for good. To an older release than the newest, one node goes back. */
-    private static List<ContendingClient.Note> replaceUnderLoad(NodeProcesses nodes, Release release, Version released)
+    /** Up with the formats of the release, back, and up for good. */
+    private List<ContendingClient.Note> replaceUnderLoad(Release release, String verbs, int goingBack)
             throws Exception {
-        try (CounterClient counterClient = CounterClient.start(nodes.connect(), "pulse", PULSE);
-                ContendingClients contendingClients =
-                        new ContendingClients(List.of(nodes.connect(), nodes.connect()), CLIENTS, PAUSE)) {
-            List<String> thereAndBack = isNewest(release) ? nodes.ids() : List.of(nodes.awaitLeader());
-            if (hasOlderFormats(release)) {
-                replace(nodes, thereAndBack, Version.todayHeldBackFor(release), Turn.LEADER_LAST, counterClient);
-            }
-            replace(nodes, thereAndBack, released, Turn.LEADER_LAST, counterClient);
-            replace(nodes, nodes.ids(), Version.TODAY, Turn.LEADER_FIRST, counterClient);
-            nodes.await("the newest formats are in use", () -> nodes.ids().stream()
-                    .allMatch(id -> level(nodes, id) == FormatLevel.NEWEST));
-            List<ContendingClient.Note> notes = contendingClients.end();
-            counterClient.endAndVerify();
-            assertThat(counterClient.failures()).isEmpty();
+        try (CounterClient pulse = CounterClient.start(connect(), "pulse", PULSE);
+                ContendingClients clients = new ContendingClients(List.of(connect(), connect()), CLIENTS, PAUSE)) {
+            counterClient = pulse;
+            check(Version.TODAY.ask(nodes, verbs));
+            String heldBack = "raft.format-level = " + release.formatLevel();
+            replace(3, Turn.LEADER_LAST, id -> today.start(id, heldBack));
+            replace(goingBack, Turn.LEADER_FIRST, nodes::start);
+            replace(3, Turn.LEADER_FIRST, id -> today.start(id, ""));
+            nodes.awaitNewestFormats();
+            clients.awaitMoreThan(100, "operations", action -> true);
+            List<ContendingClient.Note> notes = clients.end();
+            pulse.endAndVerify();
+            assertThat(pulse.failures()).as(nodes.output()).isEmpty();
             return notes;
         }
     }
 
-    private static void replace(
-            NodeProcesses nodes, List<String> ids, Version next, Turn turn, CounterClient counterClient)
-            throws Exception {
-        List<String> left = new ArrayList<>(ids);
-        while (!left.isEmpty()) {
-            String id = turn.of(left, nodes.awaitLeader());
+    /** Opens a client with the default timeout, and waits until the cold nodes serve it. */
+    private Connection connect() {
+        Connection connection = nodes.connect();
+        Waiting.served(() -> new KeyValueClient(connection).startPut("warm", "up"));
+        return connection;
+    }
+
+    private void replace(int count, Turn turn, Start start) throws Exception {
+        List<String> left = new ArrayList<>(nodes.ids());
+        for (int done = 0; done < count; done++) {
+            String id = turn.of(left, today.awaitLeader(nodes));
             left.remove(id);
-            assertThat(nodes.stop(id)).as("%s ends in order", id).isZero();
-            next.start(nodes, List.of(id));
-            long end =
-                    nodes.status(nodes.awaitLeader()).map(Status::commitIndex).orElse(0L);
-            nodes.await(id + ", now of version " + next + ", has caught up", () -> nodes.status(id)
-                    .filter(status -> status.applied() >= end)
-                    .isPresent());
+            stop(id);
+            String leader = today.awaitLeader(nodes);
+            start.of(id);
+            nodes.awaitCaughtUp(id, leader);
             counterClient.awaitMore(BEATS);
         }
     }
 
-    /** Of the formats that a node knows its cluster to use; 0 when it does not say. */
-    private static int level(NodeProcesses nodes, String id) {
+    private void stop(String id) throws InterruptedException {
+        if (today.runs(id)) {
+            today.stop(id);
+        } else {
+            assertThat(nodes.stop(id)).as("%s ends in order", id).isZero();
+        }
+    }
+
+    /** Of the formats that a node knows its cluster to use; 0 when it does not answer. The first release names none. */
+    private int level(String id) {
         return nodes.status(id)
-                .flatMap(Status::formats)
-                .map(AdminReply.FormatLevels::cluster)
+                .map(status ->
+                        status.formats().map(AdminReply.FormatLevels::cluster).orElse(FormatLevel.FIRST))
                 .orElse(0);
     }
 
