@@ -90,6 +90,7 @@ final class ClusterFaultsIT {
         TestCluster.Builder traced = TestCluster.of(CountingMachine::new)
                 .setting("raft.trace.file", traces.resolve("%n").toString());
         try (TestCluster own = traced.start()) {
+            assertThatIllegalArgumentException().isThrownBy(() -> own.partition(cluster.leader()));
             TestNode crashed = own.leader();
             long index = join(crashed.raft().submit(ANY)).index();
             crashed.crash();
@@ -113,6 +114,7 @@ final class ClusterFaultsIT {
     @Test
     void theClientAndTheDataOutliveAllNodes() {
         join(cluster.client().submit(ANY));
+        cluster.awaitApplied();
         long before = count(cluster.leader());
 
         cluster.nodes().forEach(TestNode::crash);
@@ -154,15 +156,12 @@ final class ClusterFaultsIT {
     }
 
     @Test
-    void theMajorityOfFiveNodesMayBeTheNamedSide() {
-        try (TestCluster five = TestCluster.of(CountingMachine::new).nodes(5).start()) {
-            List<TestNode> followers = five.followers();
+    void theMajorityMayBeTheNamedSide() {
+        List<TestNode> followers = cluster.followers();
 
-            five.partition(followers.get(0), followers.get(1), followers.get(2));
+        cluster.partition(followers.get(0), followers.get(1));
 
-            assertThat(five.leader()).isIn(followers.subList(0, 3));
-            assertThatIllegalArgumentException().isThrownBy(() -> five.partition(cluster.leader()));
-        }
+        assertThat(cluster.leader()).isIn(followers);
     }
 
     /** Returns the milliseconds since a node has heard another one. */

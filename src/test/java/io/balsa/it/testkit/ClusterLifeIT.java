@@ -32,6 +32,7 @@ final class ClusterLifeIT {
 
     @Test
     void aFailedNodeEndsRequestsWaitsAndCloseWithItsCause() {
+        // Longer than the test waits, so that only the failure of the node can end the request.
         TestCluster cluster = three.setting("raft.client.timeout", "10 m").start();
         try {
             assertThat(cluster.nodes()).allSatisfy(node -> assertThat(formatLevel(node))
@@ -125,14 +126,8 @@ final class ClusterLifeIT {
         String libraries = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
                 .filter(entry -> !entry.matches(".*(junit|opentest4j|assertj|picocli)[^/]*\\.jar"))
                 .collect(Collectors.joining(File.pathSeparator));
-        List<String> command = List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "--add-opens=java.base/java.lang=ALL-UNNAMED",
-                "-Djava.io.tmpdir=" + temporary,
-                "-cp",
-                libraries,
-                LeakProgram.class.getName());
+        List<String> options = List.of("--add-opens=java.base/java.lang=ALL-UNNAMED", "-Djava.io.tmpdir=" + temporary);
+        List<String> command = JavaPrograms.on(libraries, LeakProgram.class, options);
         try (JavaPrograms programs = new JavaPrograms(folder)) {
             programs.start("leaks", command);
             programs.await("leaks", "done");
