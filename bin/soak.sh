@@ -81,18 +81,19 @@ rounds() {
     longer LargeSnapshotIT balsa.snapshot.mib=1024
     longer StoreFaultsIT balsa.store.kills=100 balsa.store.cuts=30 balsa.store.flips=100
     longer StoreFullDiskIT balsa.store.fills=20
+    longer StoreTransferIT balsa.store.bulk=4000
     longer QuotaIT balsa.quota.heaps=96m,256m,2g
-    longer LockHoldersIT balsa.holders.rounds=200 balsa.holders.ttl=2000
+    longer LockHoldersIT balsa.holders.rounds=200 balsa.holders.programs=6
     longer HostileHostIT balsa.hostile.seconds=1800
-    longer NatAndProxyIT balsa.proxy.silence=60
     longer SplitBrainIT balsa.splits.rounds=20
     longer SplitHistoryIT balsa.histories.rounds=10
-    longer SingletonLeaseIT balsa.singleton.rounds=50 balsa.singleton.ttl=3000
+    longer SingletonLeaseIT balsa.singleton.rounds=50
     longer CrowdIT balsa.crowd.sessions=10000 balsa.crowd.watchers=5000
     longer HttpCrowdIT balsa.http.waiting=10000
     longer PekkoClusterIT balsa.cluster.rounds=50
-    longer DiscoveryIT balsa.discovery.late=60
+    longer ShardingLeaseIT balsa.shards=1000
     longer SecurityIT security.blobs=10000 security.connections=2000
+    longer PeerPortIT security.frames=10000
     longer DiscoverySeedsTest,DivergenceTest,PoisonCommandTest,QuotaSeedsTest,RestoreSeedsTest sim.incidents=100
     longer PlantedBugsTest,SoundMachinesTest simulation.runs=100 simulation.seeds=1000
     longer RocksEngineTest,SimEngineContractTest balsa.engine.flips=300

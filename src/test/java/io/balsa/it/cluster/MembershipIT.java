@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.client.Connection;
 import io.balsa.it.fixture.KeyValueClient;
 import io.balsa.it.fixture.NodeProcesses;
+import io.balsa.it.fixture.NodesInTestJvm;
 import io.balsa.it.fixture.Shell;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -34,24 +35,24 @@ final class MembershipIT {
     @Test
     void aNewNodeTakesThePlaceOfTheLeader() throws Exception {
         try (NodeProcesses nodes = new NodeProcesses(folder);
-                NodesInThisJvm here = new NodesInThisJvm(folder)) {
-            here.start(nodes.ids());
+                NodesInTestJvm here = new NodesInTestJvm(nodes)) {
+            here.startAll();
             nodes.awaitNewestFormats();
             done(nodes, "put", "k", "v");
             String fresh = join(nodes);
             nodes.awaitEqualLogs();
-            String first = here.awaitLeader(nodes);
+            String first = here.awaitLeaderAnywhere();
             done(nodes, "member", "promote", fresh);
             done(nodes, "member", "remove", first);
             here.stop(first);
             nodes.forget(first);
-            here.awaitLeader(nodes);
+            here.awaitLeaderAnywhere();
             nodes.awaitEqualLogs();
 
             nodes.kill(fresh);
             here.stopAll();
-            here.start(nodes.ids());
-            here.awaitLeader(nodes);
+            here.startAll();
+            here.awaitLeaderAnywhere();
             nodes.awaitEqualLogs();
             assertThat(done(nodes, "get", "k")).isEqualTo("v");
             String list = done(nodes, "member", "list");

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ch.qos.logback.classic.Level;
 import io.balsa.it.fixture.LogLines;
 import io.balsa.it.fixture.NodeProcesses;
+import io.balsa.it.fixture.NodesInTestJvm;
 import io.balsa.it.fixture.Ports;
 import io.balsa.it.fixture.Waiting;
 import java.net.ConnectException;
@@ -32,8 +33,8 @@ final class RefusedNodeIT {
     void logsWhyItsPeersRefuseItAndReturnsWithItsOldFolder() throws Exception {
         try (LogLines log = new LogLines(Level.ERROR);
                 NodeProcesses nodes = new NodeProcesses(folder);
-                NodesInThisJvm here = new NodesInThisJvm(folder)) {
-            here.start(nodes.ids());
+                NodesInTestJvm here = new NodesInTestJvm(nodes)) {
+            here.startAll();
             nodes.awaitNewestFormats();
             nodes.awaitEqualLogs();
             here.stop(NODE);
@@ -41,7 +42,7 @@ final class RefusedNodeIT {
 
             int http = Ports.free();
             String withHttp = "raft.http { embedded = on, port = " + http + " }";
-            here.start(NODE, withHttp);
+            here.startWith(NODE, withHttp);
             log.await(REFUSAL);
             assertThat(log.all()).anySatisfy(line -> assertThat(line)
                     .contains(REFUSAL, "client.sh member replace", "Its data folder is " + nodes.data(NODE)));
@@ -52,7 +53,7 @@ final class RefusedNodeIT {
             here.stop(NODE);
             Files.move(nodes.data(NODE), folder.resolve("empty"));
             Files.move(aside, nodes.data(NODE));
-            here.start(NODE, withHttp);
+            here.startWith(NODE, withHttp);
             nodes.awaitEqualLogs();
             nodes.await("readiness", () -> isReady(http));
         }

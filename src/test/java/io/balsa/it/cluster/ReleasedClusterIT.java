@@ -8,10 +8,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.balsa.Raft;
 import io.balsa.cli.InProcessClient;
 import io.balsa.it.fixture.JavaPrograms;
 import io.balsa.it.fixture.LogLines;
 import io.balsa.it.fixture.NodeProcesses;
+import io.balsa.it.fixture.NodesInTestJvm;
 import io.balsa.it.fixture.Ports;
 import io.balsa.it.fixture.RawHttp;
 import io.balsa.it.fixture.Shell;
@@ -31,6 +33,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
@@ -52,6 +55,7 @@ final class ReleasedClusterIT {
     private static final String PADDING = "padding";
 
     private final SortedMap<String, Integer> httpPorts = new TreeMap<>();
+    private final SortedMap<String, Raft> here = new TreeMap<>();
 
     @TempDir
     private Path folder;
@@ -60,19 +64,20 @@ final class ReleasedClusterIT {
     private JavaPrograms programs;
 
     @AutoClose
-    private NodesInThisJvm here;
-
-    @AutoClose
     private final LogLines log = new LogLines(Level.WARN);
 
     private Release release;
+
+    @AfterEach
+    void stop() {
+        here.values().forEach(Raft::close);
+    }
 
     @ParameterizedTest
     @MethodSource("io.balsa.released.Release#all")
     void aClusterAboveItsQuotaOpensAndIsTold(Release released) throws Exception {
         release = released;
         programs = new JavaPrograms(folder);
-        here = new NodesInThisJvm(folder);
         Version old = Version.of(release, folder);
         startNodes(old);
         done("put", PADDING, "v".repeat(20_000));
@@ -86,7 +91,7 @@ final class ReleasedClusterIT {
         pairs.put(PADDING, "v".repeat(20_000));
         assertThat(pairs(JSON.readTree(done("-o", "json", "scan")))).isEqualTo(pairs);
         done("verify");
-        here.stop(FIRST);
+        here.remove(FIRST).close();
         startFirstNode("64 KiB");
         deleteSome(pairs);
         done("put", "after-the-deletes", "v");
@@ -130,7 +135,7 @@ final class ReleasedClusterIT {
     }
 
     private void start(String id, String quota) {
-        here.start(id, "raft { http.embedded = on, quota = " + quota + " }");
+        here.put(id, NodesInTestJvm.start(folder, id, "raft { http.embedded = on, quota = " + quota + " }"));
     }
 
     /** Starts a subscriber, and a watcher if the release has one, and waits until they follow the log. */

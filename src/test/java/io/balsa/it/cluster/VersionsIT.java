@@ -8,6 +8,7 @@ import io.balsa.it.fixture.ContendingClients;
 import io.balsa.it.fixture.CounterClient;
 import io.balsa.it.fixture.KeyValueClient;
 import io.balsa.it.fixture.NodeProcesses;
+import io.balsa.it.fixture.NodesInTestJvm;
 import io.balsa.it.fixture.Shell;
 import io.balsa.it.fixture.Version;
 import io.balsa.it.fixture.Waiting;
@@ -65,7 +66,7 @@ final class VersionsIT {
     private NodeProcesses nodes;
 
     @AutoClose
-    private NodesInThisJvm today;
+    private NodesInTestJvm today;
 
     private CounterClient counterClient;
 
@@ -104,7 +105,7 @@ final class VersionsIT {
         Version released = Version.of(release, folder);
         String verbs = release.formatLevel() < FormatLevel.THIRD ? VERBS : COORDINATION + VERBS;
         nodes = new NodeProcesses(folder);
-        today = new NodesInThisJvm(folder);
+        today = new NodesInTestJvm(nodes);
         nodes.runFrom(released.home(), Map.of());
         nodes.startAll();
         nodes.awaitLeader();
@@ -128,9 +129,9 @@ final class VersionsIT {
             counterClient = pulse;
             check(Version.TODAY.ask(nodes, verbs));
             String heldBack = "raft.format-level = " + release.formatLevel();
-            replace(3, Turn.LEADER_LAST, id -> today.start(id, heldBack));
+            replace(3, Turn.LEADER_LAST, id -> today.startWith(id, heldBack));
             replace(goingBack, Turn.LEADER_FIRST, nodes::start);
-            replace(3, Turn.LEADER_FIRST, id -> today.start(id, ""));
+            replace(3, Turn.LEADER_FIRST, id -> today.start(id));
             nodes.awaitNewestFormats();
             clients.awaitMoreThan(100, "operations", action -> true);
             List<ContendingClient.Note> notes = clients.end();
@@ -150,10 +151,10 @@ final class VersionsIT {
     private void replace(int count, Turn turn, Start start) throws Exception {
         List<String> left = new ArrayList<>(nodes.ids());
         for (int done = 0; done < count; done++) {
-            String id = turn.of(left, today.awaitLeader(nodes));
+            String id = turn.of(left, today.awaitLeaderAnywhere());
             left.remove(id);
             stop(id);
-            String leader = today.awaitLeader(nodes);
+            String leader = today.awaitLeaderAnywhere();
             start.of(id);
             nodes.awaitCaughtUp(id, leader);
             counterClient.awaitMore(BEATS);
@@ -161,7 +162,7 @@ final class VersionsIT {
     }
 
     private void stop(String id) throws InterruptedException {
-        if (today.runs(id)) {
+        if (today.running().contains(id)) {
             today.stop(id);
         } else {
             assertThat(nodes.stop(id)).as("%s ends in order", id).isZero();
