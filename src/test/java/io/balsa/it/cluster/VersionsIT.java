@@ -111,23 +111,22 @@ final class VersionsIT {
         nodes.awaitLeader();
         nodes.await("the formats of the release are in use", () -> nodes.ids().stream()
                 .allMatch(id -> level(id) == release.formatLevel()));
-        List<ContendingClient.Note> notes = replaceUnderLoad(release, verbs, goingBack);
+        check(Version.TODAY, verbs);
+        List<ContendingClient.Note> notes = replaceUnderLoad(release, goingBack);
         nodes.awaitEqualLogs();
         nodes.await("the key has expired", () -> nodes.verb("get", "brief").code() == 1);
         assertThat(nodes.verb("verify").code())
                 .as("the upgraded replicas agree")
                 .isZero();
-        check(released.ask(nodes, verbs));
+        check(released, verbs);
         ContendingClients.judge(notes);
     }
 
     /** Up with the formats of the release, back, and up for good. */
-    private List<ContendingClient.Note> replaceUnderLoad(Release release, String verbs, int goingBack)
-            throws Exception {
+    private List<ContendingClient.Note> replaceUnderLoad(Release release, int goingBack) throws Exception {
         try (CounterClient pulse = CounterClient.start(connect(), "pulse", PULSE);
                 ContendingClients clients = new ContendingClients(List.of(connect(), connect()), CLIENTS, PAUSE)) {
             counterClient = pulse;
-            check(Version.TODAY.ask(nodes, verbs));
             String heldBack = "raft.format-level = " + release.formatLevel();
             replace(3, Turn.LEADER_LAST, id -> today.startWith(id, heldBack));
             replace(goingBack, Turn.LEADER_FIRST, nodes::start);
@@ -177,7 +176,15 @@ final class VersionsIT {
                 .orElse(0);
     }
 
-    private static void check(Shell.Result result) {
+    /** Only the first verb, which opens the connection of a cold client, may find the cluster unavailable. */
+    private void check(Version client, String verbs) throws Exception {
+        List<Shell.Result> results = new ArrayList<>();
+        nodes.await("the first verb is served", () -> {
+            Shell.Result ended = client.ask(nodes, verbs);
+            results.add(ended);
+            return ended.code() != 3 || !ended.err().strip().endsWith("at line 1");
+        });
+        Shell.Result result = results.get(results.size() - 1);
         assertThat(result.code()).as(result.err()).isIn(0, 9); // 9: diagnose has found something
         assertThat(result.text()).contains("hello", "greeting", "node-1");
     }
