@@ -170,6 +170,15 @@ def hunt(mutant, seeds):
     return f"| {mutant.name} | {mutant.why} | {seed} | {int(events):,} | {check} |", True
 
 
+def hunt_or_report(mutant, seeds):
+    """A bug that does not compile any more fails the run, and the others are still tried."""
+    try:
+        return hunt(mutant, seeds)
+    except SystemExit as trouble:
+        print(trouble, file=sys.stderr)
+        return f"| {mutant.name} | {mutant.why} | **not tried** | | |", False
+
+
 def show(mutant):
     row, caught = hunt(mutant, 2000)
     first = re.search(r"\| (\d+)( of \w+)? \|", row)
@@ -199,7 +208,7 @@ def main():
         sys.exit(show(chosen[0]))
     rows, caught = ["| bug | what is wrong | seed | events | caught by |", "|---|---|---|---|---|"], 0
     with concurrent.futures.ThreadPoolExecutor(options.jobs) as pool:
-        for row, found in pool.map(lambda mutant: hunt(mutant, options.seeds), chosen):
+        for row, found in pool.map(lambda mutant: hunt_or_report(mutant, options.seeds), chosen):
             print(row, flush=True)
             rows.append(row)
             caught += found
