@@ -43,9 +43,12 @@ final class BackupRunbookIT {
     private static final String KEYS = "/api/v1/kv";
     private static final Duration LIMIT = Duration.ofSeconds(30);
 
-    /** The same file is restored twice, because each restore must begin a generation of its own. */
+    /**
+     * The same file is restored twice, because each restore must begin a generation of its own. The last has all nodes,
+     * because a client gives up only when each node that it knows has answered for another cluster.
+     */
     private static final List<Restore> RESTORES =
-            List.of(new Restore("shop.backup", 3), new Restore("shop.backup", 1), new Restore("download.tmp", 1));
+            List.of(new Restore("shop.backup", 1), new Restore("shop.backup", 1), new Restore("download.tmp", 3));
 
     private record Restore(String file, int nodes) {}
 
