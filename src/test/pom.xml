@@ -35,7 +35,7 @@
     <!-- The folder for what each class of tests costs, which src/test/costs.py prints. Empty: nothing is recorded. -->
     <balsa.costs/>
     <failIfNoTests>true</failIfNoTests>
-    <coverage.minimum>0.94</coverage.minimum>
+    <coverage.minimum>0.945</coverage.minimum>
     <test.jvm>-Xmx1g -XX:+UseSerialGC -Djava.net.preferIPv4Stack=true</test.jvm>
     <!-- Without the better compiler, on which short tests would spend half of their time. -->
     <surefire.compiler>-XX:TieredStopAtLevel=1</surefire.compiler>

@@ -124,6 +124,7 @@ final class SplitHistoryIT {
         }
     }
 
+    @Tag("soak")
     @ParameterizedTest
     @MethodSource("histories")
     void oneHalfLivesWithTheNodesApart(List<Incident> history) throws Exception {
