@@ -93,6 +93,19 @@ final class KeptSessionTest {
         assertThat(session.isAlive()).isTrue();
     }
 
+    /** The cluster may have applied the renewal right after it was sent. */
+    @Test
+    void aSlowAnswerRenewsItFromWhenTheRenewalWasSent() {
+        ManualTimers timers = new ManualTimers();
+        KeptSession session = opened(KeptSession.open(connection, Duration.ofSeconds(10), timers), 10_000);
+        timers.passMillis(2800);
+        RaftClient.SubmitKept renewal = submitted();
+        timers.passMillis(1000);
+        renewal.answer().accept(new Outcome.Done<>(new Applied(1, MachineAddress.unknown())));
+
+        assertThat(session.lifetime().minus(session.timeLeft()).toMillis()).isBetween(1000L, 1200L);
+    }
+
     @Test
     void afterALongOutageARecentCopyOfTheRenewalCounts() {
         ManualTimers timers = new ManualTimers();

@@ -231,6 +231,16 @@ final class ApplierAnswersTest {
     }
 
     @Test
+    void aQueryIsNotAnsweredFromAnEarlierState() {
+        applierHarness.commit(1, commands(1, 1));
+        applierHarness.ask(2, 1, "q");
+        applierHarness.commit(2, commands(2, 2));
+
+        assertThat(applierHarness.expectReply(ClientReply.Queried.class).appliedIndex())
+                .isEqualTo(2);
+    }
+
+    @Test
     void aQueryOfOldEnoughAStateIsAnsweredAtOnceAndTogether() {
         applierHarness.commit(2, commands(1, 2));
         applierHarness.ask(0, 1, "x", "y");

@@ -157,6 +157,21 @@ final class Thesis6_4_ReadsTest {
         assertThat(read(server.cluster(), read)).isEqualTo("1@3 2@3");
     }
 
+    /** After a restart the committed entries must be read from disk, and the query reaches the applier before them. */
+    @Test
+    void aReadWaitsForCommittedEntriesThatAreNotAppliedYet() {
+        AppendEntries.Request heartbeat = SingleServer.append(S2, 3, new EntryId(2, 3));
+        SingleServer server = SingleServer.among(S2, S3).hears(SingleServer.append(S2, 3, EntryId.NONE, 3, 3));
+        server.runFor(Duration.ofMillis(50)).restart().hears(heartbeat);
+        long read = server.cluster().query(S1, Consistency.LINEARIZABLE);
+        ReadIndex.Request question = server.runFor(Duration.ofMillis(20)).answer(ReadIndex.Request.class);
+
+        server.hears(new ReadIndex.Response(SingleServer.from(S2), 3, question.number(), true, 2));
+        server.hears(SingleServer.committing(2, heartbeat));
+
+        assertThat(read(server.cluster(), read)).isEqualTo("1@3 2@3");
+    }
+
     /** The answer to an earlier request may be older than the read (etcd #20418). */
     @Test
     void aFollowerIgnoresTheAnswerToAnotherRequest() {

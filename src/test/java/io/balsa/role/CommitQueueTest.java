@@ -77,6 +77,18 @@ final class CommitQueueTest {
                 .equals(new EntryId(9, 2)));
     }
 
+    /** The journal has synced entry 11 of term 1, which an entry of term 2 has replaced since (decision 1). */
+    @Test
+    void aSyncFromBeforeATruncationMakesNoEntryDurable() {
+        log.append(entries(11, 11, 1));
+        Local.Persisted late = new Local.Persisted(log.epoch(), new EntryId(11, 1));
+        log.truncateFrom(11, 0);
+        log.append(entries(11, 11, 2));
+
+        assertThat(log.persisted(late)).isFalse();
+        assertThat(log.durable()).isEqualTo(new EntryId(10, 1));
+    }
+
     /**
      * The other servers may commit an entry while this server's disk is slow or full. The entry is then still in
      * memory.

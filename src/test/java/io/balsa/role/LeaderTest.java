@@ -166,6 +166,18 @@ final class LeaderTest {
         assertThat(client.receiveMessage()).isInstanceOf(ClientReply.Queried.class);
     }
 
+    /** Rounds are counted anew in every term, so a late answer may have the number of the present round. */
+    @Test
+    void anAnswerOfAnEarlierTermConfirmsNoRound() {
+        follow(N2, 2);
+        query(8);
+        long round = lastRound(N2);
+        server.tell(new AppendEntries.Response(voiceOf(N3), term - 1, round, true, EntryId.NONE, 0, EntryId.NONE));
+        server.tell(new RequestVote.Response(voiceOf(N2), term + 1, false));
+
+        assertThat(client.receiveMessage()).isInstanceOf(ClientReply.Rejected.class);
+    }
+
     @Test
     void noReadIsServedBeforeTheNoOpIsCommitted() {
         query(8);

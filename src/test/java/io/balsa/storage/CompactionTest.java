@@ -33,6 +33,18 @@ final class CompactionTest {
         assertThat(storage.log().terms().base()).isEqualTo(storage.log().base());
     }
 
+    /** Otherwise a power cut could bring a segment back without the next one, and leave a gap in the log. */
+    @Test
+    void aDroppedSegmentIsDurablyGoneBeforeTheNextOneGoes() throws Exception {
+        append(1, 300, 1);
+        snapshot(300, 1);
+        storage.log().compact(300, 0);
+        assertThat(disk.synced(Segment.name(1))).isPresent();
+
+        assertThat(storage.log().removeOneDropped()).as("more are to go").isTrue();
+        assertThat(disk.synced(Segment.name(1))).isEmpty();
+    }
+
     /** If the first entry does not fit into an empty segment, a larger segment with the same name replaces it. */
     @Test
     void anEmptySegmentIsReplacedByALargerOne() throws Exception {
