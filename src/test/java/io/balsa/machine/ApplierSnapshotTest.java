@@ -12,6 +12,10 @@ import io.balsa.model.Payload;
 import io.balsa.model.Snapshot;
 import io.balsa.protocol.Local;
 import io.balsa.protocol.reply.ClientReply;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -172,6 +176,24 @@ final class ApplierSnapshotTest {
         freezing.applier.tell(new Applier.TakeSnapshot());
 
         assertThat(freezing.writer.receiveMessage()).isInstanceOf(SnapshotWriter.Write.class);
+    }
+
+    @Test
+    void aSessionThatIsOpenedAfterTheFreezeIsNotInTheSnapshot() throws IOException {
+        ApplierHarness freezing = ApplierHarness.freezing(KIT);
+        freezing.commit(4, configured(4));
+        freezing.applier.tell(new Applier.TakeSnapshot());
+        freezing.commit(5, Entries.of(ApplierHarness.entry(5, 1, new Payload.OpenSession(10, 10))));
+        freezing.settled();
+
+        ByteArrayOutputStream written = new ByteArrayOutputStream();
+        freezing.writer
+                .expectMessageClass(SnapshotWriter.Write.class)
+                .sessions()
+                .write(written);
+        Sessions restored = new Sessions(new RecordingMachine());
+        restored.read(new DataInputStream(new ByteArrayInputStream(written.toByteArray())));
+        assertThat(restored.count()).isZero();
     }
 
     private void commit(Entries entries) {

@@ -62,6 +62,19 @@ final class DigesterTest {
     }
 
     @Test
+    void aSessionThatIsOpenedAfterTheEntryIsNotInItsDigest() {
+        ApplierHarness behind = ApplierHarness.of(KIT);
+        ApplierHarness ahead = ApplierHarness.of(KIT);
+        Entries entries = Entries.of(entry(1, 1, VERIFY), entry(2, 1, new Payload.OpenSession(10, 10)));
+        behind.commit(1, entries);
+        ahead.commit(2, entries);
+        behind.expectApplied(1);
+        ahead.expectApplied(2);
+
+        assertThat(finish(ahead).digests()).isEqualTo(finish(behind).digests());
+    }
+
+    @Test
     void aMachineWithoutADigestMakesItsPartAndTheSessionsInexact() {
         ApplierHarness server =
                 start(new RecordingMachine(), main -> NamedMachines.of(main).with("kv", new KeyValueMachine()));

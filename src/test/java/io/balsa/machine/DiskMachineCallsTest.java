@@ -63,6 +63,19 @@ final class DiskMachineCallsTest {
         assertThatThrownBy(() -> machine.query(bytes("swallow b"))).isInstanceOf(CorruptionException.class);
     }
 
+    /** Each server has its own moments for writing files. */
+    @Test
+    void theHashOfTheContentDoesNotDependOnTheFiles() throws IOException {
+        StoreRig rig = new StoreRig();
+        machine.attach(rig.host("", true));
+        machine.apply(1, bytes("put a 1"));
+        long buffered = machine.contentHash().compute(OutputStream.nullOutputStream());
+        rig.flush();
+
+        assertThat(machine.contentHash().compute(OutputStream.nullOutputStream()))
+                .isEqualTo(buffered);
+    }
+
     @Test
     void aCommandOfAnySizeIsTriedForTheQuotaWithoutATrace() throws IOException {
         StoreRig rig = new StoreRig();

@@ -78,6 +78,9 @@ final class ConfigurationTest {
         Configuration joint = new Configuration(members(5), new TreeSet<>(nodes(3, 3)), new TreeSet<>(nodes(1, 3)));
         Map<NodeId, Long> match = Map.of(node(1), 9L, node(2), 9L, node(3), 9L, node(4), 2L, node(5), 1L);
         assertThat(joint.quorumReached(match::get)).isEqualTo(2);
+
+        Configuration reversed = new Configuration(members(5), new TreeSet<>(nodes(1, 3)), new TreeSet<>(nodes(3, 3)));
+        assertThat(reversed.quorumReached(match::get)).isEqualTo(2);
     }
 
     @Test

@@ -15,6 +15,7 @@ import io.balsa.protocol.InstallSnapshot.State;
 import io.balsa.sim.SingleServer;
 import io.balsa.sim.SnapshotScenarios;
 import java.time.Duration;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** Figure 13, InstallSnapshot RPC, receiver implementation. */
@@ -123,6 +124,19 @@ final class Figure13_InstallSnapshotTest {
         s1.restartAfterPowerCut().expect().log(1, 1, 2, 2, 2, 3, 3).snapshot(LAST);
     }
 
+    /** The log has several segments, and the snapshot covers none of them completely. */
+    @Test
+    void noSegmentWithLaterEntriesIsDropped() {
+        long[] thousand = LongStream.generate(() -> 3).limit(1000).toArray();
+        s1.hears(append(S2, 3, EntryId.NONE, 1, 1, 2, 2, 2, 3));
+        for (long last = 6; last < 3000; last += thousand.length) {
+            s1.hears(append(S2, 3, new EntryId(last, 3), thousand));
+        }
+
+        assertThat(send(3, 0, FILE.length).state()).isEqualTo(State.INSTALLED);
+        s1.restart().expect().snapshot(LAST).logBegins(1);
+    }
+
     /** "7. Discard the entire log"; "8. Reset state machine using snapshot contents". */
     @Test
     void anotherLogIsDiscardedAsAWhole() {
@@ -133,6 +147,16 @@ final class Figure13_InstallSnapshotTest {
         s1.expect().commitIndex(5).committed("a", "b", "c").logBegins(6).log();
         s1.hears(append(S2, 3, LAST, 3, 3));
         s1.restartAfterPowerCut().expect().log(3, 3).committed("a", "b", "c");
+    }
+
+    /** "8. Reset state machine using snapshot contents (and load snapshot's cluster configuration)". */
+    @Test
+    void theMembersAreThoseOfTheSnapshot() {
+        byte[] file = SnapshotScenarios.file(LAST, SnapshotScenarios.members(S1, S2), "a");
+        s1.hears(chunk(word(3), file, 0, file.length));
+
+        assertThat(s1.cluster().members().seenBy(S1).voters()).containsExactly(S1, S2);
+        assertThat(s1.restart().cluster().members().seenBy(S1).voters()).containsExactly(S1, S2);
     }
 
     /** A late or repeated snapshot undoes nothing. */

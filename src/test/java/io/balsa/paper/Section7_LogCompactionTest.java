@@ -12,7 +12,9 @@ import io.balsa.protocol.reply.ClientReply;
 import io.balsa.sim.Cluster;
 import io.balsa.sim.SnapshotScenarios;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** §7: log compaction. */
@@ -66,6 +68,24 @@ final class Section7_LogCompactionTest {
         assertThat(chunks).hasSizeGreaterThan(5).allMatch(chunk -> chunk.data().length <= 64);
         cluster.expect(S3).committed(words.toArray(String[]::new));
         assertThat(SnapshotScenarios.firstIndex(cluster, S3)).isGreaterThan(100);
+    }
+
+    /** The leader has compacted its log again while the first snapshot was on its way. */
+    @Test
+    void aFollowerThatStillLagsIsSentTheNextSnapshot() {
+        Cluster cluster = SnapshotScenarios.cluster(EVERY, S1, S2, S3);
+        Set<EntryId> sent = new HashSet<>();
+        cluster.onEach(InstallSnapshot.Request.class, chunk -> sent.add(chunk.snapshot()));
+        cluster.elect(S1).settle().crash(S3);
+        write(cluster, 150);
+        cluster.restart(S3).until(() -> !sent.isEmpty(), "the transfer has begun");
+        cluster.crash(S3);
+        write(cluster, 150);
+
+        cluster.restart(S3).settle();
+
+        assertThat(sent).hasSizeGreaterThan(1);
+        cluster.expect(S3).committed(words.toArray(String[]::new));
     }
 
     /** The follower becomes leader, and knows which commands of a session were applied before its snapshot (§8). */

@@ -38,8 +38,7 @@ final class ReplicaUpkeepTest {
     private static final Target TARGET = new Target("test", "main");
     private static final long MIB = 1 << 20;
 
-    private final ServerHarness server =
-            ServerHarness.with(Map.of("raft.quota", "64 MiB", "raft.verify.interval", "0"));
+    private ServerHarness server = ServerHarness.with(Map.of("raft.quota", "64 MiB", "raft.verify.interval", "0"));
     private final TestProbe<AdminReply> operator = server.kit().createTestProbe();
     private final TestProbe<ClientReply> client = server.kit().createTestProbe();
 
@@ -70,6 +69,23 @@ final class ReplicaUpkeepTest {
         server.announceReplica(N3, withQuota(0));
         beat();
         assertThat(replica().quotaBytes()).as("its own").isEqualTo(64 * MIB);
+    }
+
+    /** The followers have not applied the entry that asks for digests, so another such entry would not help. */
+    @Test
+    void anIdleClusterIsComparedOnceAlthoughItsFollowersLag() {
+        server.close();
+        server = ServerHarness.with(Map.of("raft.quota", "64 MiB", "raft.verify.interval", "200 ms"));
+        lead();
+        beat();
+        beat();
+        assertThat(server.status().last().index()).as("the comparison").isEqualTo(3);
+        server.tell(new Local.Digested(new Digests(3, List.of()), 0));
+
+        for (int i = 0; i < 5; i++) {
+            beat();
+        }
+        assertThat(server.status().last().index()).isEqualTo(3);
     }
 
     @Test

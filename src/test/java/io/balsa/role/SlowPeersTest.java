@@ -6,8 +6,10 @@ import static io.balsa.role.ServerHarness.voiceOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.model.EntryId;
+import io.balsa.model.NodeId;
 import io.balsa.protocol.AppendEntries;
 import io.balsa.protocol.Hello;
+import io.balsa.protocol.Local;
 import io.balsa.protocol.PreVote;
 import io.balsa.protocol.RequestVote;
 import java.util.Optional;
@@ -76,16 +78,40 @@ final class SlowPeersTest {
         assertThat(timeUntil(Follower.NAME)).isBetween(300, 600);
     }
 
+    @Test
+    void ticksThatHaveQueuedUpInAPauseAreOneHeartbeat() {
+        server.lead();
+        server.pause(3_000);
+        IntStream.range(0, 30).forEach(i -> server.tell(Local.Tick.HEARTBEAT));
+
+        assertThat(server.role()).isEqualTo(Leader.NAME);
+    }
+
+    /** A round trip to n2 takes 600 ms. The greetings of n3 are punctual, but echo none of this server. */
+    @Test
+    void aPeerThatDoesNotHearThisServerMakesNoQuickMajority() {
+        greet(N2, new Hello.Stamp(0, 0, 300, Hello.Stamp.NO_ECHO, 0, 0));
+        server.pause(600);
+        greet(N2, new Hello.Stamp(0, 300, 300, 0, 0, 0));
+        greet(N3, new Hello.Stamp(0, 0, 300, Hello.Stamp.NO_ECHO, 0, 0));
+        server.status();
+
+        assertThat(600 + timeUntil(PreCandidate.NAME)).isGreaterThanOrEqualTo(3 * 600);
+    }
+
     private void heartbeat() {
         long term = Math.max(1, server.term());
         server.tell(new AppendEntries.Request(voiceOf(N2), term, EntryId.NONE, new byte[0], 0, 1));
     }
 
     private void announce(long delayMillis) {
-        Hello.Stamp stamp = new Hello.Stamp(0, 0, 300, Hello.Stamp.NO_ECHO, 0, delayMillis);
+        greet(N2, new Hello.Stamp(0, 0, 300, Hello.Stamp.NO_ECHO, 0, delayMillis));
+    }
+
+    private void greet(NodeId peer, Hello.Stamp stamp) {
         String address = "pekko://raft@127.0.0.1:7999/user/raft";
         server.tell(new Hello(
-                voiceOf(N2),
+                voiceOf(peer),
                 0,
                 false,
                 address,

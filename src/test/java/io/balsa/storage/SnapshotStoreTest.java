@@ -156,7 +156,7 @@ public final class SnapshotStoreTest {
         other.accept(incoming, 2);
 
         String name = SnapshotFile.name(new EntryId(9, 2));
-        assertThat(otherDisk.bytes(name)).isEqualTo(disk.bytes(name));
+        assertThat(otherDisk.synced(name)).as("durably").contains(disk.bytes(name));
         assertThat(store.chunk(new EntryId(8, 2), 0, 1000)).isEmpty();
     }
 

@@ -281,6 +281,34 @@ final class BufferedStoreTest {
     }
 
     @Test
+    void anEmptyBeginningKeepsNoFileOfTheEarlierEngine() throws IOException {
+        write(100);
+        rig.flush();
+        rig.store.begin(List.of());
+        flushValue(1);
+
+        assertThat(space.iterate(KeyRange.ALL)).toIterable().hasSize(1);
+    }
+
+    @Test
+    void aNameOfTheEarlierEngineMayStandForAnotherTable() throws IOException {
+        List<StoreFile> first = flushValue(1);
+        flushValue(2);
+        List<String> names = flushValue(3).stream().map(StoreFile::name).toList();
+        rig.store.begin(first);
+        List<StoreFile> again = flushValue(4);
+        assertThat(again).extracting(StoreFile::name).isSubsetOf(names);
+
+        rig.store.begin(again);
+        assertThat(space.find(new byte[9])).containsExactly(4);
+    }
+
+    private List<StoreFile> flushValue(int value) throws IOException {
+        space.exchange(new byte[9], new byte[] {(byte) value});
+        return rig.flush();
+    }
+
+    @Test
     void aDamagedOrMissingFileOfASnapshotIsNeverAnAnswer() throws IOException {
         write(200);
         List<StoreFile> files = rig.flush();
