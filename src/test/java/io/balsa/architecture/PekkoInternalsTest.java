@@ -13,9 +13,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.apache.pekko.annotation.InternalApi;
+import org.junit.jupiter.api.Tag;
 
 /** Only the classes in the table of the decision on Pekko's internals use them. */
 @AnalyzeClasses(packages = "io.balsa", importOptions = Production.class)
+@Tag("long")
 final class PekkoInternalsTest {
     private static final Path DECISIONS = Path.of("src/site/markdown/decisions.md");
     private static final Pattern ROW = Pattern.compile("(?m)^\\| `[a-z.]+\\.([A-Z]\\w+)` \\|");

@@ -27,12 +27,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The client on HTTP against nodes that the test plays. */
+@Tag("long")
 final class HttpTransportTest {
     private static final long SESSION = 77;
     private static final Duration LIMIT = Duration.ofMinutes(1);

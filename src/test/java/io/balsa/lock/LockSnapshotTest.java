@@ -14,12 +14,14 @@ import java.lang.management.MemoryMXBean;
 import java.util.Arrays;
 import java.util.Random;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that snapshots have the whole state and nothing else, and that damaged ones are refused. */
 final class LockSnapshotTest {
     private final LockHarness locks = new LockHarness();
 
+    @Tag("long")
     @Test
     void aMillionNamesThatAreFreeAgainTakeNoSpace() throws Exception {
         int size = locks.snapshot().length;

@@ -13,6 +13,7 @@ import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.AdminReply;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A process uses the name of n2, but has another data folder. Tests whether n2 still counts as present. */
@@ -35,6 +36,7 @@ final class OtherFolderTest {
         assertThat(refused()).contains("another process runs under its name").contains("stop that one");
     }
 
+    @Tag("long")
     @Test
     void whenItHasFallenSilentItWasWiped() {
         server.tell(hello(voiceOf(N2)));

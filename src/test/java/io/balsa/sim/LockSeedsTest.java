@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
  * Some seeds with programs that use locks, keys that expire, and watches. {@code bin/sim.sh --profile locks} runs more
  * of them.
  */
-@Tag("slow")
+@Tag("long")
 final class LockSeedsTest {
     @Test
     void noSeedGivesALockToTwoHolders() {

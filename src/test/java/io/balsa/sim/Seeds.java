@@ -28,7 +28,7 @@ final class Seeds {
 
     /** Runs seeds with programs that use locks, keys that expire, and watches. */
     static void runWithLocks() {
-        EventCounts total = run(FaultProfile.LOCKS, 1, 1, FEW ? 2 : 6);
+        EventCounts total = run(FaultProfile.LOCKS, 1, 1, 6);
         assertThat(total.get("grants")).isPositive();
     }
 

@@ -39,7 +39,7 @@ import scala.Tuple2;
 import scala.jdk.javaapi.CollectionConverters;
 
 /** Two actor systems with the shipped settings of Artery. Each sends to a reference, as nodes and clients do. */
-@Tag("slow")
+@Tag("long")
 final class LinkWatchTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 

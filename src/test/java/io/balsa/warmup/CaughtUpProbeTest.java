@@ -20,8 +20,10 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("long")
 final class CaughtUpProbeTest {
     private static final Duration PAUSE = Duration.ofSeconds(1);
     private static final long COMMITTED = 1_000_000;

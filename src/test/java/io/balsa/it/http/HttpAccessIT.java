@@ -36,6 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node with access control, as curl sees it: by token, and by certificate. */
+@Tag("long")
 final class HttpAccessIT {
     private static final String ADMIN = "admin-token-0123456789";
     private static final String WRITER = "writer-token-0123456789";
@@ -185,7 +186,6 @@ final class HttpAccessIT {
     }
 
     @Test
-    @Tag("long")
     void aConnectionWithoutAFinishedHandshakeIsClosed() throws Exception {
         settings.put("raft.http.idle-timeout", "1 s");
         startWithTls();
@@ -198,7 +198,6 @@ final class HttpAccessIT {
     }
 
     @Test
-    @Tag("long")
     void aClientWithTlsThatGoesAwayDoesNotWaitAnyLonger() throws Exception {
         startWithTls();
         HttpClient reader = client("urn:balsa:read:eve");
