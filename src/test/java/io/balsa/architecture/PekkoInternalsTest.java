@@ -6,6 +6,7 @@ import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,11 +14,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.apache.pekko.annotation.InternalApi;
-import org.junit.jupiter.api.Tag;
 
 /** Only the classes in the table of the decision on Pekko's internals use them. */
 @AnalyzeClasses(packages = "io.balsa", importOptions = Production.class)
-@Tag("long")
+@ArchTag("long")
 final class PekkoInternalsTest {
     private static final Path DECISIONS = Path.of("src/site/markdown/decisions.md");
     private static final Pattern ROW = Pattern.compile("(?m)^\\| `[a-z.]+\\.([A-Z]\\w+)` \\|");
