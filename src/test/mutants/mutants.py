@@ -147,7 +147,12 @@ def test(mutant):
     """Runs the test that is to fail with the bug."""
     launcher = "org.junit.platform.console.ConsoleLauncher"
     chosen = f"io.balsa.{mutant.test}"
-    out = run(mutant, SHORT_RUN, launcher, "execute", "--disable-banner", "--details=tree", "--select-method", chosen)
+    # A distribution without a class archive, whose jars would come before the planted classes.
+    (WORK / "distribution/lib").mkdir(parents=True, exist_ok=True)
+    command = [f"-Dbalsa.distribution={WORK}/distribution", launcher, "execute", "--disable-banner", "--details=tree"]
+    out = run(mutant, SHORT_RUN, *command, "--select-method", chosen)
+    if re.search(r"=> java.lang.(ExceptionInInitializer|NoClassDefFound|NoSuchMethod|NoSuchField)Error", out):
+        sys.exit(f"mutants: {mutant.name}: the test has failed before it could find the bug\n{out}")
     found = re.search(r"(\d+) tests found", out)
     failed = re.search(r"(\d+) tests failed", out)
     if not found or found.group(1) == "0":
