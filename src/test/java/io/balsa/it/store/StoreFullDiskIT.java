@@ -81,14 +81,12 @@ final class StoreFullDiskIT {
     /** These disks still have room for a vote, without which a node ends. */
     private void refusesWritesWhileAllAreShortOfRoom() throws Exception {
         cluster.expectOutage();
-        cluster.await("all have an alarm", () -> {
-            for (SmallDisk disk : disks.values()) {
-                disk.fillUpTo(4 << 20); // each time, because a node frees the files that it has kept for a transfer
-            }
-            return nodes.ids().stream()
-                    .allMatch(id ->
-                            nodes.status(id).filter(StoreFullDiskIT::isFull).isPresent());
-        });
+        for (SmallDisk disk : disks.values()) {
+            disk.fillUpTo(4 << 20);
+        }
+        for (String id : nodes.ids()) {
+            cluster.awaitStatus(id, "has an alarm", StoreFullDiskIT::isFull);
+        }
         assertThat(nodes.verb("--timeout", "1s", "put", "refused", "1").code()).isNotZero();
         for (SmallDisk disk : disks.values()) {
             disk.makeRoom();
