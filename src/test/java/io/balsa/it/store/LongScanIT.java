@@ -84,7 +84,7 @@ final class LongScanIT {
         mayEnd.set(true);
     }
 
-    /** Needs an idle machine: a client repeats a query when its node is late to confirm it. */
+    /** On a busy machine the client sometimes sends the stale scan to a second node, for an unknown reason. */
     @Test
     @Tag("soak")
     void scansRunOnce() throws Exception {
