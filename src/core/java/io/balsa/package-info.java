@@ -154,7 +154,7 @@
  *                                               forged sender
  *   an HTTP request finds its route             http.RouteTable; http.access.Authenticator checks tokens
  *   diagnose finds a problem                    show.diagnosis.Diagnosis
- *   a node is ready, or healthy                 monitor.Health, http.monitoring.WriteCheck
+ *   a node is ready, or healthy                 monitor.Health, monitor.CatchUpCheck, http.monitoring.WriteCheck
  *   an operator verifies, refills or skips      client.ReplicaAdmin, for client.Admin, the verbs and the routes
  *   a test simulates a user's machine           testkit.Simulation, sim.machine.MachineRun, sim.replay.ReplayChecks
  *   a test crashes or cuts off a real node      testkit.TestCluster, testkit.TestNode, testkit.MessageFilter

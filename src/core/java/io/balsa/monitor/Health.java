@@ -10,9 +10,18 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
-/** Decides whether a node is ready, and whether all is well with it, from its status and its events. */
+/**
+ * Decides whether a node is ready, and whether all is well with it, from its status and its events.
+ *
+ * <p>A ready node serves requests, and has caught up so far that a rolling restart may go on to the next one. It stays
+ * ready during an election, which would otherwise make a load balancer drop all nodes at once.
+ */
 public final class Health {
     /**
      * The alarms with which a node answers no reads. The others reach all nodes at once while reads and deletes still
@@ -24,7 +33,14 @@ public final class Health {
 
     private final Duration maxSilence;
     private final long maxLag;
+    private final boolean needsVote;
+    private final LongSupplier clock;
+    private final CatchUpCheck catchUp;
     private volatile boolean full;
+    private boolean knowsLeader;
+
+    /** When the node last ceased to know a leader, ns. */
+    private long leaderLostAt;
 
     /** The applied index at which entries were seen waiting, or -1; and when that was first seen, ns. */
     private long waitingAt = -1;
@@ -32,33 +48,57 @@ public final class Health {
     private long waitingSince;
 
     /**
-     * @param maxSilence how long a leader may be silent before it counts as lost
+     * @param maxSilence how long a leader may be silent before it counts as lost, and how long an election may take
      * @param maxLag how many committed entries may be waiting to be applied
+     * @param needsVote whether a member without a vote is not ready
+     * @param clock ns
      */
-    public Health(Duration maxSilence, long maxLag) {
+    public Health(Duration maxSilence, long maxLag, boolean needsVote, LongSupplier clock) {
         this.maxSilence = maxSilence;
         this.maxLag = maxLag;
+        this.needsVote = needsVote;
+        this.clock = clock;
+        this.catchUp = new CatchUpCheck(maxLag);
+        this.leaderLostAt = clock.getAsLong() - maxSilence.toNanos();
     }
 
-    /** Returns the checks for a node with this configuration. */
+    /** Returns the checks for a node with this configuration. Whatever runs numbered nodes takes each for a voter. */
     public static Health of(NodeConfig config) {
         return new Health(
                 config.settings().timing().electionMax().multipliedBy(2),
-                config.http().readyMaxLag());
+                config.http().readyMaxLag(),
+                config.settings().membership().discovery().isPresent(),
+                System::nanoTime);
     }
 
     /**
      * One condition for readiness or health.
      *
-     * @param name leader, applied, storage, replica or admitted for readiness; alarms, progress or cluster
+     * @param name leader, applied, storage, replica, admitted or member for readiness; alarms, progress or cluster
      * @param detail the reason for the result
      */
     public record Check(String name, boolean ok, String detail) {}
 
-    /** Remembers whether the disk is full, which the node reports only when it changes. */
-    public void hear(RaftEvent event) {
+    /**
+     * What readiness needs besides the node's status.
+     *
+     * @param refusal why the other members refuse this node, if they do
+     * @param applied the last index that this node has applied, at any time
+     * @param status asks the member at an address
+     */
+    public record Sources(
+            Optional<String> refusal, LongSupplier applied, Function<String, CompletionStage<Status>> status) {}
+
+    /** Remembers whether the disk is full, and when the leader was lost. The node's status has neither. */
+    public synchronized void hear(RaftEvent event) {
         if (event instanceof RaftEvent.StorageFull storage) {
             full = storage.full();
+        } else if (event instanceof RaftEvent.LeaderChanged change) {
+            if (!isElecting()) {
+                catchUp.reset();
+            }
+            knowsLeader = change.leader().isPresent();
+            leaderLostAt = clock.getAsLong();
         }
     }
 
@@ -67,19 +107,20 @@ public final class Health {
         return full;
     }
 
-    /** Returns the result of each condition for readiness. */
-    public List<Check> checks(Status status) {
-        return List.of(leader(status), applied(status), storage(status), replica(status));
-    }
-
-    /**
-     * Returns the result of each condition for readiness.
-     *
-     * @param refusal why the other members refuse this node, if they do
-     */
-    public List<Check> checks(Status status, Optional<String> refusal) {
-        return Stream.concat(checks(status).stream(), refusal.stream().map(why -> new Check("admitted", false, why)))
-                .toList();
+    /** Returns the result of each condition for readiness within a second. The stage does not fail. */
+    public CompletionStage<List<Check>> readiness(Status status, Sources sources) {
+        Check leader = leader(status);
+        if (!leader.ok()) {
+            catchUp.reset();
+        }
+        CompletionStage<Optional<String>> behind =
+                leader.ok() ? catchUp.ask(status, sources) : CompletableFuture.completedFuture(Optional.empty());
+        return behind.thenApply(why -> Stream.of(
+                        Stream.of(leader, applied(status, why), storage(status), replica(status)),
+                        sources.refusal().stream().map(reason -> new Check("admitted", false, reason)),
+                        membership(status).stream().map(reason -> new Check("member", false, reason)))
+                .flatMap(checks -> checks)
+                .toList());
     }
 
     /** Returns the check that fails with any critical alarm, although the node may be ready. */
@@ -132,30 +173,50 @@ public final class Health {
                 .orElse(new Check("replica", true, "its state machine is neither suspended nor blocked"));
     }
 
-    private Check leader(Status status) {
-        Optional<String> leader = status.leader();
-        if (leader.isEmpty()) {
-            return new Check("leader", false, "no leader is known");
+    private Optional<String> membership(Status status) {
+        Optional<Peer> self = peer(status, status.node());
+        if (self.isEmpty()) {
+            return Optional.of("it is no member");
         }
-        String id = leader.get();
-        if (id.equals(status.node())) {
+        return needsVote && !self.get().voter() ? Optional.of("it has no vote") : Optional.empty();
+    }
+
+    private Check leader(Status status) {
+        if (leads(status)) {
             return new Check(
                     "leader", status.quorum(), "it leads, and hears " + (status.quorum() ? "a" : "no") + " majority");
         }
-        long contact = status.peers().stream()
-                .filter(peer -> peer.node().equals(id))
-                .mapToLong(Peer::lastContactMs)
-                .findFirst()
-                .orElse(-1);
+        if (status.leader().isEmpty()) {
+            boolean electing = isElecting();
+            return new Check("leader", electing, electing ? "an election has just begun" : "no leader is known");
+        }
+        String id = status.leader().get();
+        long contact = peer(status, id).map(Peer::lastContactMs).orElse(-1L);
         boolean heard = contact >= 0 && contact <= maxSilence.toMillis();
         String when = contact < 0 ? "not been heard yet" : "been heard " + contact + " ms ago";
         return new Check("leader", heard, "the leader " + id + " has " + when);
     }
 
-    private Check applied(Status status) {
+    /** Whether the node had a leader a moment ago. The event of the loss may come after the status that shows it. */
+    private synchronized boolean isElecting() {
+        return knowsLeader || clock.getAsLong() - leaderLostAt < maxSilence.toNanos();
+    }
+
+    /** A leader that hands over names no leader. */
+    static boolean leads(Status status) {
+        return status.role().equals("Leader");
+    }
+
+    static Optional<Peer> peer(Status status, String id) {
+        return status.peers().stream().filter(peer -> peer.node().equals(id)).findFirst();
+    }
+
+    private Check applied(Status status, Optional<String> behind) {
         long lag = Math.max(0, status.commitIndex() - status.applied());
         return new Check(
-                "applied", lag <= maxLag, lag + " entries are committed and not applied, of at most " + maxLag);
+                "applied",
+                behind.isEmpty() && lag <= maxLag,
+                behind.orElse(lag + " entries are committed and not applied, of at most " + maxLag));
     }
 
     /** Returns whether a node takes no entries, because its disk has too little room for the state on disk. */

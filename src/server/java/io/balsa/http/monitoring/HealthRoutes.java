@@ -22,7 +22,7 @@ import org.apache.pekko.http.javadsl.model.ContentType;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
-/** Routes for load balancers, supervisors and Prometheus. Only {@code /health} asks other nodes too. */
+/** Routes for load balancers, supervisors and Prometheus. {@code /ready} asks the leader, {@code /health} all. */
 public final class HealthRoutes {
     private static final ContentType EXPOSITION = ContentTypes.parse("text/plain; version=0.0.4; charset=utf-8");
 
@@ -85,8 +85,7 @@ public final class HealthRoutes {
     }
 
     private CompletionStage<HttpResponse> ready(RoutedRequest routed) {
-        return gateway.self().thenApply(status -> {
-            List<Health.Check> checks = checks(status);
+        return gateway.self().thenCompose(this::checks).thenApply(checks -> {
             List<String> reasons = checks.stream()
                     .filter(check -> !check.ok())
                     .map(Health.Check::detail)
@@ -98,11 +97,11 @@ public final class HealthRoutes {
     /** Also fails while the node is ready but writes are refused, or the replicas differ. */
     private CompletionStage<HttpResponse> healthOf(RoutedRequest routed) {
         return gateway.self().thenCompose(status -> gateway.ask(nodes -> WriteCheck.ask(status, nodes))
-                .thenApply(cluster -> report(status, cluster)));
+                .thenCombine(checks(status), (cluster, readiness) -> report(status, readiness, cluster)));
     }
 
-    private HttpResponse report(Status own, Health.Check cluster) {
-        List<Health.Check> checks = new ArrayList<>(checks(own));
+    private HttpResponse report(Status own, List<Health.Check> readiness, Health.Check cluster) {
+        List<Health.Check> checks = new ArrayList<>(readiness);
         boolean ready = status(checks) == Responses.OK;
         checks.add(Health.alarms(own));
         checks.add(health.progress(own, System.nanoTime()));
@@ -121,8 +120,9 @@ public final class HealthRoutes {
                         Health.forAnybody(own)));
     }
 
-    private List<Health.Check> checks(Status status) {
-        return health.checks(status, view.refusal());
+    private CompletionStage<List<Health.Check>> checks(Status status) {
+        return gateway.ask(nodes ->
+                health.readiness(status, new Health.Sources(view.refusal(), view::appliedIndex, nodes::status)));
     }
 
     private static int status(List<Health.Check> checks) {

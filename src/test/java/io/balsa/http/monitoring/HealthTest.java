@@ -14,15 +14,20 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A node is ready while it hears its leader, has applied nearly all committed entries, and has room on its disk. */
+/** A node is ready while it hears its leader, has caught up with it, and has room on its disk. */
 final class HealthTest {
-    private final Health health = new Health(Duration.ofSeconds(2), 10);
+    private static final Peer SELF = peer("n1", true, 0, "self");
+
+    private final AtomicLong now = new AtomicLong();
+    private Health health = new Health(Duration.ofSeconds(2), 10, false, now::get);
 
     @Test
     void aFollowerThatHearsItsLeaderIsReady() {
@@ -46,6 +51,71 @@ final class HealthTest {
     @Test
     void tooManyUnappliedEntriesAreAReason() {
         assertThat(failing(status(Optional.of("n2"), true, 0, 11))).containsExactly("applied");
+    }
+
+    @Test
+    void aFollowerGetsReadyOnlyWithTheLeadersWholeLog() {
+        assertThat(failing(follower(SELF), leaderAt(101, "replicating"))).containsExactly("applied");
+    }
+
+    @Test
+    void aReadyFollowerMayTrailByTheLimit() {
+        assertThat(failing(follower(SELF))).isEmpty();
+
+        assertThat(failing(follower(SELF), leaderAt(110, "replicating"))).isEmpty();
+        assertThat(failing(follower(SELF), leaderAt(111, "replicating"))).containsExactly("applied");
+    }
+
+    @Test
+    void aFollowerThatNeedsASnapshotIsBehind() {
+        assertThat(failing(follower(SELF))).isEmpty();
+
+        assertThat(failing(follower(SELF), leaderAt(105, "installing"))).containsExactly("applied");
+    }
+
+    @Test
+    void aFollowerGetsReadyOnlyWhenItHearsTheVotersThatTheLeaderHears() {
+        Status cutOff = follower(SELF, peer("n3", true, -1, Peer.QUIET));
+
+        assertThat(failing(cutOff)).containsExactly("applied");
+        assertThat(failing(follower(SELF, peer("n3", true, 0, "connected")))).isEmpty();
+        assertThat(failing(cutOff)).isEmpty();
+    }
+
+    @Test
+    void aNodeStaysReadyForAnElectionButNotForAnOutage() {
+        Status electing = status(Optional.empty(), false, 0, 0);
+        hearLeader(Optional.of("n2"));
+        assertThat(failing(follower(SELF))).isEmpty();
+
+        assertThat(failing(electing)).as("before the event").isEmpty();
+        hearLeader(Optional.empty());
+        now.addAndGet(Duration.ofMillis(1999).toNanos());
+        assertThat(failing(electing)).isEmpty();
+        now.addAndGet(Duration.ofMillis(1).toNanos());
+        assertThat(failing(electing)).containsExactly("leader");
+    }
+
+    @Test
+    void afterAnOutageThatNoProbeHasSeenANodeMustCatchUpAgain() {
+        hearLeader(Optional.of("n2"));
+        assertThat(failing(follower(SELF))).isEmpty();
+
+        hearLeader(Optional.empty());
+        now.addAndGet(Duration.ofSeconds(2).toNanos());
+        hearLeader(Optional.of("n2"));
+
+        assertThat(failing(follower(SELF), leaderAt(101, "replicating"))).containsExactly("applied");
+    }
+
+    @Test
+    void aRemovedNodeIsNotReadyNorANumberedOneWithoutAVote() {
+        Status learner = follower(peer("n1", false, 0, "self"));
+
+        assertThat(failing(follower())).containsExactly("member");
+        assertThat(failing(learner)).isEmpty();
+        health = new Health(Duration.ofSeconds(2), 10, true, now::get);
+        assertThat(failing(learner)).containsExactly("member");
     }
 
     @Test
@@ -108,35 +178,67 @@ final class HealthTest {
         return WriteCheck.of(ScriptedMembers.status("n2"), full, List.of()).ok();
     }
 
+    /** Returns the checks that fail while the leader has the same log, and the node applies it at once. */
     private List<String> failing(Status status) {
-        return health.checks(status).stream()
+        return failing(status, leaderAt(status.last().index(), "replicating"));
+    }
+
+    private List<String> failing(Status status, Status leader) {
+        Health.Sources sources = new Health.Sources(
+                Optional.empty(), status::commitIndex, address -> CompletableFuture.completedFuture(leader));
+        return health.readiness(status, sources).toCompletableFuture().join().stream()
                 .filter(check -> !check.ok())
                 .map(Health.Check::name)
                 .toList();
     }
 
+    private void hearLeader(Optional<String> leader) {
+        health.hear(new RaftEvent.LeaderChanged(NodeId.of("n1"), 7, leader.map(NodeId::of)));
+    }
+
+    private static Peer peer(String node, boolean voter, long contact, String state) {
+        return new Peer(node, "a", voter, false, 0, 0, contact, 0, state);
+    }
+
+    /** Returns the status of the leader n2, which hears n3 and has n1 in this state. */
+    private static Status leaderAt(long index, String state) {
+        List<Peer> peers = List.of(peer("n1", true, 0, state), peer("n3", true, 0, "replicating"));
+        return status("n2", Optional.of("n2"), true, index, 0, peers);
+    }
+
+    /** Returns the status of n1, which hears its leader n2 and knows these members besides. */
+    private static Status follower(Peer... more) {
+        List<Peer> peers = Stream.concat(Stream.of(peer("n2", true, 0, "connected")), Stream.of(more))
+                .toList();
+        return status("n1", Optional.of("n2"), true, 100, 0, peers);
+    }
+
     /** Returns the status of n1, which heard its peer n2 this long ago and has this many entries left to apply. */
     private static Status status(Optional<String> leader, boolean quorum, long contact, long lag) {
-        EntryId last = new EntryId(100, 7);
-        Peer peer = new Peer("n2", "a", true, false, 0, 0, contact, 0, "connected");
+        return status("n1", leader, quorum, 100, lag, List.of(SELF, peer("n2", true, contact, "connected")));
+    }
+
+    private static Status status(
+            String node, Optional<String> leader, boolean quorum, long index, long lag, List<Peer> peers) {
+        EntryId last = new EntryId(index, 7);
         return new Status(
                 1,
                 "c",
                 "main",
-                "n1",
-                "Follower",
+                node,
+                leader.equals(Optional.of(node)) ? "Leader" : "Follower",
                 7,
                 Optional.empty(),
                 leader,
                 quorum,
                 last,
                 last,
-                100,
-                100 - lag,
+                index,
+                index - lag,
                 1,
                 0,
                 "id",
-                List.of(peer),
+                peers,
                 Optional.empty(),
                 Optional.empty());
     }
