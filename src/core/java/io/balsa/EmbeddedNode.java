@@ -76,7 +76,7 @@ final class EmbeddedNode implements Guardian.Owner {
     }
 
     NodeInternals internals(NodeView view) {
-        return new NodeInternals(system, failed, view);
+        return new NodeInternals(system, failed, view, this::resign);
     }
 
     /** Completes with the client when the server has recovered, exceptionally when it cannot. */

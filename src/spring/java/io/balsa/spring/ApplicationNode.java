@@ -19,11 +19,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.LivenessState;
 import org.springframework.context.ApplicationContext;
-import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.PropertySource;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
@@ -32,10 +34,11 @@ import org.springframework.core.env.SystemEnvironmentPropertySource;
  * The node of an application, with its health. It starts with its bean and ends with it. It is no {@code Lifecycle},
  * because beans may use it in their constructors and their destroy methods, and a stopped node cannot start again.
  */
-final class ApplicationNode implements HealthReport.Source, AutoCloseable {
+final class ApplicationNode implements HealthReport.Source, ApplicationListener<ContextClosedEvent>, AutoCloseable {
     /** Spring ends the node after the beans that use it. A hook of the node's own would run beside that. */
     private static final String BY_HOOK = "pekko.coordinated-shutdown.run-by-jvm-shutdown-hook";
 
+    private final ApplicationContext application;
     private final NodeConfig config;
     private final Optional<DevelopmentCluster> development;
     private final EventCounts events = new EventCounts();
@@ -43,7 +46,12 @@ final class ApplicationNode implements HealthReport.Source, AutoCloseable {
     private final Raft raft;
     private final CompletableFuture<Throwable> failure;
 
-    private ApplicationNode(NodeConfig config, Optional<DevelopmentCluster> development, StateMachine machine) {
+    private ApplicationNode(
+            NodeConfig config,
+            Optional<DevelopmentCluster> development,
+            StateMachine machine,
+            ApplicationContext application) {
+        this.application = application;
         this.config = config;
         this.development = development;
         this.health = Health.of(config);
@@ -79,9 +87,9 @@ final class ApplicationNode implements HealthReport.Source, AutoCloseable {
             if (development.isEmpty()) {
                 Founders.check(config.settings(), properties.members(), environment);
             }
-            ApplicationNode node = new ApplicationNode(config, development, machine);
+            ApplicationNode node = new ApplicationNode(config, development, machine, application);
             development.ifPresent(DevelopmentCluster::announce);
-            node.reportFailureTo(application);
+            node.reportFailure();
             return node;
         } catch (RuntimeException failure) {
             development.ifPresent(DevelopmentCluster::deleteData);
@@ -100,7 +108,7 @@ final class ApplicationNode implements HealthReport.Source, AutoCloseable {
         return variables;
     }
 
-    private void reportFailureTo(ApplicationEventPublisher application) {
+    private void reportFailure() {
         raft.whenStopped().thenRun(() -> failure()
                 .ifPresent(cause -> AvailabilityChangeEvent.publish(application, cause, LivenessState.BROKEN)));
     }
@@ -133,27 +141,29 @@ final class ApplicationNode implements HealthReport.Source, AutoCloseable {
     /** Asks this node, without the network. Empty when it has stopped, or is silent for {@code raft.client.timeout}. */
     Optional<Status> status() {
         try {
-            return Optional.of(raft.connection()
-                    .runtime()
-                    .direct()
-                    .admin()
-                    .nodes()
-                    .status(config.settings().address())
-                    .toCompletableFuture()
-                    .join());
+            return Optional.of(
+                    statusOf(config.settings().address()).toCompletableFuture().join());
         } catch (CompletionException silent) {
             return Optional.empty();
         }
     }
 
-    /** Returns what {@code /ready} of a node's own HTTP server says. */
-    boolean isReady() {
-        return status().filter(now -> readiness(now).stream().allMatch(Health.Check::ok))
-                .isPresent();
+    private CompletionStage<Status> statusOf(String address) {
+        return raft.connection().runtime().direct().admin().nodes().status(address);
+    }
+
+    /** Returns the checks that fail at {@code /ready} of a node's own HTTP server; empty when the node is silent. */
+    Optional<List<String>> failedChecks() {
+        return status().map(now -> readiness(now).stream()
+                .filter(check -> !check.ok())
+                .map(Health.Check::name)
+                .toList());
     }
 
     private List<Health.Check> readiness(Status now) {
-        return health.checks(now, raft.internals().view().refusal());
+        Health.Sources sources =
+                new Health.Sources(raft.internals().view().refusal(), raft::appliedIndex, this::statusOf);
+        return health.readiness(now, sources).toCompletableFuture().join();
     }
 
     /** Names only the class of a failure: the exception of a state machine may quote a command. */
@@ -182,6 +192,17 @@ final class ApplicationNode implements HealthReport.Source, AutoCloseable {
         now.leader().ifPresent(leader -> details.put("leader", leader));
         details.put("problems", problems);
         return new HealthReport(problems.isEmpty(), details);
+    }
+
+    /**
+     * Hands leadership over as soon as the application begins to end. Its requests and jobs may take so long that the
+     * process is killed before {@link #close}.
+     */
+    @Override
+    public void onApplicationEvent(ContextClosedEvent event) {
+        if (event.getApplicationContext().equals(application)) {
+            raft.internals().resign().run();
+        }
     }
 
     @Override

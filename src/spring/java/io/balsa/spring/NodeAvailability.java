@@ -1,5 +1,8 @@
 package io.balsa.spring;
 
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.availability.ApplicationAvailabilityBean;
 import org.springframework.boot.availability.AvailabilityState;
@@ -11,9 +14,13 @@ import org.springframework.boot.availability.ReadinessState;
  * publishes that the application is alive and ready, whatever was published before.
  *
  * <p>The application is not ready until its node has been ready once, so that a rolling restart waits for each node.
- * A later outage of the cluster leaves readiness alone, because it would take all instances out of service at once.
+ * After that only a failure, a removal, or falling behind the leader ends it. An outage of the cluster leaves readiness
+ * alone, because it would take all instances out of service at once.
  */
 final class NodeAvailability extends ApplicationAvailabilityBean {
+    /** The checks that do not fail on all nodes together. */
+    private static final Set<String> OF_ONE_NODE = Set.of("applied", "admitted", "member");
+
     private final ObjectProvider<ApplicationNode> provider;
     private volatile ApplicationNode node;
     private volatile boolean hasBeenReady;
@@ -36,10 +43,13 @@ final class NodeAvailability extends ApplicationAvailabilityBean {
     }
 
     private boolean isReady() {
-        if (!hasBeenReady && node().isReady()) {
+        Optional<List<String>> failed = node().failedChecks();
+        if (failed.filter(List::isEmpty).isPresent()) {
             hasBeenReady = true;
         }
-        return hasBeenReady && node().failure().isEmpty();
+        return hasBeenReady
+                && node().failure().isEmpty()
+                && failed.orElse(List.of()).stream().noneMatch(OF_ONE_NODE::contains);
     }
 
     private ApplicationNode node() {

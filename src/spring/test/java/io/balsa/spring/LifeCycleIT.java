@@ -21,6 +21,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.beans.factory.DisposableBean;
+import org.springframework.boot.availability.ApplicationAvailability;
+import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.ReadinessState;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
@@ -150,6 +153,79 @@ final class LifeCycleIT {
         }
 
         assertThat(job.dueAtStop).isCompletedWithValue(false);
+    }
+
+    /** Stands for a web server whose last requests last until the node has ceased to lead. */
+    static final class SlowToStop implements Lifecycle {
+        private final CompletableFuture<Void> handedOver = new CompletableFuture<>();
+        private final Raft raft;
+
+        SlowToStop(Raft raft) {
+            this.raft = raft;
+        }
+
+        @Override
+        public void start() {}
+
+        @Override
+        public void stop() {
+            try {
+                Apps.await("the hand-over", () -> !raft.isLeader());
+                handedOver.complete(null);
+            } catch (Exception | AssertionError late) {
+                handedOver.completeExceptionally(late);
+            }
+        }
+
+        @Override
+        public boolean isRunning() {
+            return true;
+        }
+    }
+
+    /** Returns the settings of two nodes. */
+    private ApplicationContextRunner pair() {
+        return Apps.starter()
+                .withPropertyValues("balsa.cluster-id=test", "balsa.data-dir=" + data)
+                .withPropertyValues("balsa.peers.a=" + Apps.address(), "balsa.peers.b=" + Apps.address());
+    }
+
+    @Test
+    void theNodeHandsOverBeforeTheApplicationFinishesItsWork() {
+        ApplicationContextRunner pair = pair();
+
+        pair.withPropertyValues("balsa.node-id=b", "balsa.priority=1")
+                .run(b -> pair.withPropertyValues("balsa.node-id=a", "balsa.priority=2")
+                        .withBean(SlowToStop.class)
+                        .run(a -> {
+                            Apps.await("a leads", a.getBean(Raft.class)::isLeader);
+                            a.getBean(Coordination.class).counter("uses").increment();
+                            SlowToStop work = a.getBean(SlowToStop.class);
+
+                            a.getSourceApplicationContext().close();
+
+                            assertThat(work.handedOver).isCompleted();
+                        }));
+    }
+
+    @Test
+    void anApplicationWhoseNodeWasRemovedIsNotReady() {
+        ApplicationContextRunner pair = pair();
+
+        pair.withPropertyValues("balsa.node-id=b", "balsa.priority=0")
+                .run(b -> pair.withPropertyValues("balsa.node-id=a").run(a -> {
+                    ApplicationAvailability availability = b.getBean(ApplicationAvailability.class);
+                    AvailabilityChangeEvent.publish(b.getSourceApplicationContext(), ReadinessState.ACCEPTING_TRAFFIC);
+                    Apps.await("ready", () -> availability.getReadinessState() == ReadinessState.ACCEPTING_TRAFFIC);
+
+                    a.getBean(Raft.class)
+                            .admin()
+                            .remove("b")
+                            .toCompletableFuture()
+                            .get();
+
+                    Apps.await("not ready", () -> availability.getReadinessState() == ReadinessState.REFUSING_TRAFFIC);
+                }));
     }
 
     @Test
