@@ -7,6 +7,7 @@ import io.balsa.protocol.reply.AdminReply.MembersChanged;
 import io.balsa.show.Answer;
 import io.balsa.show.ClusterView;
 import io.balsa.show.MemberList;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -22,7 +23,15 @@ final class MemberVerbs {
     @Command(
             name = "member",
             description = "Shows or changes the members of the cluster.",
-            subcommands = {ShowList.class, Add.class, Promote.class, Demote.class, Remove.class, Replace.class})
+            subcommands = {
+                ShowList.class,
+                Add.class,
+                Promote.class,
+                Demote.class,
+                Remove.class,
+                Replace.class,
+                AwaitStopVerb.class
+            })
     static final class Member {}
 
     @Command(name = "list", description = "Lists the members, their addresses, and whether they vote.")
@@ -144,7 +153,7 @@ final class MemberVerbs {
             if (member == null) {
                 throw Failure.notAMember(old);
             } else if (id == null) {
-                client.print(joinConfig(change(client, Members.renewing(old)), old, member.address()));
+                client.print(renewed(change(client, Members.renewing(old)), member));
             } else if (address == null) {
                 throw Failure.usage(
                         "the address of " + id + " is missing",
@@ -156,6 +165,13 @@ final class MemberVerbs {
                         change(client, new Members(add, promote, List.of(), List.of(old), List.of(), false))));
             }
         }
+    }
+
+    /** A voter's change ends when its node runs again, so a person needs no configuration file for it. */
+    private static Answer renewed(ClusterView view, ClusterView.Node member) {
+        Answer file = joinConfig(view, member.id(), member.address());
+        String text = new String(file.in(Answer.Format.TEXT), StandardCharsets.UTF_8).stripTrailing();
+        return member.isVoter() ? Answer.of(file.json(), text, member.id() + " votes with its new data folder") : file;
     }
 
     /** Returns the full form of the address of a new member. */

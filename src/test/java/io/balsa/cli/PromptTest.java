@@ -209,7 +209,7 @@ final class PromptTest {
         assertThat(offered("log ")).containsExactlyInAnyOrder("append", "show", "dump", "verify", "repair", "skip");
         assertThat(offered("put k v --")).contains("--session", "--seq", "--timeout");
         assertThat(offered("member "))
-                .containsExactlyInAnyOrder("list", "add", "promote", "demote", "remove", "replace");
+                .containsExactlyInAnyOrder("list", "add", "promote", "demote", "remove", "replace", "await-stop");
         assertThat(offered("help member ")).contains("promote");
     }
 

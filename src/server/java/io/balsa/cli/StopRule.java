@@ -1,0 +1,87 @@
+package io.balsa.cli;
+
+import io.balsa.client.Survey;
+import io.balsa.protocol.reply.AdminReply.Peer;
+import io.balsa.show.ClusterView;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Decides whether a member may stop, for {@link AwaitStopVerb}.
+ *
+ * @param committed an index that was committed a moment ago; a voter without it is behind
+ * @param stopping the members that are about to stop, each with its place in the order of their announcements
+ */
+record StopRule(ClusterView view, long committed, Map<String, Long> stopping) {
+    /** When a member may stop. */
+    enum When {
+        NOW,
+        /** If the reason lasts. It may be an election, or the announcement of a member that is back already. */
+        SOON,
+        NOT_YET
+    }
+
+    record Verdict(When when, String reason) {}
+
+    Verdict judge(String id) {
+        if (view.leading().isEmpty() || !view.quorum()) {
+            return new Verdict(When.SOON, "no leader has a majority");
+        }
+        List<ClusterView.Node> voters =
+                view.nodes().values().stream().filter(ClusterView.Node::isVoter).toList();
+        if (voters.stream().noneMatch(voter -> voter.id().equals(id))) {
+            return new Verdict(When.NOW, "it has no vote");
+        }
+        List<String> others = remaining(id, voters);
+        if (others.size() > voters.size() / 2 && voters.stream().noneMatch(ClusterView.Node::isOutgoing)) {
+            When when = stopping.containsKey(id) ? When.NOW : When.SOON;
+            return new Verdict(when, String.join(", ", others) + " are a majority without it");
+        }
+        if (voters.stream().filter(StopRule::isUp).allMatch(voter -> stopping.containsKey(voter.id()))) {
+            return new Verdict(When.SOON, "all voters that run are about to stop");
+        }
+        return new Verdict(When.NOT_YET, obstacle(id, voters, others));
+    }
+
+    /** Returns the voters that have caught up, do not stop before this one, and hear enough of their kind. */
+    private List<String> remaining(String id, List<ClusterView.Node> voters) {
+        long place = stopping.getOrDefault(id, Long.MAX_VALUE);
+        List<ClusterView.Node> fit = voters.stream()
+                .filter(voter -> !voter.id().equals(id) && hasCaughtUp(voter))
+                .filter(voter -> !stopping.containsKey(voter.id()) || stopping.get(voter.id()) > place)
+                .toList();
+        int needed = Math.min(fit.size(), voters.size() / 2 + 1);
+        return fit.stream()
+                .filter(voter ->
+                        fit.stream().filter(other -> hears(voter, other)).count() >= needed)
+                .map(ClusterView.Node::id)
+                .toList();
+    }
+
+    private boolean hasCaughtUp(ClusterView.Node voter) {
+        return isUp(voter)
+                && voter.status().isPresent()
+                && voter.seen().map(Peer::matchIndex).orElse(0L) >= committed;
+    }
+
+    private static boolean isUp(ClusterView.Node voter) {
+        return voter.seen().filter(Survey::isHeard).isPresent();
+    }
+
+    private static boolean hears(ClusterView.Node voter, ClusterView.Node other) {
+        return voter.status().orElseThrow().peers().stream()
+                .anyMatch(peer -> peer.node().equals(other.id()) && Survey.isHeard(peer));
+    }
+
+    private static String obstacle(String id, List<ClusterView.Node> voters, List<String> others) {
+        if (voters.stream().anyMatch(ClusterView.Node::isOutgoing)) {
+            return "the voters are being changed";
+        }
+        List<String> missing = voters.stream()
+                .map(ClusterView.Node::id)
+                .filter(voter -> !voter.equals(id) && !others.contains(voter))
+                .toList();
+        return "the majority needs it. Down, behind or about to stop: " + String.join(", ", missing)
+                + ". Bring them back, or run client.sh member remove for all that leave for good";
+    }
+}

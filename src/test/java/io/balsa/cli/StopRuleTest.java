@@ -1,0 +1,151 @@
+package io.balsa.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.cli.StopRule.When;
+import io.balsa.model.EntryId;
+import io.balsa.protocol.reply.AdminReply.Peer;
+import io.balsa.protocol.reply.AdminReply.Status;
+import io.balsa.show.ClusterView;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+
+/** The leader is a, and has committed index 100. */
+final class StopRuleTest {
+    private final Set<String> down = new HashSet<>();
+    private final Set<String> behind = new HashSet<>();
+    private final Set<String> learners = new HashSet<>();
+    private final Set<String> outgoing = new HashSet<>();
+    private final Map<String, Long> stopping = new HashMap<>(Map.of("c", 5L));
+    private List<String> members = List.of("a", "b", "c");
+    private Set<String> apart = Set.of();
+
+    @Test
+    void oneOfThreeMayStopWhileTheOthersAreWell() {
+        assertThat(judge("c")).isEqualTo(new StopRule.Verdict(When.NOW, "a, b are a majority without it"));
+    }
+
+    @Test
+    void itWaitsWhileAnotherIsDownAndSaysWhatToDo() {
+        down.add("b");
+
+        assertThat(judge("c").when()).isEqualTo(When.NOT_YET);
+        assertThat(judge("c").reason()).contains("about to stop: b.", "member remove");
+    }
+
+    @Test
+    void itWaitsWhileAnotherIsBehind() {
+        behind.add("b");
+
+        assertThat(judge("c").when()).isEqualTo(When.NOT_YET);
+    }
+
+    @Test
+    void aLearnerDoesNotCountAndMayAlwaysStop() {
+        learners.add("b");
+
+        assertThat(judge("c").when()).isEqualTo(When.NOT_YET);
+        assertThat(judge("b").when()).isEqualTo(When.NOW);
+        assertThat(judge("removed").when()).isEqualTo(When.NOW);
+    }
+
+    @Test
+    void theLeaderWaitsUntilTheOthersHearEachOther() {
+        stopping.clear();
+        stopping.put("a", 5L);
+        assertThat(judge("a").when()).isEqualTo(When.NOW);
+
+        apart = Set.of("b", "c");
+        assertThat(judge("a").when()).isEqualTo(When.NOT_YET);
+    }
+
+    @Test
+    void ofThoseThatAskTogetherOnlyTheFirstMinorityMayStop() {
+        members = List.of("a", "b", "c", "d", "e");
+        stopping.putAll(Map.of("e", 6L, "d", 7L));
+
+        assertThat(List.of("c", "e", "d"))
+                .map(id -> judge(id).when())
+                .containsExactly(When.NOW, When.NOW, When.NOT_YET);
+    }
+
+    @Test
+    void noVoterStopsDuringAChangeOfTheVoters() {
+        members = List.of("a", "b", "c", "d", "e");
+        outgoing.add("e");
+
+        assertThat(judge("c")).isEqualTo(new StopRule.Verdict(When.NOT_YET, "the voters are being changed"));
+    }
+
+    @Test
+    void theWholeClusterCanBeStopped() {
+        down.add("b");
+        stopping.put("a", 6L);
+
+        assertThat(judge("a").when()).isEqualTo(When.SOON);
+        assertThat(judge("c").when()).isEqualTo(When.SOON);
+    }
+
+    @Test
+    void withoutALeaderOrAnAnnouncementItDoesNotStopAtOnce() {
+        stopping.clear();
+        assertThat(judge("c").when()).isEqualTo(When.SOON);
+
+        stopping.put("c", 5L);
+        down.add("a");
+        assertThat(judge("c")).isEqualTo(new StopRule.Verdict(When.SOON, "no leader has a majority"));
+    }
+
+    private StopRule.Verdict judge(String id) {
+        Map<String, Status> answers = members.stream()
+                .filter(member -> !down.contains(member))
+                .collect(Collectors.toMap(Function.identity(), this::status));
+        return new StopRule(ClusterView.of(Map.of(), answers), 100, stopping).judge(id);
+    }
+
+    private Status status(String node) {
+        EntryId last = new EntryId(100, 1);
+        return new Status(
+                1,
+                "c",
+                "main",
+                node,
+                node.equals("a") ? "Leader" : "Follower",
+                1,
+                Optional.empty(),
+                Optional.of("a"),
+                true,
+                last,
+                last,
+                100,
+                100,
+                1,
+                0,
+                "id",
+                members.stream().map(member -> peer(node, member)).toList(),
+                Optional.empty(),
+                Optional.empty());
+    }
+
+    private Peer peer(String of, String id) {
+        boolean quiet = down.contains(id) || (!of.equals(id) && apart.containsAll(List.of(of, id)));
+        long match = behind.contains(id) ? 99 : 100;
+        return new Peer(
+                id,
+                id,
+                !learners.contains(id),
+                outgoing.contains(id),
+                0,
+                match,
+                0,
+                0,
+                quiet ? Peer.QUIET : "connected");
+    }
+}
