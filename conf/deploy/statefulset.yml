@@ -1,55 +1,6 @@
-# Kubernetes: three nodes with a disk each. Dockerfile, beside this file, makes the image.
-# HTTP has to listen at the address of the pod for the probes, and does not authenticate; nor does the port for nodes
-# without raft.tls. The NetworkPolicy below lets only the nodes, and pods with the label balsa-client, reach either
-# port, if the network of the cluster supports policies. Otherwise mount certificates, and use a token-file instead of
-# the line that begins with anybody.
-apiVersion: v1
-kind: ConfigMap
-metadata:
-  name: balsa
-data:
-  cluster.conf: |
-    raft {
-      cluster-id = "example"
-      data-dir = "/data"
-      # Each pod takes its name from its host name. The first three found the cluster.
-      discovery {
-        address = "balsa-{n}.balsa.default.svc.cluster.local:7051"
-        count = 3
-        # More replicas become members by themselves. Before you lower replicas, run client.sh member remove for
-        # each pod that goes. Afterwards delete its volume claim: with its old volume it would not join again.
-        allow-join = on
-      }
-      http {
-        host = "0.0.0.0"
-        port = 8051
-        anybody-on-the-network-may-do-anything = on
-      }
-    }
----
-# Gives each pod a name of its own, even while it is not ready: a node is ready only after it has found its peers.
-apiVersion: v1
-kind: Service
-metadata:
-  name: balsa
-spec:
-  clusterIP: None
-  publishNotReadyAddresses: true
-  selector: {app: balsa}
-  ports:
-    - {name: raft, port: 7051}
-    - {name: http, port: 8051}
----
-# For clients over HTTP: http://balsa-http:8051/ leads to any node that is ready.
-apiVersion: v1
-kind: Service
-metadata:
-  name: balsa-http
-spec:
-  selector: {app: balsa}
-  ports:
-    - {name: http, port: 8051}
----
+# Kubernetes: three nodes with a disk each, for any namespace. Generated from the Helm chart in chart/, which has more.
+# There is neither TLS nor a token. The NetworkPolicy lets only the nodes, and pods with the label balsa-client=true,
+# connect, if the network of the cluster supports policies. The page kubernetes.md of the manual has the tasks.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -71,30 +22,94 @@ metadata:
   name: balsa
 spec:
   maxUnavailable: 1
+  unhealthyPodEvictionPolicy: AlwaysAllow
   selector:
     matchLabels: {app: balsa}
+---
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: balsa
+data:
+  cluster.conf: |
+    namespace = "default"
+    namespace = ${?POD_NAMESPACE}
+    # Keep this equal to replicas, so that pods that lose their volumes together cannot found a second cluster.
+    raft.discovery.count = 3
+    raft {
+      cluster-id = "example"
+      data-dir = "/data"
+      # Each pod takes its name from its host name.
+      discovery.address = "balsa-{n}.balsa."${namespace}".svc.cluster.local:7051"
+      discovery.allow-join = on
+      http.host = "0.0.0.0"
+      http.port = 8051
+      http.anybody-on-the-network-may-do-anything = on
+    }
+---
+# Gives each pod a name of its own, even while it is not ready: a node is ready only after it has found its peers.
+apiVersion: v1
+kind: Service
+metadata:
+  name: balsa
+spec:
+  clusterIP: None
+  publishNotReadyAddresses: true
+  selector: {app: balsa}
+  ports:
+    - {name: raft, port: 7051}
+    - {name: http, port: 8051}
+---
+# For clients: http://balsa-http:8051/ leads to any node that is ready.
+apiVersion: v1
+kind: Service
+metadata:
+  name: balsa-http
+spec:
+  selector: {app: balsa}
+  ports:
+    - {name: http, port: 8051}
 ---
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: balsa
+  annotations: {balsa/cluster: "example http"}
 spec:
   serviceName: balsa
-  # To scale, change this number. The next kubectl apply would undo a kubectl scale.
+  # Before you lower this, run client.sh member remove for the pods that go. Afterwards delete their volume claims.
   replicas: 3
-  # Starts all pods at once: no founder is ready before all of them run.
+  # Starts all pods at once: none is ready without the others.
   podManagementPolicy: Parallel
   selector:
     matchLabels: {app: balsa}
   template:
     metadata:
       labels: {app: balsa}
+      annotations:
+        balsa/settings: "49829a5b1269842d"
+        prometheus.io/scrape: "true"
+        prometheus.io/port: "8051"
+        prometheus.io/scheme: http
     spec:
       # Otherwise a Service with the name raft-http would set RAFT_HTTP_PORT, which is a setting of a node.
       enableServiceLinks: false
-      terminationGracePeriodSeconds: 30
-      # The user of the image, who must be able to write to the disk.
-      securityContext: {runAsNonRoot: true, runAsUser: 10001, runAsGroup: 10001, fsGroup: 10001}
+      automountServiceAccountToken: false
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 10001
+        runAsGroup: 10001
+        fsGroup: 10001
+        fsGroupChangePolicy: OnRootMismatch
+        seccompProfile: {type: RuntimeDefault}
+      # The limit for preStop.
+      terminationGracePeriodSeconds: 604800
+      topologySpreadConstraints:
+        - topologyKey: topology.kubernetes.io/zone
+          maxSkew: 1
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels: {app: balsa}
       affinity:
         podAntiAffinity:
           preferredDuringSchedulingIgnoredDuringExecution:
@@ -105,34 +120,59 @@ spec:
                   matchLabels: {app: balsa}
       containers:
         - name: balsa
-          image: balsa:0.2.0
+          image: "balsa:0.2.0"
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: {drop: [ALL]}
           command: [/opt/balsa/bin/node.sh, /etc/balsa/cluster.conf]
           env:
             - {name: JAVA_OPTS, value: "-Xmx1g"}
+            - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+            - {name: POD_NAMESPACE, valueFrom: {fieldRef: {fieldPath: metadata.namespace}}}
+            # For client.sh in this pod.
+            - {name: RAFT_ENDPOINTS, value: "http://$(POD_NAME).balsa.$(POD_NAMESPACE).svc.cluster.local:8051"}
           ports:
             - {name: raft, containerPort: 7051}
             - {name: http, containerPort: 8051}
+          # A rollout deletes a pod even while another one is down. So the node keeps running until the majority can do
+          # without it, and its log says what it waits for.
+          lifecycle:
+            preStop:
+              exec:
+                command:
+                  - sh
+                  - -c
+                  - JAVA_OPTS=-Xmx64m exec /opt/balsa/bin/client.sh member await-stop "$POD_NAME" >/proc/1/fd/1 2>&1
           # Gives the node ten minutes to read its log when it starts.
           startupProbe:
-            httpGet: {path: /alive, port: http}
+            httpGet: {path: /alive, port: http, scheme: HTTP}
+            periodSeconds: 2
             timeoutSeconds: 6
-            failureThreshold: 60
+            failureThreshold: 300
+            terminationGracePeriodSeconds: 30
           livenessProbe:
-            httpGet: {path: /alive, port: http}
+            httpGet: {path: /alive, port: http, scheme: HTTP}
             timeoutSeconds: 6
             failureThreshold: 6
+            terminationGracePeriodSeconds: 30
           readinessProbe:
-            httpGet: {path: /ready, port: http}
+            httpGet: {path: /ready, port: http, scheme: HTTP}
+            periodSeconds: 2
             timeoutSeconds: 6
           resources:
-            requests: {cpu: 500m, memory: 2Gi}
-            limits: {memory: 2Gi}
+            limits:
+              memory: 2Gi
+            requests:
+              cpu: 500m
+              memory: 2Gi
           volumeMounts:
             - {name: data, mountPath: /data}
+            - {name: tmp, mountPath: /tmp}
             - {name: conf, mountPath: /etc/balsa}
       volumes:
-        - name: conf
-          configMap: {name: balsa}
+        - {name: tmp, emptyDir: {}}
+        - {name: conf, configMap: {name: balsa}}
   volumeClaimTemplates:
     - metadata:
         name: data

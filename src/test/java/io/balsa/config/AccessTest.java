@@ -67,7 +67,7 @@ final class AccessTest {
     @Test
     void theConfigurationOfTheStatefulSetIsSound() throws IOException {
         String file = Files.readString(Path.of("conf/deploy/statefulset.yml"));
-        String conf = file.substring(file.indexOf("cluster.conf: |") + "cluster.conf: |".length(), file.indexOf("---"));
+        String conf = file.replaceFirst("(?s).*cluster.conf: \\|\n(.*?)\n---\n.*", "$1");
         Config config =
                 ConfigFactory.parseString(conf).withFallback(ConfigFactory.parseMap(Map.of("raft.node-id", "balsa-0")));
 

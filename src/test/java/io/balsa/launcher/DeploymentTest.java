@@ -70,17 +70,17 @@ final class DeploymentTest {
     @Test
     void thePodsOfTheStatefulSetAreTheFounders() throws IOException {
         String yaml = Files.readString(FOLDER.resolve("statefulset.yml"));
-        Config shared = ConfigFactory.parseString(yaml.split("cluster.conf: \\|\n|\n---\n", -1)[1]);
+        Config shared = ConfigFactory.parseString(yaml.replaceFirst("(?s).*cluster.conf: \\|\n(.*?)\n---\n.*", "$1"));
 
         assertThat(yaml)
                 .contains("kind: StatefulSet\nmetadata:\n  name: balsa\n", "serviceName: balsa\n", "replicas: 3\n")
-                .contains("podManagementPolicy: Parallel")
+                .contains("podManagementPolicy: Parallel", "{name: POD_NAMESPACE, valueFrom:")
                 .doesNotContain("RAFT_NODE_ID");
-        assertThat(founders(shared, "balsa-0"))
+        assertThat(founders(shared.withFallback(ConfigFactory.parseMap(Map.of("POD_NAMESPACE", "shop"))), "balsa-0"))
                 .containsExactly(
-                        "balsa-0.balsa.default.svc.cluster.local",
-                        "balsa-1.balsa.default.svc.cluster.local",
-                        "balsa-2.balsa.default.svc.cluster.local");
+                        "balsa-0.balsa.shop.svc.cluster.local",
+                        "balsa-1.balsa.shop.svc.cluster.local",
+                        "balsa-2.balsa.shop.svc.cluster.local");
     }
 
     /** Compose calls a replica PROJECT-SERVICE-N, from 1 on. */
@@ -94,6 +94,22 @@ final class DeploymentTest {
                 .doesNotContain("hostname:", "container_name:");
         assertThat(founders(shared, "replicas-balsa-1"))
                 .containsExactly("replicas-balsa-1", "replicas-balsa-2", "replicas-balsa-3");
+    }
+
+    /** Compose may give the replacement of a container a new number. */
+    @Test
+    void aReplicaWithANewNumberDoesNotAddAVoter() {
+        Config replicas =
+                ConfigFactory.parseFile(FOLDER.resolve("replicas.conf").toFile());
+
+        assertThat(replicas.withFallback(ConfigFactory.defaultReference()).getBoolean("raft.discovery.allow-join"))
+                .isFalse();
+    }
+
+    @Test
+    void composeStartsTheNodesAfterAReboot() {
+        assertThat(List.of("compose.yml", "replicas.yml"))
+                .allSatisfy(file -> assertThat(FOLDER.resolve(file)).content().contains("restart: unless-stopped\n"));
     }
 
     private static List<String> founders(Config shared, String node) {
