@@ -9,7 +9,8 @@ x-node: &node
   image: balsa:0.2.0
   command: [deploy/compose.conf]
   environment: {JAVA_OPTS: -Xmx512m}
-  restart: on-failure:5
+  # Also after a reboot of the machine.
+  restart: unless-stopped
   # SIGTERM hands leadership over and flushes, which takes nine seconds at most.
   stop_grace_period: 20s
 

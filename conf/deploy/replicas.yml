@@ -2,7 +2,7 @@
 #   docker compose -f replicas.yml up -d
 #   docker compose -f replicas.yml exec balsa /opt/balsa/bin/client.sh --config deploy/replicas.conf status
 # To scale, change replicas below and run up -d --no-recreate. Do not use --scale: the next up would undo it, and stop
-# nodes that are still voters.
+# nodes that are still voters. replicas.conf says how a new replica gets its vote.
 # Other services of this file reach HTTP at http://balsa:8051/. replicas.conf has the names of project and service.
 name: replicas
 
@@ -11,7 +11,8 @@ services:
     image: balsa:0.2.0
     command: [deploy/replicas.conf]
     environment: {JAVA_OPTS: -Xmx512m}
-    restart: on-failure:5
+    # Also after a reboot of the machine.
+    restart: unless-stopped
     stop_grace_period: 20s
     deploy:
       replicas: 3
