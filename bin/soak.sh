@@ -1,7 +1,8 @@
 #!/bin/sh
 # Runs the checks that are too long for .ci/run: bin/soak.sh [PART ...]. It takes hours, and needs an idle machine.
 # Parts: seeds (the simulator), bugs (all planted ones), tests (those with the tag soak), rounds (long forms of other
-# tests), fuzz. Without PART all run. The output of each step is in target/soak, and a failure does not end the run.
+# tests), fuzz, kubernetes (needs a cluster and two images: src/test/kubernetes/scenario.sh --help).
+# Without PART all run. The output of each step is in target/soak, and a failure does not end the run.
 # The tests need root, and the programs that .ci/run installs. Exit codes: 0 all has passed, 1 a step has failed, 2 usage.
 set -eu
 
@@ -9,7 +10,7 @@ home=$(readlink -f "$0")
 home=${home%/bin/*}
 cd "$home"
 
-parts='seeds bugs tests rounds fuzz'
+parts='seeds bugs tests rounds fuzz kubernetes'
 for part; do
     case " $parts --help -h " in
         *" $part "*) ;;
@@ -19,7 +20,7 @@ for part; do
             exit 2
             ;;
     esac
-    case $part in -*) sed -n '2,5s/^# //p' bin/soak.sh && exit 0 ;; esac
+    case $part in -*) sed -n '2,6s/^# //p' bin/soak.sh && exit 0 ;; esac
 done
 # shellcheck disable=SC2086
 [ $# -gt 0 ] || set -- $parts
@@ -104,6 +105,10 @@ rounds() {
 
 fuzz() {
     step fuzz bin/fuzz.sh 600
+}
+
+kubernetes() {
+    step kubernetes src/test/kubernetes/scenario.sh
 }
 
 for part; do
