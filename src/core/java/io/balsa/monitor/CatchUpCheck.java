@@ -6,6 +6,7 @@ import io.balsa.threads.TimerThread;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
@@ -14,46 +15,72 @@ import java.util.function.LongSupplier;
  * Finds out whether a node is behind its leader. The node's own status cannot tell: a follower's commit index ends
  * where its log ends.
  *
- * <p>A node begins as behind. It has caught up when it applies the leader's whole log within a second, and hears the
- * voters that the leader hears. So it can stand in for the next voter that stops, however large the entries are. It
+ * <p>A node begins as behind. It has caught up when it applies the leader's whole log within a second, or keeps the
+ * leader's pace for some rounds. So it can stand in for the next voter that stops, however large the entries are. It
  * falls behind again only by many entries or by a snapshot, so that a burst of commands does not make it drop out.
  */
 final class CatchUpCheck {
     /** Less than the second that probes wait by default. The comparison goes on after it, for the next probe. */
     private static final Duration LONGEST_WAIT = Duration.ofMillis(700);
 
+    /** How long a new process waits to hear the other voters. DNS may still show them its old address. */
+    private static final Duration TIME_TO_MEET = Duration.ofMinutes(1);
+
+    /** In a round the node applies all that the leader had when the round began. */
+    private static final int ROUNDS = 3;
+
     private static final Duration STEP = Duration.ofMillis(20);
     private static final int STEPS = 50;
     private static final Optional<String> NOT_COMPARED = Optional.of("it has not caught up with a leader yet");
 
     private final long maxLag;
+    private final LongSupplier clock;
     private volatile Optional<String> behind = NOT_COMPARED;
     private CompletableFuture<Void> comparison = CompletableFuture.completedFuture(null);
+    private OptionalLong firstComparedAt = OptionalLong.empty();
+    private int roundsBegun;
+    private long endOfRound;
 
-    CatchUpCheck(long maxLag) {
+    /** @param clock ns */
+    CatchUpCheck(long maxLag, LongSupplier clock) {
         this.maxLag = maxLag;
+        this.clock = clock;
     }
 
     /** Notes that the node has lost its leader, and so may miss any number of entries. */
-    void reset() {
+    synchronized void reset() {
         behind = NOT_COMPARED;
+        forgetRounds();
+    }
+
+    private void forgetRounds() {
+        roundsBegun = 0;
+        endOfRound = 0;
     }
 
     /**
-     * Returns why the node is behind, if it is. Callers share one comparison. Without an answer of the leader the last
-     * result stays.
+     * Returns why the node is behind, if it is. Callers share one comparison. A node that has caught up stays so
+     * without an answer of the leader.
      */
     synchronized CompletionStage<Optional<String>> ask(Status own, Health.Sources sources) {
         if (comparison.isDone()) {
             comparison = leaderOf(own, sources)
-                    .map(answer -> answer.thenCompose(leader -> compare(own, leader, sources.applied())))
+                    .map(answer -> answer.whenComplete((leader, failure) -> noteSilence(own, failure))
+                            .thenCompose(leader -> compare(own, leader, sources.applied())))
                     .orElse(comparison)
                     .toCompletableFuture();
         }
         return TimerThread.completeAfter(comparison.copy(), null, LONGEST_WAIT).handle((done, silent) -> behind);
     }
 
-    private static Optional<CompletionStage<Status>> leaderOf(Status own, Health.Sources sources) {
+    private synchronized void noteSilence(Status own, Throwable failure) {
+        if (failure != null && behind.isPresent()) {
+            behind = own.leader().map(id -> "the leader " + id + " does not answer a request for its status");
+        }
+    }
+
+    /** Asks the leader for its status; empty when the node knows no leader. */
+    static Optional<CompletionStage<Status>> leaderOf(Status own, Health.Sources sources) {
         if (Health.leads(own)) {
             return Optional.of(CompletableFuture.completedFuture(own));
         }
@@ -63,28 +90,59 @@ final class CatchUpCheck {
                 .map(sources.status());
     }
 
-    private CompletionStage<Void> compare(Status own, Status leader, LongSupplier applied) {
-        boolean installs = Health.peer(leader, own.node())
+    /** Whether the leader sends this node a snapshot. */
+    static boolean installs(Status own, Status leader) {
+        return Health.peer(leader, own.node())
                 .filter(peer -> peer.state().equals("installing"))
                 .isPresent();
-        boolean keepsUp = behind.isEmpty() && !installs && leader.commitIndex() - applied.getAsLong() <= maxLag;
-        if (keepsUp || !Health.leads(leader)) {
+    }
+
+    private synchronized CompletionStage<Void> compare(Status own, Status leader, LongSupplier applied) {
+        if (!Health.leads(leader)) {
             return CompletableFuture.completedFuture(null);
         }
-        List<String> unheard = leader.peers().stream()
+        boolean isNear = !installs(own, leader) && leader.commitIndex() - applied.getAsLong() <= maxLag;
+        List<String> unheard = isNew() ? unheard(own, leader) : List.of();
+        if (isNear && behind.isEmpty()) {
+            forgetRounds();
+        } else if (!unheard.isEmpty()) {
+            behind = Optional.of("it does not hear " + String.join(", ", unheard) + " yet");
+        } else if (completedRounds(leader, applied.getAsLong()) >= ROUNDS && isNear) {
+            behind = Optional.empty();
+            forgetRounds();
+        } else {
+            return awaitApplied(leader.last().index(), applied, STEPS);
+        }
+        return CompletableFuture.completedFuture(null);
+    }
+
+    private boolean isNew() {
+        if (firstComparedAt.isEmpty()) {
+            firstComparedAt = OptionalLong.of(clock.getAsLong());
+        }
+        return clock.getAsLong() - firstComparedAt.getAsLong() < TIME_TO_MEET.toNanos();
+    }
+
+    /** Returns the voters that the leader hears, and this node does not. */
+    private static List<String> unheard(Status own, Status leader) {
+        return leader.peers().stream()
                 .filter(peer -> peer.voter() && !isQuiet(peer))
                 .map(Peer::node)
                 .filter(id -> Health.peer(own, id).filter(CatchUpCheck::isQuiet).isPresent())
                 .toList();
-        if (!unheard.isEmpty()) {
-            behind = Optional.of("it does not hear " + String.join(", ", unheard) + " yet");
-            return CompletableFuture.completedFuture(null);
-        }
-        return awaitApplied(leader.last().index(), applied, STEPS);
     }
 
     private static boolean isQuiet(Peer peer) {
         return peer.state().equals(Peer.QUIET);
+    }
+
+    /** Begins the next round if the last one has ended. */
+    private int completedRounds(Status leader, long applied) {
+        if (applied >= endOfRound) {
+            endOfRound = leader.last().index();
+            roundsBegun++;
+        }
+        return roundsBegun - 1;
     }
 
     private CompletionStage<Void> awaitApplied(long index, LongSupplier applied, int steps) {

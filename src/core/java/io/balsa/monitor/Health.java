@@ -33,7 +33,6 @@ public final class Health {
 
     private final Duration maxSilence;
     private final long maxLag;
-    private final boolean needsVote;
     private final LongSupplier clock;
     private final CatchUpCheck catchUp;
     private volatile boolean full;
@@ -50,24 +49,21 @@ public final class Health {
     /**
      * @param maxSilence how long a leader may be silent before it counts as lost, and how long an election may take
      * @param maxLag how many committed entries may be waiting to be applied
-     * @param needsVote whether a member without a vote is not ready
      * @param clock ns
      */
-    public Health(Duration maxSilence, long maxLag, boolean needsVote, LongSupplier clock) {
+    public Health(Duration maxSilence, long maxLag, LongSupplier clock) {
         this.maxSilence = maxSilence;
         this.maxLag = maxLag;
-        this.needsVote = needsVote;
         this.clock = clock;
-        this.catchUp = new CatchUpCheck(maxLag);
+        this.catchUp = new CatchUpCheck(maxLag, clock);
         this.leaderLostAt = clock.getAsLong() - maxSilence.toNanos();
     }
 
-    /** Returns the checks for a node with this configuration. Whatever runs numbered nodes takes each for a voter. */
+    /** Returns the checks for a node with this configuration. */
     public static Health of(NodeConfig config) {
         return new Health(
                 config.settings().timing().electionMax().multipliedBy(2),
                 config.http().readyMaxLag(),
-                config.settings().membership().discovery().isPresent(),
                 System::nanoTime);
     }
 
@@ -123,6 +119,28 @@ public final class Health {
                 .toList());
     }
 
+    /**
+     * Returns whether the cluster goes on without this node. It was removed, or another node leads a majority while
+     * this one is refused, suspended, or far behind what that leader has applied. So an outage does not count, and a
+     * leader is never left behind by its followers. The stage does not fail.
+     */
+    public CompletionStage<Boolean> isLeftBehind(Status status, Sources sources) {
+        if (membership(status).isPresent() || leads(status)) {
+            return CompletableFuture.completedFuture(membership(status).isPresent());
+        }
+        return CatchUpCheck.leaderOf(status, sources)
+                .map(answer -> answer.handle((leader, silent) ->
+                        silent == null && leads(leader) && leader.quorum() && cannotFollow(status, leader, sources)))
+                .orElseGet(() -> CompletableFuture.completedFuture(false));
+    }
+
+    private boolean cannotFollow(Status own, Status leader, Sources sources) {
+        return sources.refusal().isPresent()
+                || own.alarms().stream().anyMatch(alarm -> alarm.name().equals(Alarm.REPLICA_SUSPENDED))
+                || CatchUpCheck.installs(own, leader)
+                || leader.applied() - sources.applied().getAsLong() > maxLag;
+    }
+
     /** Returns the check that fails with any critical alarm, although the node may be ready. */
     public static Check alarms(Status status) {
         List<String> critical = status.alarms().stream()
@@ -173,12 +191,8 @@ public final class Health {
                 .orElse(new Check("replica", true, "its state machine is neither suspended nor blocked"));
     }
 
-    private Optional<String> membership(Status status) {
-        Optional<Peer> self = peer(status, status.node());
-        if (self.isEmpty()) {
-            return Optional.of("it is no member");
-        }
-        return needsVote && !self.get().voter() ? Optional.of("it has no vote") : Optional.empty();
+    private static Optional<String> membership(Status status) {
+        return peer(status, status.node()).isEmpty() ? Optional.of("it is no member") : Optional.empty();
     }
 
     private Check leader(Status status) {

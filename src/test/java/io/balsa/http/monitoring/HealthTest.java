@@ -3,6 +3,7 @@ package io.balsa.http.monitoring;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.client.ScriptedMembers;
+import io.balsa.client.UnavailableException;
 import io.balsa.model.EntryId;
 import io.balsa.model.NodeId;
 import io.balsa.monitor.Health;
@@ -15,6 +16,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -27,7 +30,7 @@ final class HealthTest {
     private static final Peer SELF = peer("n1", true, 0, "self");
 
     private final AtomicLong now = new AtomicLong();
-    private Health health = new Health(Duration.ofSeconds(2), 10, false, now::get);
+    private final Health health = new Health(Duration.ofSeconds(2), 10, now::get);
 
     @Test
     void aFollowerThatHearsItsLeaderIsReady() {
@@ -83,6 +86,79 @@ final class HealthTest {
     }
 
     @Test
+    void followersThatNeverHearEachOtherGetReadyAfterAMinute() {
+        Status cutOff = follower(SELF, peer("n3", true, -1, Peer.QUIET));
+        assertThat(failing(cutOff)).containsExactly("applied");
+
+        now.addAndGet(Duration.ofMinutes(1).toNanos());
+        assertThat(failing(cutOff)).isEmpty();
+
+        assertThat(failing(status(Optional.empty(), false, 0, 0))).containsExactly("leader");
+        assertThat(failing(cutOff)).as("at once after an outage").isEmpty();
+    }
+
+    @Test
+    void aFollowerThatTrailsSteadilyGetsReadyAfterThreeRounds() {
+        assertThat(LongStream.of(100, 105, 110, 115).mapToObj(index -> isReadyAt(index, index + 5)))
+                .containsExactly(false, false, false, true);
+    }
+
+    @Test
+    void aFollowerThatMakesNoProgressDoesNotGetReady() {
+        assertThat(LongStream.of(100, 100, 100, 100).mapToObj(index -> isReadyAt(index, index + 5)))
+                .containsOnly(false);
+    }
+
+    /** A probe gets its answer before the comparison has ended, so this goes on until a probe begins the next one. */
+    private boolean isReadyAt(long applied, long leader) {
+        Status own = status("n1", Optional.of("n2"), true, applied, 0, follower(SELF).peers());
+        boolean ready = failing(own, leaderAt(leader, "replicating")).isEmpty();
+        AtomicBoolean asked = new AtomicBoolean();
+        Health.Sources noLeader = new Health.Sources(Optional.empty(), own::applied, address -> {
+            asked.set(true);
+            return CompletableFuture.completedFuture(own);
+        });
+        for (int probes = 0; probes < 100 && !asked.get(); probes++) {
+            health.readiness(own, noLeader).toCompletableFuture().join();
+        }
+        assertThat(asked).isTrue();
+        return ready;
+    }
+
+    @Test
+    void aLeaderThatDoesNotAnswerIsTheReasonOnlyOfANodeThatIsNotReady() {
+        Health.Sources silent = sources(follower(SELF), silence());
+
+        assertThat(health.readiness(follower(SELF), silent).toCompletableFuture().join())
+                .contains(new Health.Check("applied", false, "the leader n2 does not answer a request for its status"));
+        assertThat(failing(follower(SELF))).isEmpty();
+        assertThat(health.readiness(follower(SELF), silent).toCompletableFuture().join())
+                .allMatch(Health.Check::ok);
+    }
+
+    @Test
+    void aNodeIsLeftBehindWhenItIsRemovedOrFarBehindWhatItsLeaderHasApplied() {
+        assertThat(isLeftBehind(follower(), leaderAt(100, "replicating"))).isTrue();
+        assertThat(isLeftBehind(follower(SELF), leaderAt(111, "replicating"))).isTrue();
+        assertThat(isLeftBehind(follower(SELF), leaderAt(105, "installing"))).isTrue();
+        assertThat(isLeftBehind(follower(SELF), leaderAt(110, "replicating"))).isFalse();
+    }
+
+    @Test
+    void noOutageLeavesANodeBehind() {
+        Status follower = follower(SELF);
+        Status hanging = status("n2", Optional.of("n2"), true, 500, 400, List.of());
+        Status withoutMajority = status("n2", Optional.of("n2"), false, 500, 0, List.of());
+        Status hangingItself = status(Optional.of("n1"), true, 0, 50);
+
+        assertThat(isLeftBehind(follower, hanging)).isFalse();
+        assertThat(isLeftBehind(follower, withoutMajority)).isFalse();
+        assertThat(isLeftBehind(hangingItself, hangingItself)).isFalse();
+        assertThat(isLeftBehind(status(Optional.empty(), false, 0, 50), hanging)).isFalse();
+        assertThat(health.isLeftBehind(follower, sources(follower, silence()))).isCompletedWithValue(false);
+    }
+
+    @Test
     void aNodeStaysReadyForAnElectionButNotForAnOutage() {
         Status electing = status(Optional.empty(), false, 0, 0);
         hearLeader(Optional.of("n2"));
@@ -109,13 +185,9 @@ final class HealthTest {
     }
 
     @Test
-    void aRemovedNodeIsNotReadyNorANumberedOneWithoutAVote() {
-        Status learner = follower(peer("n1", false, 0, "self"));
-
+    void aRemovedNodeIsNotReadyButALearnerIs() {
         assertThat(failing(follower())).containsExactly("member");
-        assertThat(failing(learner)).isEmpty();
-        health = new Health(Duration.ofSeconds(2), 10, true, now::get);
-        assertThat(failing(learner)).containsExactly("member");
+        assertThat(failing(follower(peer("n1", false, 0, "self")))).isEmpty();
     }
 
     @Test
@@ -184,12 +256,25 @@ final class HealthTest {
     }
 
     private List<String> failing(Status status, Status leader) {
-        Health.Sources sources = new Health.Sources(
-                Optional.empty(), status::commitIndex, address -> CompletableFuture.completedFuture(leader));
+        Health.Sources sources = sources(status, CompletableFuture.completedFuture(leader));
         return health.readiness(status, sources).toCompletableFuture().join().stream()
                 .filter(check -> !check.ok())
                 .map(Health.Check::name)
                 .toList();
+    }
+
+    private boolean isLeftBehind(Status status, Status leader) {
+        return health.isLeftBehind(status, sources(status, CompletableFuture.completedFuture(leader)))
+                .toCompletableFuture()
+                .join();
+    }
+
+    private static Health.Sources sources(Status own, CompletionStage<Status> leader) {
+        return new Health.Sources(Optional.empty(), own::commitIndex, address -> leader);
+    }
+
+    private static CompletionStage<Status> silence() {
+        return CompletableFuture.failedFuture(new UnavailableException("no answer"));
     }
 
     private void hearLeader(Optional<String> leader) {

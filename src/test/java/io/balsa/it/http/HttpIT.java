@@ -286,7 +286,7 @@ final class HttpIT {
     @Test
     void theClusterIsShownByEveryNode() throws Exception {
         for (int number = 1; number <= 3; number++) {
-            nodes.awaitReady(number); // another test may have just moved the leadership
+            awaitLeaderKnownTo(number); // another test may have just moved the leadership
             JsonNode status = nodes.get(number, "/api/v1/status").json();
             assertThat(status.get("quorum").asText()).isEqualTo("ok");
             assertThat(status.get("nodes")).hasSize(3);
@@ -296,6 +296,13 @@ final class HttpIT {
             assertThat(replication.get("leader").asText()).isEqualTo("node-" + nodes.awaitLeader());
             assertThat(replication.get("followers")).hasSize(2);
         }
+    }
+
+    /** Readiness does not tell, because a node stays ready during an election. */
+    private void awaitLeaderKnownTo(int number) throws Exception {
+        Waiting.await(
+                "a leader",
+                () -> nodes.get(number, "/api/v1/status").json().path("leader").isTextual());
     }
 
     @Test
