@@ -76,7 +76,7 @@ final class EmbeddedNode implements Guardian.Owner {
     }
 
     NodeInternals internals(NodeView view) {
-        return new NodeInternals(system, failed, view, this::resign);
+        return new NodeInternals(system, failed, view);
     }
 
     /** Completes with the client when the server has recovered, exceptionally when it cannot. */

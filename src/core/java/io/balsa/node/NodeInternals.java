@@ -11,8 +11,6 @@ import org.apache.pekko.actor.typed.ActorSystem;
  * @param system the actor system of the node
  * @param failure completes with the cause when the node fails, before its actor system ends
  * @param view what the server is doing
- * @param resign transfers leadership if the server leads, and waits up to three seconds for that
  */
 @InternalApi
-public record NodeInternals(
-        ActorSystem<?> system, CompletionStage<Throwable> failure, NodeView view, Runnable resign) {}
+public record NodeInternals(ActorSystem<?> system, CompletionStage<Throwable> failure, NodeView view) {}

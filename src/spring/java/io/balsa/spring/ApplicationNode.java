@@ -3,14 +3,18 @@ package io.balsa.spring;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigValueFactory;
 import io.balsa.Raft;
+import io.balsa.client.NodeAdmin;
 import io.balsa.config.NodeConfig;
 import io.balsa.machine.StateMachine;
 import io.balsa.measure.Measures;
+import io.balsa.model.NodeId;
 import io.balsa.monitor.EventCounts;
 import io.balsa.monitor.Health;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.AdminReply.Status;
+import io.balsa.threads.TimerThread;
 import io.balsa.trace.RaftEvent;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -20,6 +24,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.LivenessState;
@@ -38,6 +43,9 @@ final class ApplicationNode implements HealthReport.Source, ApplicationListener<
     /** Spring ends the node after the beans that use it. A hook of the node's own would run beside that. */
     private static final String BY_HOOK = "pekko.coordinated-shutdown.run-by-jvm-shutdown-hook";
 
+    /** Applications that end together pass leadership around, and must get their last requests done in between. */
+    private static final Duration SHORTEST_TERM = Duration.ofSeconds(2);
+
     private final ApplicationContext application;
     private final NodeConfig config;
     private final Optional<DevelopmentCluster> development;
@@ -45,6 +53,7 @@ final class ApplicationNode implements HealthReport.Source, ApplicationListener<
     private final Health health;
     private final Raft raft;
     private final CompletableFuture<Throwable> failure;
+    private volatile boolean ending;
 
     private ApplicationNode(
             NodeConfig config,
@@ -56,7 +65,7 @@ final class ApplicationNode implements HealthReport.Source, ApplicationListener<
         this.development = development;
         this.health = Health.of(config);
         Consumer<RaftEvent> listener = events::hear;
-        this.raft = Raft.start(config, machine, Optional.of(listener.andThen(health::hear)));
+        this.raft = Raft.start(config, machine, Optional.of(listener.andThen(health::hear).andThen(this::handOverAgain)));
         this.failure = raft.internals().failure().toCompletableFuture();
     }
 
@@ -149,21 +158,32 @@ final class ApplicationNode implements HealthReport.Source, ApplicationListener<
     }
 
     private CompletionStage<Status> statusOf(String address) {
-        return raft.connection().runtime().direct().admin().nodes().status(address);
+        return nodes().status(address);
     }
 
-    /** Returns the checks that fail at {@code /ready} of a node's own HTTP server; empty when the node is silent. */
-    Optional<List<String>> failedChecks() {
-        return status().map(now -> readiness(now).stream()
-                .filter(check -> !check.ok())
-                .map(Health.Check::name)
-                .toList());
+    private NodeAdmin nodes() {
+        return raft.connection().runtime().direct().admin().nodes();
+    }
+
+    /** Returns what {@code /ready} of a node's own HTTP server says. */
+    boolean isReady() {
+        return status().filter(now -> readiness(now).stream().allMatch(Health.Check::ok))
+                .isPresent();
+    }
+
+    /** See {@link Health#isLeftBehind}; false when the node is silent. */
+    CompletionStage<Boolean> isLeftBehind() {
+        return statusOf(config.settings().address())
+                .thenCompose(now -> health.isLeftBehind(now, sources()))
+                .exceptionally(silent -> false);
     }
 
     private List<Health.Check> readiness(Status now) {
-        Health.Sources sources =
-                new Health.Sources(raft.internals().view().refusal(), raft::appliedIndex, this::statusOf);
-        return health.readiness(now, sources).toCompletableFuture().join();
+        return health.readiness(now, sources()).toCompletableFuture().join();
+    }
+
+    private Health.Sources sources() {
+        return new Health.Sources(raft.internals().view().refusal(), raft::appliedIndex, this::statusOf);
     }
 
     /** Names only the class of a failure: the exception of a state machine may quote a command. */
@@ -201,7 +221,26 @@ final class ApplicationNode implements HealthReport.Source, ApplicationListener<
     @Override
     public void onApplicationEvent(ContextClosedEvent event) {
         if (event.getApplicationContext().equals(application)) {
-            raft.internals().resign().run();
+            ending = true;
+            handOver();
+        }
+    }
+
+    /** The node may be elected again while the application ends, or get leadership back for its priority. */
+    private void handOverAgain(RaftEvent event) {
+        if (ending && event instanceof RaftEvent.LeaderChanged change && isSelf(change.leader())) {
+            Future<?> unused = TimerThread.after(SHORTEST_TERM, this::handOver);
+        }
+    }
+
+    private boolean isSelf(Optional<NodeId> node) {
+        return node.equals(Optional.of(config.settings().nodeId()));
+    }
+
+    /** Asks as an operator does. A leader that resigns would refuse commands for good if no voter can take over. */
+    private void handOver() {
+        if (raft.isLeader()) {
+            CompletionStage<?> unused = nodes().transfer(config.settings().address(), Optional.empty());
         }
     }
 

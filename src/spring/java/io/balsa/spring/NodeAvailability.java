@@ -1,8 +1,7 @@
 package io.balsa.spring;
 
-import java.util.List;
-import java.util.Optional;
-import java.util.Set;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.availability.ApplicationAvailabilityBean;
 import org.springframework.boot.availability.AvailabilityState;
@@ -14,16 +13,18 @@ import org.springframework.boot.availability.ReadinessState;
  * publishes that the application is alive and ready, whatever was published before.
  *
  * <p>The application is not ready until its node has been ready once, so that a rolling restart waits for each node.
- * After that only a failure, a removal, or falling behind the leader ends it. An outage of the cluster leaves readiness
- * alone, because it would take all instances out of service at once.
+ * After that it is ready unless the node has failed, or the cluster goes on without it. An outage of the cluster leaves
+ * readiness alone, because it would take all instances out of service at once.
  */
 final class NodeAvailability extends ApplicationAvailabilityBean {
-    /** The checks that do not fail on all nodes together. */
-    private static final Set<String> OF_ONE_NODE = Set.of("applied", "admitted", "member");
+    private static final Duration BETWEEN_CHECKS = Duration.ofSeconds(1);
 
     private final ObjectProvider<ApplicationNode> provider;
     private volatile ApplicationNode node;
     private volatile boolean hasBeenReady;
+    private volatile boolean leftBehind;
+    private CompletableFuture<Void> check = CompletableFuture.completedFuture(null);
+    private long checkedAt = System.nanoTime();
 
     /** @param provider is asked late, because Spring creates this listener for its first event */
     NodeAvailability(ObjectProvider<ApplicationNode> provider) {
@@ -43,13 +44,19 @@ final class NodeAvailability extends ApplicationAvailabilityBean {
     }
 
     private boolean isReady() {
-        Optional<List<String>> failed = node().failedChecks();
-        if (failed.filter(List::isEmpty).isPresent()) {
+        if (!hasBeenReady && node().isReady()) {
             hasBeenReady = true;
         }
-        return hasBeenReady
-                && node().failure().isEmpty()
-                && failed.orElse(List.of()).stream().noneMatch(OF_ONE_NODE::contains);
+        return hasBeenReady && node().failure().isEmpty() && !wasLeftBehind(node());
+    }
+
+    /** Returns the result of the last check, and begins the next. A program may ask for each request that it serves. */
+    private synchronized boolean wasLeftBehind(ApplicationNode running) {
+        if (check.isDone() && System.nanoTime() - checkedAt >= BETWEEN_CHECKS.toNanos()) {
+            checkedAt = System.nanoTime();
+            check = running.isLeftBehind().thenAccept(left -> leftBehind = left).toCompletableFuture();
+        }
+        return leftBehind;
     }
 
     private ApplicationNode node() {

@@ -9,6 +9,7 @@ import io.balsa.kv.KeyValueMachine;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -155,14 +156,10 @@ final class LifeCycleIT {
         assertThat(job.dueAtStop).isCompletedWithValue(false);
     }
 
-    /** Stands for a web server whose last requests last until the node has ceased to lead. */
+    /** Stands for a web server with its last requests. */
     static final class SlowToStop implements Lifecycle {
-        private final CompletableFuture<Void> handedOver = new CompletableFuture<>();
-        private final Raft raft;
-
-        SlowToStop(Raft raft) {
-            this.raft = raft;
-        }
+        private final CompletableFuture<Void> done = new CompletableFuture<>();
+        private volatile Callable<?> lastWork = () -> null;
 
         @Override
         public void start() {}
@@ -170,10 +167,10 @@ final class LifeCycleIT {
         @Override
         public void stop() {
             try {
-                Apps.await("the hand-over", () -> !raft.isLeader());
-                handedOver.complete(null);
-            } catch (Exception | AssertionError late) {
-                handedOver.completeExceptionally(late);
+                lastWork.call();
+                done.complete(null);
+            } catch (Exception | AssertionError failure) {
+                done.completeExceptionally(failure);
             }
         }
 
@@ -181,6 +178,11 @@ final class LifeCycleIT {
         public boolean isRunning() {
             return true;
         }
+    }
+
+    /** What an application does with its node while it ends. */
+    private interface LastWork {
+        void run(Raft raft, Coordination shared) throws Exception;
     }
 
     /** Returns the settings of two nodes. */
@@ -191,20 +193,40 @@ final class LifeCycleIT {
     }
 
     @Test
-    void theNodeHandsOverBeforeTheApplicationFinishesItsWork() {
+    void theNodeHandsOverBeforeTheApplicationFinishesItsWorkAndAgainWhenItGetsLeadershipBack() {
+        endLeaderBeside("balsa.priority=1", (raft, shared) -> {
+            Apps.await("the hand-over", () -> !raft.isLeader());
+            Apps.await("its priority brings leadership back", raft::isLeader);
+            Apps.await("the next hand-over", () -> !raft.isLeader());
+        });
+    }
+
+    @Test
+    void aLeaderWithoutASuccessorServesTheLastRequests() {
+        endLeaderBeside("balsa.priority=0", (raft, shared) -> assertThat(shared.counter("uses").increment())
+                .isEqualTo(2));
+    }
+
+    private void endLeaderBeside(String otherPriority, LastWork work) {
         ApplicationContextRunner pair = pair();
 
-        pair.withPropertyValues("balsa.node-id=b", "balsa.priority=1")
+        pair.withPropertyValues("balsa.node-id=b", otherPriority)
                 .run(b -> pair.withPropertyValues("balsa.node-id=a", "balsa.priority=2")
                         .withBean(SlowToStop.class)
                         .run(a -> {
-                            Apps.await("a leads", a.getBean(Raft.class)::isLeader);
-                            a.getBean(Coordination.class).counter("uses").increment();
-                            SlowToStop work = a.getBean(SlowToStop.class);
+                            Raft raft = a.getBean(Raft.class);
+                            Coordination shared = a.getBean(Coordination.class);
+                            Apps.await("a leads", raft::isLeader);
+                            shared.counter("uses").increment();
+                            SlowToStop server = a.getBean(SlowToStop.class);
+                            server.lastWork = () -> {
+                                work.run(raft, shared);
+                                return null;
+                            };
 
                             a.getSourceApplicationContext().close();
 
-                            assertThat(work.handedOver).isCompleted();
+                            assertThat(server.done).isCompleted();
                         }));
     }
 
