@@ -43,6 +43,9 @@ final class AwaitStopVerb extends Verb {
     /** Longer than an election, and than the lock of a member that has stopped. */
     private static final Duration PATIENCE = Duration.ofSeconds(25);
 
+    /** Longer than a node takes to stop, and the leader to miss it. */
+    private static final Duration TURN = Duration.ofSeconds(15);
+
     private static final Duration INTERVAL = Duration.ofSeconds(1);
 
     @Parameters(paramLabel = "ID", description = "The member that is to stop.")
@@ -71,8 +74,9 @@ final class AwaitStopVerb extends Verb {
     }
 
     private static boolean isOver(StopRule.Verdict verdict, long since) {
+        Duration patience = PATIENCE.plus(TURN.multipliedBy(verdict.turn()));
         return verdict.when() == StopRule.When.NOW
-                || (verdict.when() == StopRule.When.SOON && System.nanoTime() - since >= PATIENCE.toNanos());
+                || (verdict.when() == StopRule.When.SOON && System.nanoTime() - since >= patience.toNanos());
     }
 
     private StopRule.Verdict judge(ClientMain client, Coordination shared) {

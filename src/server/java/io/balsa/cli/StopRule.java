@@ -21,26 +21,51 @@ record StopRule(ClusterView view, long committed, Map<String, Long> stopping) {
         NOT_YET
     }
 
-    record Verdict(When when, String reason) {}
+    /** @param turn from 0 on; members that cannot announce themselves wait longer by it, so as not to stop together */
+    record Verdict(When when, String reason, int turn) {
+        Verdict(When when, String reason) {
+            this(when, reason, 0);
+        }
+    }
 
     Verdict judge(String id) {
-        if (view.leading().isEmpty() || !view.quorum()) {
+        if (!view.quorum()) {
             return new Verdict(When.SOON, "no leader has a majority");
+        }
+        if (view.leading().isEmpty()) {
+            return new Verdict(When.NOT_YET, view.whyNoLeader());
         }
         List<ClusterView.Node> voters =
                 view.nodes().values().stream().filter(ClusterView.Node::isVoter).toList();
         if (voters.stream().noneMatch(voter -> voter.id().equals(id))) {
             return new Verdict(When.NOW, "it has no vote");
         }
+        return voters.size() == 1 ? new Verdict(When.NOW, "it is the only voter") : judgeVoter(id, voters);
+    }
+
+    private Verdict judgeVoter(String id, List<ClusterView.Node> voters) {
+        ClusterView.Node self = view.nodes().get(id);
         List<String> others = remaining(id, voters);
-        if (others.size() > voters.size() / 2 && voters.stream().noneMatch(ClusterView.Node::isOutgoing)) {
-            When when = stopping.containsKey(id) ? When.NOW : When.SOON;
-            return new Verdict(when, String.join(", ", others) + " are a majority without it");
+        if (isMajority(others.size(), voters)) {
+            String reason = String.join(", ", others) + " are a majority without it";
+            return stopping.containsKey(id)
+                    ? new Verdict(When.NOW, reason)
+                    : new Verdict(When.SOON, reason, voters.indexOf(self));
+        }
+        // A member that has asked earlier may wait for this one, which only a restart repairs. If that member is
+        // stopping already, it is gone before this wait is over.
+        if (!hasCaughtUp(self) && isMajority(voters.stream().filter(this::hasCaughtUp).count(), voters)) {
+            return new Verdict(When.SOON, "it is behind, and the majority does without it");
         }
         if (voters.stream().filter(StopRule::isUp).allMatch(voter -> stopping.containsKey(voter.id()))) {
             return new Verdict(When.SOON, "all voters that run are about to stop");
         }
         return new Verdict(When.NOT_YET, obstacle(id, voters, others));
+    }
+
+    /** During a change of the voters no number is enough, because it takes two majorities. */
+    private static boolean isMajority(long count, List<ClusterView.Node> voters) {
+        return count > voters.size() / 2 && voters.stream().noneMatch(ClusterView.Node::isOutgoing);
     }
 
     /** Returns the voters that have caught up, do not stop before this one, and hear enough of their kind. */

@@ -26,6 +26,7 @@ final class StopRuleTest {
     private final Map<String, Long> stopping = new HashMap<>(Map.of("c", 5L));
     private List<String> members = List.of("a", "b", "c");
     private Set<String> apart = Set.of();
+    private boolean leaderAnswers = true;
 
     @Test
     void oneOfThreeMayStopWhileTheOthersAreWell() {
@@ -103,9 +104,42 @@ final class StopRuleTest {
         assertThat(judge("c")).isEqualTo(new StopRule.Verdict(When.SOON, "no leader has a majority"));
     }
 
+    @Test
+    void aMemberThatIsBehindDoesNotWaitForOneThatWaitsForIt() {
+        behind.add("b");
+        stopping.put("b", 6L);
+
+        assertThat(judge("b")).isEqualTo(new StopRule.Verdict(When.SOON, "it is behind, and the majority does without it"));
+        assertThat(judge("c").when()).isEqualTo(When.NOT_YET);
+
+        down.add("c");
+        assertThat(judge("b").when()).as("c has stopped after all").isEqualTo(When.NOT_YET);
+    }
+
+    @Test
+    void withoutAnnouncementsEachVoterHasAnotherTurn() {
+        stopping.clear();
+
+        assertThat(members).map(id -> judge(id).turn()).containsExactly(0, 1, 2);
+    }
+
+    @Test
+    void itWaitsWhileALeaderWithAMajorityDoesNotAnswer() {
+        leaderAnswers = false;
+
+        assertThat(judge("c")).isEqualTo(new StopRule.Verdict(When.NOT_YET, "the leader a does not answer"));
+    }
+
+    @Test
+    void theOnlyVoterHasNothingToWaitFor() {
+        members = List.of("a");
+
+        assertThat(judge("a").when()).isEqualTo(When.NOW);
+    }
+
     private StopRule.Verdict judge(String id) {
         Map<String, Status> answers = members.stream()
-                .filter(member -> !down.contains(member))
+                .filter(member -> !down.contains(member) && (leaderAnswers || !member.equals("a")))
                 .collect(Collectors.toMap(Function.identity(), this::status));
         return new StopRule(ClusterView.of(Map.of(), answers), 100, stopping).judge(id);
     }
@@ -121,7 +155,7 @@ final class StopRuleTest {
                 1,
                 Optional.empty(),
                 Optional.of("a"),
-                true,
+                !down.contains("a"),
                 last,
                 last,
                 100,
