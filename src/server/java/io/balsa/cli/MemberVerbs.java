@@ -55,6 +55,12 @@ final class MemberVerbs {
 
         /** Asks the leader for this change. Returns the view of the cluster after the change is committed. */
         final ClusterView change(ClientMain client, Members members) {
+            commit(client, members);
+            return viewAfterChange(client);
+        }
+
+        /** Asks the leader for this change. Returns its answer after the change is committed. */
+        final MembersChanged commit(ClientMain client, Members members) {
             ClusterView view = client.cluster().view();
             String address = view.leaderAddress().orElseThrow(() -> noLeader(view));
             Members wanted = withoutQuorum ? members.forced() : members;
@@ -66,6 +72,10 @@ final class MemberVerbs {
                         .map(reason -> new Failure(ClientExitCode.UNSAFE, reason, VERSIONS))
                         .orElseGet(() -> new RefusedChange(view, members).failure(why));
             });
+            return answer;
+        }
+
+        static ClusterView viewAfterChange(ClientMain client) {
             return duringChange(
                     client.cluster()::view,
                     new Failure(
@@ -153,7 +163,9 @@ final class MemberVerbs {
             if (member == null) {
                 throw Failure.notAMember(old);
             } else if (id == null) {
-                client.print(renewed(change(client, Members.renewing(old)), member));
+                boolean discovery = commit(client, Members.renewing(old)).discovery().orElse(false);
+                Answer file = joinConfig(viewAfterChange(client), old, member.address());
+                client.print(discovery ? onlyForScripts(file, member) : file);
             } else if (address == null) {
                 throw Failure.usage(
                         "the address of " + id + " is missing",
@@ -167,11 +179,11 @@ final class MemberVerbs {
         }
     }
 
-    /** A voter's change ends when its node runs again, so a person needs no configuration file for it. */
-    private static Answer renewed(ClusterView view, ClusterView.Node member) {
-        Answer file = joinConfig(view, member.id(), member.address());
+    /** Nodes of {@code raft.discovery} need no file of their own, so a person is told the result instead. */
+    private static Answer onlyForScripts(Answer file, ClusterView.Node member) {
         String text = new String(file.in(Answer.Format.TEXT), StandardCharsets.UTF_8).stripTrailing();
-        return member.isVoter() ? Answer.of(file.json(), text, member.id() + " votes with its new data folder") : file;
+        String result = member.isVoter() ? " votes with its new data folder" : " may return with an empty data folder";
+        return Answer.of(file.json(), text, member.id() + result);
     }
 
     /** Returns the full form of the address of a new member. */

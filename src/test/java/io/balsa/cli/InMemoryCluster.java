@@ -61,6 +61,9 @@ final class InMemoryCluster implements Cluster, NodeAdmin {
     /** How long ago n1 has heard n2, which answers no client, in ms. */
     long lastContact = 15;
 
+    /** Whether the leader says that it uses {@code raft.discovery}. */
+    Optional<Boolean> discovery = Optional.empty();
+
     private final Map<String, Applied> answered = new HashMap<>();
     private final Queue<Runnable> events = new ArrayDeque<>();
     private final ScriptedMembers scripted = new ScriptedMembers();
@@ -344,7 +347,7 @@ final class InMemoryCluster implements Cluster, NodeAdmin {
     @Override
     public CompletionStage<MembersChanged> changeMembers(String address, Members members) {
         changes.add(address + " " + members);
-        return answerChange(address, new MembersChanged(1, 7, changeRefusal));
+        return answerChange(address, new MembersChanged(1, 7, changeRefusal, Optional.empty(), discovery));
     }
 
     @Override

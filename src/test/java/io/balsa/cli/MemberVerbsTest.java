@@ -6,6 +6,7 @@ import com.typesafe.config.ConfigFactory;
 import io.balsa.cli.ClientProcess.Result;
 import io.balsa.config.NodeConfig;
 import io.balsa.protocol.reply.AdminReply.MembersChanged.Refusal;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -99,12 +100,19 @@ final class MemberVerbsTest {
         assertThat(clientProcess.run("member", "replace", "n2", "n4", REF).code())
                 .isZero();
         assertThat(cluster.changes().get(0)).contains("add={n4=" + REF, "promote=[n4]", "remove=[n2]");
+        assertThat(clientProcess.run("member", "replace", "n2").text()).contains("join = on", "node-id = \"n2\"");
+        assertThat(cluster.changes().get(1)).contains("renew=[n2]");
+        assertThat(clientProcess.run("member", "replace", "n9").code()).isEqualTo(2);
+    }
+
+    @Test
+    void withDiscoveryOnlyScriptsGetAFileForAReplacedFolder() {
+        cluster.discovery = Optional.of(true);
+
         assertThat(clientProcess.run("member", "replace", "n2").text())
                 .isEqualTo("n2 votes with its new data folder\n");
         assertThat(clientProcess.run("-o", "text", "member", "replace", "n2").text())
                 .contains("join = on", "node-id = \"n2\"");
-        assertThat(cluster.changes().get(1)).contains("renew=[n2]");
-        assertThat(clientProcess.run("member", "replace", "n9").code()).isEqualTo(2);
     }
 
     @ParameterizedTest

@@ -35,6 +35,7 @@ final class GrowingMessagesTest {
             "Hello.standing",
             "Hello.stamp",
             "AdminReply$MembersChanged.reason",
+            "AdminReply$MembersChanged.discovery",
             "AdminReply$Condition.shortage",
             "AdminReply$Status.formats",
             "AdminReply$Status.replica",

@@ -216,6 +216,16 @@ final class DiscoveryTest {
         assertThat(cluster.leader()).isEqualTo(S3);
     }
 
+    /** The command line then prints no configuration file for a replaced folder. */
+    @Test
+    void theAnswerToAChangeSaysThatTheLeaderUsesDiscovery() {
+        Cluster cluster = founded(3, true).cluster().settle();
+
+        long request = cluster.members().ask(Members.promoting("S3"));
+
+        assertThat(cluster.members().await(request).discovery()).contains(true);
+    }
+
     /** S1 to S3 have founded a cluster. */
     private static NumberedServers founded(int all, boolean allowJoin) {
         return NumberedServers.checked(1, all).start(ids(1, 3), 3, allowJoin).awaitVoters(ids(1, 3));

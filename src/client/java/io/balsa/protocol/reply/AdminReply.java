@@ -293,13 +293,21 @@ public sealed interface AdminReply {
      * @param index of the entry with the present configuration
      * @param refusal why the change was not made, or not completed; without one it is committed
      * @param reason more about the refusal, for people to read; missing in answers of older versions
+     * @param discovery true if the leader uses {@code raft.discovery}; otherwise missing
      */
     record MembersChanged(
             long request,
             long index,
             @JsonProperty(required = true) Optional<MembersChanged.Refusal> refusal,
-            Optional<String> reason)
+            Optional<String> reason,
+            Optional<Boolean> discovery)
             implements AdminReply {
+        /** A result of a server without {@code raft.discovery}. */
+        public MembersChanged(
+                long request, long index, Optional<MembersChanged.Refusal> refusal, Optional<String> reason) {
+            this(request, index, refusal, reason, Optional.empty());
+        }
+
         /** A result that needs no further reason. */
         public MembersChanged(long request, long index, Optional<MembersChanged.Refusal> refusal) {
             this(request, index, refusal, Optional.empty());

@@ -245,6 +245,7 @@ public final class Reconfiguration {
         Optional<String> reason = refusal.filter(Refusal.NOT_CAUGHT_UP::equals)
                 .flatMap(notCaughtUp -> MembershipChange.parse(request.members()))
                 .flatMap(this::objection);
-        return new MembersChanged(request.request(), node.log().configurationIndex(), refusal, reason);
+        Optional<Boolean> discovery = node.settings().membership().discovery().map(used -> true);
+        return new MembersChanged(request.request(), node.log().configurationIndex(), refusal, reason, discovery);
     }
 }
