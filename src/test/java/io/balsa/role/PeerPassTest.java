@@ -69,9 +69,32 @@ final class PeerPassTest {
                 });
     }
 
+    /** After a restart, n2 may reach n1 long before n1 reaches n2 and can give it a new pass. */
+    @Test
+    void anOldPassIsReportedOnlyWhenThePeerHasLongHadTheNewOne() {
+        Sender outdated = showing(N2, server.passOf(N2) + 1);
+
+        LoggingTestKit.error("n1 refuses messages in the name of n2")
+                .withOccurrences(1)
+                .expect(server.kit().system(), () -> {
+                    server.pass(11_000);
+                    speakAs(outdated, 1);
+                    meet(N2);
+                    server.pass(1_100);
+                    speakAs(outdated, 1);
+                    server.pass(11_000);
+                    speakAs(outdated, 1);
+                    return server.term();
+                });
+    }
+
     private void speakAsN2(int times) {
+        speakAs(voiceOf(N2), times);
+    }
+
+    private void speakAs(Sender sender, int times) {
         for (int i = 0; i < times; i++) {
-            server.tell(new AppendEntries.Request(voiceOf(N2), 99, EntryId.NONE, new byte[0], 0, 1));
+            server.tell(new AppendEntries.Request(sender, 99, EntryId.NONE, new byte[0], 0, 1));
         }
         assertThat(server.term()).isLessThan(99);
     }

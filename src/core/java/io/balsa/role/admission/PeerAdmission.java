@@ -120,7 +120,7 @@ public final class PeerAdmission {
      */
     private boolean isGenuine(Sender sender, boolean promises) {
         if (isUnproven(sender)) {
-            reportImpostor(sender.from());
+            reportImpostor(sender);
             return false;
         }
         NodeId peer = sender.from();
@@ -259,13 +259,15 @@ public final class PeerAdmission {
     }
 
     /**
-     * Reports a message without the right pass. Not in the first seconds after a start, because messages that a peer
-     * sent before this server restarted still carry the old pass.
+     * Reports a message without the right pass. Not in the first seconds after a start, nor while the peer itself may
+     * still show the pass that it got before this server restarted.
      */
-    private void reportImpostor(NodeId peer) {
+    private void reportImpostor(Sender sender) {
         countRefusal();
+        NodeId peer = sender.from();
         Clock clock = node.clock();
-        boolean soon = clock.isWithin(clock.timing().firstWord(), startedAt);
+        boolean soon = clock.isWithin(clock.timing().firstWord(), startedAt)
+                || node.peers().link(peer).mayBeOldPass(sender.pass());
         if (!soon && (impostorReportedAt == startedAt || !clock.isWithin(BETWEEN_REPORTS, impostorReportedAt))) {
             impostorReportedAt = clock.now();
             node.logger()

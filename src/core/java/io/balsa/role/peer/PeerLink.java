@@ -29,6 +29,7 @@ public final class PeerLink {
     private final long openedAt;
     private Duration quietAfter;
     private long lastHeard = NEVER;
+    private long firstHelloAt = NEVER;
     private long lastProbe = NEVER;
     private long lastToRefused = NEVER;
     private int probes;
@@ -108,6 +109,7 @@ public final class PeerLink {
     public void onHello(Hello hello) {
         lastHello = Optional.of(hello);
         long now = clock.now();
+        firstHelloAt = firstHelloAt == NEVER ? now : firstHelloAt;
         hello.stamp().ifPresentOrElse(times -> delay.onHello(times, now), () -> delay.onHelloWithoutStamp(now));
         Duration configured = clock.timing().quietAfter();
         Duration stretched = ElectionTimeout.forDelay(clock.timing(), delay()).min();
@@ -164,6 +166,14 @@ public final class PeerLink {
     /** Whether this is the pass that the peer must show. */
     public boolean isValidPass(long pass) {
         return pass == link.pass();
+    }
+
+    /**
+     * Whether this may be a pass that the peer was given earlier, as by this server before a restart. The peer shows
+     * that until both connections are up and greetings have been exchanged, which an old address in DNS can delay.
+     */
+    public boolean mayBeOldPass(long pass) {
+        return pass != 0 && (firstHelloAt == NEVER || clock.isWithin(clock.timing().firstWord(), firstHelloAt));
     }
 
     /**
