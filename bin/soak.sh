@@ -2,7 +2,8 @@
 # Runs the checks that are too long for .ci/run: bin/soak.sh [PART ...]. It takes hours, and needs an idle machine.
 # Parts: seeds (the simulator), bugs (all planted ones), tests (those with the tag soak), rounds (long forms of other
 # tests), fuzz, kubernetes (needs a cluster and two images: src/test/kubernetes/scenario.sh --help).
-# Without PART all run. The output of each step is in target/soak, and a failure does not end the run.
+# Without PART all run except kubernetes, which uses the cluster that kubectl points at.
+# The output of each step is in target/soak, and a failure does not end the run.
 # The tests need root, and the programs that .ci/run installs. Exit codes: 0 all has passed, 1 a step has failed, 2 usage.
 set -eu
 
@@ -20,10 +21,10 @@ for part; do
             exit 2
             ;;
     esac
-    case $part in -*) sed -n '2,6s/^# //p' bin/soak.sh && exit 0 ;; esac
+    case $part in -*) sed -n '2,7s/^# //p' bin/soak.sh && exit 0 ;; esac
 done
 # shellcheck disable=SC2086
-[ $# -gt 0 ] || set -- $parts
+[ $# -gt 0 ] || set -- ${parts% kubernetes}
 
 mkdir -p target/soak
 failed=
@@ -108,6 +109,7 @@ fuzz() {
 }
 
 kubernetes() {
+    echo "kubernetes: in the context $(kubectl config current-context)"
     step kubernetes src/test/kubernetes/scenario.sh
 }
 

@@ -74,7 +74,6 @@ apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: balsa
-  annotations: {balsa/cluster: "example http"}
 spec:
   serviceName: balsa
   # Before you lower this, run client.sh member remove for the pods that go. Afterwards delete their volume claims.
@@ -96,12 +95,13 @@ spec:
       enableServiceLinks: false
       automountServiceAccountToken: false
       securityContext:
-        runAsNonRoot: true
-        runAsUser: 10001
-        runAsGroup: 10001
         fsGroup: 10001
         fsGroupChangePolicy: OnRootMismatch
-        seccompProfile: {type: RuntimeDefault}
+        runAsGroup: 10001
+        runAsNonRoot: true
+        runAsUser: 10001
+        seccompProfile:
+          type: RuntimeDefault
       # The limit for preStop.
       terminationGracePeriodSeconds: 604800
       topologySpreadConstraints:
@@ -136,14 +136,18 @@ spec:
             - {name: raft, containerPort: 7051}
             - {name: http, containerPort: 8051}
           # A rollout deletes a pod even while another one is down. So the node keeps running until the majority can do
-          # without it, and its log says what it waits for.
+          # without it, and its log says what it waits for. Any end of the hook stops the node, so it asks other pods
+          # too, and repeats a verb that has failed.
           lifecycle:
             preStop:
               exec:
                 command:
                   - sh
                   - -c
-                  - JAVA_OPTS=-Xmx64m exec /opt/balsa/bin/client.sh member await-stop "$POD_NAME" >/proc/1/fd/1 2>&1
+                  - |
+                    export JAVA_OPTS=-Xmx64m RAFT_ENDPOINTS="$RAFT_ENDPOINTS,http://balsa-http:8051"
+                    ask() { /opt/balsa/bin/client.sh member await-stop "$POD_NAME" >/proc/1/fd/1 2>&1; }
+                    ask || ask || ask
           # Gives the node ten minutes to read its log when it starts.
           startupProbe:
             httpGet: {path: /alive, port: http, scheme: HTTP}

@@ -1,4 +1,5 @@
 # The name of the release names all objects: with balsa, the pods are balsa-0, balsa-1 and so on.
+# Their addresses end in svc.cluster.local; the chart supports no other cluster domain.
 
 # ../Dockerfile builds it.
 image: balsa:0.2.0
@@ -6,7 +7,8 @@ image: balsa:0.2.0
 # raft.cluster-id. Change it only for a restore.
 clusterId: example
 
-# 1, 3, 5 or 7. New pods become voters by themselves. Before you lower it, run client.sh member remove.
+# 1, 3, 5 or 7. Before you lower it, run client.sh member remove. New pods become voters by themselves, but after you
+# raise it from 1, delete the first pod: it admits no others until it has restarted.
 replicas: 3
 
 # The JVM needs memory beside its heap, and state on disk about 512 MiB more.
@@ -31,6 +33,7 @@ tlsSecret: ""
 tokenSecret: ""
 
 # More settings for all nodes, as one HOCON file: --set-file config=FILE. They have priority over those of the chart.
+# Leave out cluster-id, TLS and ports, on which the probes and checks rely, and secrets: it goes into a ConfigMap.
 config: ""
 
 # How long a pod that was told to stop keeps running while the majority needs it. The default is a week.
@@ -60,8 +63,16 @@ backup:
   # How many of the newest files stay.
   keep: 7
 
-# A file in backup.claim, for helm template --show-only templates/restore.yaml.
+# A file in backup.claim, for helm template --show-only with templates/inspect.yaml and templates/restore.yaml.
 restore: ""
 
 # More fields for the spec of every pod, such as imagePullSecrets, nodeSelector, tolerations or priorityClassName.
-pod: {}
+pod:
+  # For the Pod Security level restricted. Where the platform assigns users and groups, set the ids to null.
+  securityContext:
+    runAsUser: 10001
+    runAsGroup: 10001
+    fsGroup: 10001
+    fsGroupChangePolicy: OnRootMismatch
+    runAsNonRoot: true
+    seccompProfile: {type: RuntimeDefault}

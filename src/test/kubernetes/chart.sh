@@ -9,7 +9,9 @@ work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 
 fail() { echo "chart: $*" >&2; exit 1; }
-render() { helm template balsa $chart --namespace default "$@"; }
+render() { helm template "${release:-balsa}" "$chart" --namespace default "$@"; }
+
+command -v helm >/dev/null || fail "helm is not installed"
 
 generate() {
     cat <<'END'
@@ -31,7 +33,7 @@ refused() {
 
 pods() { render "$@" | sed -n '/^  template:/,/^  volumeClaimTemplates:/p'; }
 
-[ "${1:-}" != --write ] || generate >$plain
+[ "${1:-}" != --write ] || { generate >"$work/plain"; cp "$work/plain" $plain; }
 generate | diff -u $plain - || fail "$plain is out of date: run $0 --write"
 
 echo 'raft.priority = 7' >"$work/own.conf"
@@ -42,7 +44,7 @@ helm lint --strict --quiet $chart
 helm lint --strict --quiet $chart "${everything[@]}"
 render "${everything[@]}" >"$work/all"
 has 'kind: CronJob' 'kind: Job' 'kind: PodMonitor' 'priorityClassName: high' 'cidr: 10.0.0.0/8' 'storageClassName: "fast"' \
-    'requiredDuringScheduling' 'member await-stop'
+    'requiredDuringScheduling' 'member await-stop' 'activeDeadlineSeconds' 'inspect, /backup/old.backup'
 [ "$(grep -c 'scheme: HTTPS' "$work/all")" = 3 ] || fail "a probe does not use TLS"
 ! grep -q anybody-on-the-network "$work/all" || fail "HTTP is open in spite of TLS"
 
@@ -50,6 +52,31 @@ refused replicas=2 replicas
 refused replica=3 replica
 refused tokenSecret=tokens 'needs tlsSecret'
 refused restore=old.backup 'needs backup.claim'
+refused pod.affinity.nodeAffinity=any affinity
+for name in 123 on a.b; do release=$name refused replicas=3 'name the release'; done
+
+pods --set pod.securityContext.runAsUser=null,pod.securityContext.runAsGroup=7 >"$work/all"
+has 'runAsNonRoot: true' 'RuntimeDefault' 'runAsGroup: 7'
+! grep -q 'runAsUser: [0-9]' "$work/all" || fail "runAsUser cannot be left to the platform"
+
+# A copy of the chart finds the ConfigMap of a running cluster in its values.
+(
+    cp -r $chart "$work/copy" && chart=$work/copy
+    sed -i 's/(lookup "v1" "ConfigMap" [^)]*)/(dict "data" (dict "cluster.conf" .Values.global.running))/' \
+        "$chart/templates/checks.yaml"
+    running() {
+        { echo 'global:'; echo '  running: |'; render --set global.running= "$@" --show-only templates/config.yaml |
+            sed 's/^/    /'; } >"$work/running"
+        cat conf/deploy/chart/values.yaml "$work/running" >"$chart/values.yaml"
+    }
+    running
+    render --set replicas=5 >/dev/null
+    refused clusterId=other 'it has: example, TLS false'
+    refused tlsSecret=certs 'it has: example, TLS false'
+    running --set clusterId=shop-2,tlsSecret=certs
+    render --set clusterId=shop-2,tlsSecret=certs >/dev/null
+    refused clusterId=shop-2 'it has: shop-2, TLS true'
+)
 
 [ "$(pods)" = "$(pods --set replicas=5)" ] || fail "scaling would replace the pods"
 [ "$(pods)" != "$(pods --set-file "config=$work/own.conf")" ] || fail "new settings would not replace the pods"

@@ -2,8 +2,9 @@
 # Takes the Helm chart through the life of a cluster: src/test/kubernetes/scenario.sh [STEP ...]
 # It uses the Kubernetes that kubectl reaches, and needs helm, a JDK, and a default StorageClass with 12 volumes.
 #
-# Steps: install upgrade pod-down bad-image lost-volume scale certificates delete-all restore remove
+# Steps: install upgrade pod-down bad-image lost-volume scale certificates delete-all restore remove manifest single
 # Without STEP all run, and the first failure ends the run. After install, each of the others can run by itself.
+# The last two need no install. They have a namespace each, and small clusters without TLS.
 #
 #   IMAGE           the image under test (balsa:0.2.0)
 #   RELEASED_IMAGE  the image of the last release, with which install begins (balsa:released)
@@ -20,7 +21,7 @@ cd "$(dirname "$0")/../../.."
 image=${IMAGE:-balsa:0.2.0} released=${RELEASED_IMAGE:-balsa:released} state_mb=${STATE_MB:-1000}
 max_pause=${MAX_PAUSE_MS:-5000} ns=${NAMESPACE:-balsa-scenario}
 chart=conf/deploy/chart work=target/kubernetes/$ns limit=1800
-steps='install upgrade pod-down bad-image lost-volume scale certificates delete-all restore remove'
+steps='install upgrade pod-down bad-image lost-volume scale certificates delete-all restore remove manifest single'
 
 fail() { echo "scenario: $*" >&2; exit 1; }
 k() { kubectl --namespace "$ns" "$@"; }
@@ -53,10 +54,15 @@ has_settled() {
         "$(for _ in $(seq "$1"); do echo "$revision true"; done)" ]
 }
 
+# has_voters COUNT: asks the pod shell, or with the command in $ask.
+has_voters() {
+    [ "$(${ask:-client} -o text member list | cut -f3 | xargs)" = "$(for _ in $(seq "$1"); do echo yes; done | xargs)" ]
+}
+
+# A new member may be ready a moment before it has its vote.
 settle() {
     await "$1 pods are ready" has_settled "$1"
-    [ "$(client -o text member list | cut -f3 | xargs)" = "$(for _ in $(seq "$1"); do echo yes; done | xargs)" ] ||
-        fail "the voters are not those $1 pods"
+    limit=60 await "the voters are those $1 pods" has_voters "$1"
 }
 
 # ---- The clients ----
@@ -141,7 +147,7 @@ check_state() {
 
 # ---- Secrets ----
 
-# issue FOLDER DAYS: certificates for five pods and the backup, as the Secret balsa-tls.
+# issue FOLDER DAYS create|replace: certificates for five pods and the backup, as the Secret balsa-tls.
 issue() {
     local pod
     for pod in balsa-{0..4}; do
@@ -150,16 +156,16 @@ issue() {
     bin/certs.sh --dir "$1" --days "$2" client backup >/dev/null
     mkdir "$1/secret"
     cp "$1"/{balsa-*.p12,backup.p12,trust.p12,password,authority.pem} "$1/secret"
-    k create secret generic balsa-tls --from-file "$1/secret" --dry-run=client -o yaml | k apply -f - >/dev/null
+    k create secret generic balsa-tls --from-file "$1/secret" --dry-run=client -o yaml | k "$3" -f - >/dev/null
 }
 
 secrets() {
-    local token
     bin/certs.sh --dir "$work/certs" authority >/dev/null
-    issue "$work/certs" 30
-    token=$(od -An -N16 -tx1 /dev/urandom | tr -d ' \n')
-    k create secret generic balsa-tokens --from-literal "tokens=admin scenario $token" >/dev/null
-    k create secret generic client --from-literal "token=$token" --from-file "$work/certs/authority.pem" >/dev/null
+    issue "$work/certs" 30 create
+    (umask 077 && od -An -N16 -tx1 /dev/urandom | tr -d ' \n' >"$work/token" &&
+        echo "admin scenario $(cat "$work/token")" >"$work/tokens")
+    k create secret generic balsa-tokens --from-file "$work/tokens" >/dev/null
+    k create secret generic client --from-file "$work/token" --from-file "$work/certs/authority.pem" >/dev/null
 }
 
 # ---- The steps ----
@@ -257,7 +263,7 @@ step_certificates() {
     local pod next
     next=$(mktemp -d "$work/certs.XXXXXX")
     cp "$work"/certs/{authority.p12,authority.pem,trust.p12,password} "$next"
-    issue "$next" 400
+    issue "$next" 400 replace
     for pod in balsa-{0..2}; do
         await "$pod has its new certificate" logged "$pod" "valid until $(date -u -d '400 days' +%Y-%m)"
     done
@@ -276,6 +282,13 @@ step_delete_all() {
     wc -l <"$work/written" >"$work/judged"
 }
 
+# run_job NAME ARGUMENT...: the Job of this template of the chart.
+run_job() {
+    helm template "${@:2}" --show-only "templates/$1.yaml" | kubectl create -f - >/dev/null
+    k wait job "balsa-$1" --for condition=Complete --timeout ${limit}s >/dev/null
+    k delete job "balsa-$1" >/dev/null
+}
+
 step_restore() {
     local before file id=restored-$RANDOM
     before=$(written | tail -n 1 | cut -d' ' -f2)
@@ -284,13 +297,12 @@ step_restore() {
     file=$(k logs job/backup | grep -o 'balsa-[^ ]*\.backup' | sed -n 1p)
     check_service
     k delete job/backup pod/writer pod/holder >/dev/null
+    set -- balsa $chart --namespace "$ns" --values "$work/values.yaml" --set "image=$image,clusterId=$id"
+    run_job inspect "$@" --set "restore=$file"
     helm uninstall balsa --namespace "$ns" >/dev/null
     k wait pod --selector app=balsa --for delete --timeout 5m >/dev/null
     k delete pvc --selector app=balsa >/dev/null
-    set -- balsa $chart --namespace "$ns" --values "$work/values.yaml" --set "image=$image,clusterId=$id"
-    helm template "$@" --set "restore=$file" --show-only templates/restore.yaml | kubectl create -f - >/dev/null
-    k wait job balsa-restore --for condition=Complete --timeout ${limit}s >/dev/null
-    k delete job balsa-restore >/dev/null
+    run_job restore "$@" --set "restore=$file"
     helm install "$@" --wait --timeout 30m >/dev/null
     settle 3
     (($(client -o text get counter) >= before)) || fail "the backup lacks writes that were acknowledged before it"
@@ -303,6 +315,40 @@ step_restore() {
 step_remove() {
     kubectl delete namespace "$ns" --timeout ${limit}s >/dev/null
     rm -rf "$work"
+}
+
+has_kept() { [ "$(in_pod balsa-2 -o text --timeout 60s get kept)" = yes ] || fail "the key is lost"; }
+
+# From the manifest of the last release to the present one, and on to Helm.
+step_manifest() {
+    local ns=$ns-manifest ask='in_pod balsa-0'
+    kubectl create namespace "$ns" >/dev/null
+    git show 2c3d26f:conf/deploy/statefulset.yml |
+        sed "s/balsa\.default\.svc/balsa.$ns.svc/; s|balsa:0.2.0|$released|" | k apply -f - >/dev/null
+    await "3 pods are ready" has_settled 3
+    in_pod balsa-0 --endpoints http://127.0.0.1:8051 --timeout 60s put kept yes >/dev/null
+    sed "s|balsa:0.2.0|$image|" conf/deploy/statefulset.yml | k apply -f - >/dev/null
+    settle 3
+    has_kept
+    k delete -f conf/deploy/statefulset.yml >/dev/null
+    k wait pod --selector app=balsa --for delete --timeout 5m >/dev/null
+    helm install balsa $chart --namespace "$ns" --set "image=$image" >/dev/null
+    settle 3
+    has_kept
+    kubectl delete namespace "$ns" --timeout ${limit}s >/dev/null
+}
+
+# From one pod to three.
+step_single() {
+    local ns=$ns-single ask='in_pod balsa-0'
+    helm install balsa $chart --namespace "$ns" --create-namespace --set "image=$image,replicas=1" >/dev/null
+    settle 1
+    in_pod balsa-0 --timeout 60s put kept yes >/dev/null
+    change --set replicas=3
+    k delete pod balsa-0 >/dev/null
+    settle 3
+    has_kept
+    kubectl delete namespace "$ns" --timeout ${limit}s >/dev/null
 }
 
 for step; do

@@ -33,18 +33,11 @@ raft {
 {{ if .Values.tlsSecret }}https{{ else }}http{{ end }}
 {{- end }}
 
-{{/* What the pods of nodes and jobs share. With balsa.container it meets the Pod Security level restricted. */}}
+{{/* What the pods of nodes and jobs share. */}}
 {{- define "balsa.pod" -}}
 # Otherwise a Service with the name raft-http would set RAFT_HTTP_PORT, which is a setting of a node.
 enableServiceLinks: false
 automountServiceAccountToken: false
-securityContext:
-  runAsNonRoot: true
-  runAsUser: 10001
-  runAsGroup: 10001
-  fsGroup: 10001
-  fsGroupChangePolicy: OnRootMismatch
-  seccompProfile: {type: RuntimeDefault}
 {{- with .Values.pod }}
 {{ toYaml . }}
 {{- end }}

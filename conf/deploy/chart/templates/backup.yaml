@@ -9,6 +9,8 @@ spec:
   concurrencyPolicy: Forbid
   jobTemplate:
     spec:
+      # A backup that hangs would keep all later ones from starting.
+      activeDeadlineSeconds: 21600
       template:
         metadata:
           labels: {balsa-client: "true"}

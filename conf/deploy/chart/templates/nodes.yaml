@@ -4,7 +4,6 @@ apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: {{ $name }}
-  annotations: {balsa/cluster: "{{ .Values.clusterId }} {{ $scheme }}"}
 spec:
   serviceName: {{ $name }}
   # Before you lower this, run client.sh member remove for the pods that go. Afterwards delete their volume claims.
@@ -65,14 +64,18 @@ spec:
             - {name: raft, containerPort: 7051}
             - {name: http, containerPort: 8051}
           # A rollout deletes a pod even while another one is down. So the node keeps running until the majority can do
-          # without it, and its log says what it waits for.
+          # without it, and its log says what it waits for. Any end of the hook stops the node, so it asks other pods
+          # too, and repeats a verb that has failed.
           lifecycle:
             preStop:
               exec:
                 command:
                   - sh
                   - -c
-                  - JAVA_OPTS=-Xmx64m exec /opt/balsa/bin/client.sh member await-stop "$POD_NAME" >/proc/1/fd/1 2>&1
+                  - |
+                    export JAVA_OPTS=-Xmx64m RAFT_ENDPOINTS="$RAFT_ENDPOINTS,{{ $scheme }}://{{ $name }}-http:8051"
+                    ask() { /opt/balsa/bin/client.sh member await-stop "$POD_NAME" >/proc/1/fd/1 2>&1; }
+                    ask || ask || ask
           # Gives the node ten minutes to read its log when it starts.
           startupProbe:
             httpGet: {path: /alive, port: http, scheme: {{ upper $scheme }}}
