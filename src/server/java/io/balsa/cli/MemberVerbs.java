@@ -163,7 +163,8 @@ final class MemberVerbs {
             if (member == null) {
                 throw Failure.notAMember(old);
             } else if (id == null) {
-                boolean discovery = commit(client, Members.renewing(old)).discovery().orElse(false);
+                boolean discovery =
+                        commit(client, Members.renewing(old)).discovery().orElse(false);
                 Answer file = joinConfig(viewAfterChange(client), old, member.address());
                 client.print(discovery ? onlyForScripts(file, member) : file);
             } else if (address == null) {

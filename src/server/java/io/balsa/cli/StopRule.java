@@ -54,7 +54,8 @@ record StopRule(ClusterView view, long committed, Map<String, Long> stopping) {
         }
         // A member that has asked earlier may wait for this one, which only a restart repairs. If that member is
         // stopping already, it is gone before this wait is over.
-        if (!hasCaughtUp(self) && isMajority(voters.stream().filter(this::hasCaughtUp).count(), voters)) {
+        if (!hasCaughtUp(self)
+                && isMajority(voters.stream().filter(this::hasCaughtUp).count(), voters)) {
             return new Verdict(When.SOON, "it is behind, and the majority does without it");
         }
         if (voters.stream().filter(StopRule::isUp).allMatch(voter -> stopping.containsKey(voter.id()))) {

@@ -65,7 +65,8 @@ final class ApplicationNode implements HealthReport.Source, ApplicationListener<
         this.development = development;
         this.health = Health.of(config);
         Consumer<RaftEvent> listener = events::hear;
-        this.raft = Raft.start(config, machine, Optional.of(listener.andThen(health::hear).andThen(this::handOverAgain)));
+        this.raft = Raft.start(
+                config, machine, Optional.of(listener.andThen(health::hear).andThen(this::handOverAgain)));
         this.failure = raft.internals().failure().toCompletableFuture();
     }
 

@@ -109,7 +109,8 @@ final class StopRuleTest {
         behind.add("b");
         stopping.put("b", 6L);
 
-        assertThat(judge("b")).isEqualTo(new StopRule.Verdict(When.SOON, "it is behind, and the majority does without it"));
+        assertThat(judge("b"))
+                .isEqualTo(new StopRule.Verdict(When.SOON, "it is behind, and the majority does without it"));
         assertThat(judge("c").when()).isEqualTo(When.NOT_YET);
 
         down.add("c");

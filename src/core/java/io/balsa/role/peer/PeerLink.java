@@ -173,7 +173,8 @@ public final class PeerLink {
      * that until both connections are up and greetings have been exchanged, which an old address in DNS can delay.
      */
     public boolean mayBeOldPass(long pass) {
-        return pass != 0 && (firstHelloAt == NEVER || clock.isWithin(clock.timing().firstWord(), firstHelloAt));
+        return pass != 0
+                && (firstHelloAt == NEVER || clock.isWithin(clock.timing().firstWord(), firstHelloAt));
     }
 
     /**

@@ -203,8 +203,9 @@ final class LifeCycleIT {
 
     @Test
     void aLeaderWithoutASuccessorServesTheLastRequests() {
-        endLeaderBeside("balsa.priority=0", (raft, shared) -> assertThat(shared.counter("uses").increment())
-                .isEqualTo(2));
+        endLeaderBeside(
+                "balsa.priority=0",
+                (raft, shared) -> assertThat(shared.counter("uses").increment()).isEqualTo(2));
     }
 
     private void endLeaderBeside(String otherPriority, LastWork work) {

@@ -111,7 +111,8 @@ final class HealthTest {
 
     /** A probe gets its answer before the comparison has ended, so this goes on until a probe begins the next one. */
     private boolean isReadyAt(long applied, long leader) {
-        Status own = status("n1", Optional.of("n2"), true, applied, 0, follower(SELF).peers());
+        Status own =
+                status("n1", Optional.of("n2"), true, applied, 0, follower(SELF).peers());
         boolean ready = failing(own, leaderAt(leader, "replicating")).isEmpty();
         AtomicBoolean asked = new AtomicBoolean();
         Health.Sources noLeader = new Health.Sources(Optional.empty(), own::applied, address -> {
@@ -129,10 +130,14 @@ final class HealthTest {
     void aLeaderThatDoesNotAnswerIsTheReasonOnlyOfANodeThatIsNotReady() {
         Health.Sources silent = sources(follower(SELF), silence());
 
-        assertThat(health.readiness(follower(SELF), silent).toCompletableFuture().join())
+        assertThat(health.readiness(follower(SELF), silent)
+                        .toCompletableFuture()
+                        .join())
                 .contains(new Health.Check("applied", false, "the leader n2 does not answer a request for its status"));
         assertThat(failing(follower(SELF))).isEmpty();
-        assertThat(health.readiness(follower(SELF), silent).toCompletableFuture().join())
+        assertThat(health.readiness(follower(SELF), silent)
+                        .toCompletableFuture()
+                        .join())
                 .allMatch(Health.Check::ok);
     }
 
@@ -154,7 +159,8 @@ final class HealthTest {
         assertThat(isLeftBehind(follower, hanging)).isFalse();
         assertThat(isLeftBehind(follower, withoutMajority)).isFalse();
         assertThat(isLeftBehind(hangingItself, hangingItself)).isFalse();
-        assertThat(isLeftBehind(status(Optional.empty(), false, 0, 50), hanging)).isFalse();
+        assertThat(isLeftBehind(status(Optional.empty(), false, 0, 50), hanging))
+                .isFalse();
         assertThat(health.isLeftBehind(follower, sources(follower, silence()))).isCompletedWithValue(false);
     }
 
