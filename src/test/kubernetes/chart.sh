@@ -83,7 +83,7 @@ has 'runAsNonRoot: true' 'RuntimeDefault' 'runAsGroup: 7'
 
 for node in target/balsa-*/bin/node.sh; do
     [ -x "$node" ] || continue
-    sed -n '/^  cluster.conf: |$/,/^---$/s/^    //p' "$work/all" >"$work/cluster.conf"
+    render "${everything[@]}" | sed -n '/^  cluster.conf: |$/,/^---$/s/^    //p' >"$work/cluster.conf"
     POD_NAMESPACE=shop RAFT_NODE_ID=balsa-4 RAFT_TLS_KEY_STORE=k RAFT_TLS_TRUST_STORE=t RAFT_TLS_PASSWORD_FILE=p \
         "$node" "$work/cluster.conf" --print-config >"$work/all"
     has 'balsa-{n}.balsa.shop.svc.cluster.local:7051' 'priority = 7'
