@@ -40,12 +40,6 @@ final class AwaitStopVerb extends Verb {
     /** Twice as long as a node takes to stop. */
     private static final Duration TIME_TO_LIVE = Duration.ofSeconds(20);
 
-    /** Longer than an election, and than the lock of a member that has stopped. */
-    private static final Duration PATIENCE = Duration.ofSeconds(25);
-
-    /** Longer than a node takes to stop, and the leader to miss it. */
-    private static final Duration TURN = Duration.ofSeconds(15);
-
     private static final Duration INTERVAL = Duration.ofSeconds(1);
 
     @Parameters(paramLabel = "ID", description = "The member that is to stop.")
@@ -59,24 +53,17 @@ final class AwaitStopVerb extends Verb {
         LockVerbs.checkName(id);
         Coordination shared = client.cluster().coordination(TIME_TO_LIVE);
         StopRule.Verdict verdict = judge(client, shared);
-        long since = System.nanoTime();
+        Patience patience = new Patience(System.nanoTime());
         String reported = "";
-        while (!isOver(verdict, since)) {
+        while (!patience.isOver(verdict, System.nanoTime())) {
             if (!verdict.reason().equals(reported)) {
                 reported = verdict.reason();
                 client.output().remark(id + " waits before it stops: " + reported);
             }
             await(TimerThread.pause(INTERVAL));
-            since = verdict.when() == StopRule.When.SOON ? since : System.nanoTime();
             verdict = judge(client, shared);
         }
         client.print(Answer.of(Map.of("id", id, "reason", verdict.reason()), id + " may stop: " + verdict.reason()));
-    }
-
-    private static boolean isOver(StopRule.Verdict verdict, long since) {
-        Duration patience = PATIENCE.plus(TURN.multipliedBy(verdict.turn()));
-        return verdict.when() == StopRule.When.NOW
-                || (verdict.when() == StopRule.When.SOON && System.nanoTime() - since >= patience.toNanos());
     }
 
     private StopRule.Verdict judge(ClientMain client, Coordination shared) {

@@ -5,6 +5,7 @@ import io.balsa.protocol.reply.AdminReply.Peer;
 import io.balsa.show.ClusterView;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /**
  * Decides whether a member may stop, for {@link AwaitStopVerb}.
@@ -44,19 +45,19 @@ record StopRule(ClusterView view, long committed, Map<String, Long> stopping) {
     }
 
     private Verdict judgeVoter(String id, List<ClusterView.Node> voters) {
-        ClusterView.Node self = view.nodes().get(id);
-        List<String> others = remaining(id, voters);
-        if (isMajority(others.size(), voters)) {
-            String reason = String.join(", ", others) + " are a majority without it";
+        List<String> unannounced = remaining(id, voters, other -> !stopping.containsKey(other));
+        if (isMajority(unannounced.size(), voters)) {
             return stopping.containsKey(id)
-                    ? new Verdict(When.NOW, reason)
-                    : new Verdict(When.SOON, reason, voters.indexOf(self));
+                    ? new Verdict(When.NOW, majorityOf(unannounced))
+                    : new Verdict(
+                            When.SOON,
+                            majorityOf(unannounced),
+                            voters.indexOf(view.nodes().get(id)));
         }
-        // A member that has asked earlier may wait for this one, which only a restart repairs. If that member is
-        // stopping already, it is gone before this wait is over.
-        if (!hasCaughtUp(self)
-                && isMajority(voters.stream().filter(this::hasCaughtUp).count(), voters)) {
-            return new Verdict(When.SOON, "it is behind, and the majority does without it");
+        // An announced member may have been let go just now. Then it is gone before this wait is over.
+        List<String> others = remaining(id, voters, other -> staysFor(id, other, voters));
+        if (isMajority(others.size(), voters)) {
+            return new Verdict(When.SOON, majorityOf(others));
         }
         if (voters.stream().filter(StopRule::isUp).allMatch(voter -> stopping.containsKey(voter.id()))) {
             return new Verdict(When.SOON, "all voters that run are about to stop");
@@ -64,17 +65,28 @@ record StopRule(ClusterView view, long committed, Map<String, Long> stopping) {
         return new Verdict(When.NOT_YET, obstacle(id, voters, others));
     }
 
+    /**
+     * Whether the other member runs until this one has stopped. One that has asked earlier does so if it has to wait,
+     * perhaps for this very member, which only a restart repairs.
+     */
+    private boolean staysFor(String id, String other, List<ClusterView.Node> voters) {
+        boolean isEarlier = stopping.getOrDefault(other, Long.MAX_VALUE) < stopping.getOrDefault(id, Long.MAX_VALUE);
+        return !isEarlier || judgeVoter(other, voters).when() == When.NOT_YET;
+    }
+
+    private static String majorityOf(List<String> others) {
+        return String.join(", ", others) + " are a majority without it";
+    }
+
     /** During a change of the voters no number is enough, because it takes two majorities. */
     private static boolean isMajority(long count, List<ClusterView.Node> voters) {
         return count > voters.size() / 2 && voters.stream().noneMatch(ClusterView.Node::isOutgoing);
     }
 
-    /** Returns the voters that have caught up, do not stop before this one, and hear enough of their kind. */
-    private List<String> remaining(String id, List<ClusterView.Node> voters) {
-        long place = stopping.getOrDefault(id, Long.MAX_VALUE);
+    /** Returns the voters that have caught up, stay, and hear enough of their kind. */
+    private List<String> remaining(String id, List<ClusterView.Node> voters, Predicate<String> stays) {
         List<ClusterView.Node> fit = voters.stream()
-                .filter(voter -> !voter.id().equals(id) && hasCaughtUp(voter))
-                .filter(voter -> !stopping.containsKey(voter.id()) || stopping.get(voter.id()) > place)
+                .filter(voter -> !voter.id().equals(id) && hasCaughtUp(voter) && stays.test(voter.id()))
                 .toList();
         int needed = Math.min(fit.size(), voters.size() / 2 + 1);
         return fit.stream()
@@ -107,7 +119,7 @@ record StopRule(ClusterView view, long committed, Map<String, Long> stopping) {
                 .map(ClusterView.Node::id)
                 .filter(voter -> !voter.equals(id) && !others.contains(voter))
                 .toList();
-        return "the majority needs it. Down, behind or about to stop: " + String.join(", ", missing)
+        return "the majority needs it. Down, behind, cut off or about to stop: " + String.join(", ", missing)
                 + ". Bring them back, or run client.sh member remove for all that leave for good";
     }
 }

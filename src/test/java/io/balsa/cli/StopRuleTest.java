@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** The leader is a, and has committed index 100. */
@@ -74,7 +75,7 @@ final class StopRuleTest {
 
         assertThat(List.of("c", "e", "d"))
                 .map(id -> judge(id).when())
-                .containsExactly(When.NOW, When.NOW, When.NOT_YET);
+                .containsExactly(When.SOON, When.SOON, When.NOT_YET);
     }
 
     @Test
@@ -109,12 +110,48 @@ final class StopRuleTest {
         behind.add("b");
         stopping.put("b", 6L);
 
-        assertThat(judge("b"))
-                .isEqualTo(new StopRule.Verdict(When.SOON, "it is behind, and the majority does without it"));
+        assertThat(judge("b")).isEqualTo(new StopRule.Verdict(When.SOON, "a, c are a majority without it"));
         assertThat(judge("c").when()).isEqualTo(When.NOT_YET);
 
         down.add("c");
         assertThat(judge("b").when()).as("c has stopped after all").isEqualTo(When.NOT_YET);
+    }
+
+    @Test
+    void aMemberThatIsCutOffDoesNotWaitForOneThatWaitsForIt() {
+        apart = Set.of("b", "c");
+        stopping.clear();
+        stopping.putAll(Map.of("a", 5L, "b", 6L));
+
+        assertThat(List.of("a", "b")).map(id -> judge(id).when()).containsExactly(When.NOT_YET, When.SOON);
+    }
+
+    @Test
+    void noMemberStopsAtOnceOnTheStrengthOfOneThatMayHaveBeenLetGo() {
+        stopping.put("b", 6L);
+
+        assertThat(List.of("c", "b")).map(id -> judge(id).when()).containsExactly(When.SOON, When.NOT_YET);
+    }
+
+    /** All orders in which up to three of five voters ask, with each set of them behind, and one pair apart or none. */
+    @Test
+    void thoseThatAreLetGoLeaveAMajorityThatHasCaughtUp() {
+        members = List.of("a", "b", "c", "d", "e");
+        for (int choice = 0; choice < 2 * 16 * 125; choice++) {
+            int late = choice / 2;
+            apart = choice % 2 == 0 ? Set.of() : Set.of("b", "c");
+            behind.clear();
+            IntStream.range(0, 4).filter(n -> (late >> n) % 2 == 1).forEach(n -> behind.add(members.get(n + 1)));
+            stopping.clear();
+            IntStream.of(1, 5, 25).forEach(n -> stopping.put(members.get(late / 16 / n % 5), (long) n));
+
+            Set<String> going = stopping.keySet().stream()
+                    .filter(id -> judge(id).when() != When.NOT_YET)
+                    .collect(Collectors.toSet());
+            assertThat(members.stream().filter(id -> !going.contains(id) && !behind.contains(id)))
+                    .as("%s ask, %s are behind, %s are apart", stopping, behind, apart)
+                    .hasSizeGreaterThanOrEqualTo(going.isEmpty() ? 0 : 3);
+        }
     }
 
     @Test
