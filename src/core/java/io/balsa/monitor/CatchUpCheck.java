@@ -15,9 +15,9 @@ import java.util.function.LongSupplier;
  * Finds out whether a node is behind its leader. The node's own status cannot tell: a follower's commit index ends
  * where its log ends.
  *
- * <p>A node begins as behind. It has caught up when it applies the leader's whole log within a second, or keeps the
- * leader's pace for some rounds. So it can stand in for the next voter that stops, however large the entries are. It
- * falls behind again only by many entries or by a snapshot, so that a burst of commands does not make it drop out.
+ * <p>A node begins as behind. It has caught up when it applies the leader's whole log within three seconds. So it can
+ * stand in for the next voter that stops, however large the entries are. It falls behind again only by many entries or
+ * by a snapshot, so that a burst of commands does not make it drop out.
  */
 final class CatchUpCheck {
     /** Less than the second that probes wait by default. The comparison goes on after it, for the next probe. */
@@ -26,11 +26,8 @@ final class CatchUpCheck {
     /** How long a new process waits to hear the other voters. DNS may still show them its old address. */
     private static final Duration TIME_TO_MEET = Duration.ofMinutes(1);
 
-    /** In a round the node applies all that the leader had when the round began. */
-    private static final int ROUNDS = 3;
-
     private static final Duration STEP = Duration.ofMillis(20);
-    private static final int STEPS = 50;
+    private static final int STEPS = 150;
     private static final Optional<String> NOT_COMPARED = Optional.of("it has not caught up with a leader yet");
 
     private final long maxLag;
@@ -38,8 +35,6 @@ final class CatchUpCheck {
     private volatile Optional<String> behind = NOT_COMPARED;
     private CompletableFuture<Void> comparison = CompletableFuture.completedFuture(null);
     private OptionalLong firstComparedAt = OptionalLong.empty();
-    private int roundsBegun;
-    private long endOfRound;
 
     /** @param clock ns */
     CatchUpCheck(long maxLag, LongSupplier clock) {
@@ -50,12 +45,6 @@ final class CatchUpCheck {
     /** Notes that the node has lost its leader, and so may miss any number of entries. */
     synchronized void reset() {
         behind = NOT_COMPARED;
-        forgetRounds();
-    }
-
-    private void forgetRounds() {
-        roundsBegun = 0;
-        endOfRound = 0;
     }
 
     /**
@@ -104,16 +93,13 @@ final class CatchUpCheck {
         boolean isNear = !installs(own, leader) && leader.commitIndex() - applied.getAsLong() <= maxLag;
         List<String> unheard = isNew() ? unheard(own, leader) : List.of();
         if (isNear && behind.isEmpty()) {
-            forgetRounds();
-        } else if (!unheard.isEmpty()) {
-            behind = Optional.of("it does not hear " + String.join(", ", unheard) + " yet");
-        } else if (completedRounds(leader, applied.getAsLong()) >= ROUNDS && isNear) {
-            behind = Optional.empty();
-            forgetRounds();
-        } else {
-            return awaitApplied(leader.last().index(), applied, STEPS);
+            return CompletableFuture.completedFuture(null);
         }
-        return CompletableFuture.completedFuture(null);
+        if (!unheard.isEmpty()) {
+            behind = Optional.of("it does not hear " + String.join(", ", unheard) + " yet");
+            return CompletableFuture.completedFuture(null);
+        }
+        return awaitApplied(leader.last().index(), applied, STEPS);
     }
 
     private boolean isNew() {
@@ -134,15 +120,6 @@ final class CatchUpCheck {
 
     private static boolean isQuiet(Peer peer) {
         return peer.state().equals(Peer.QUIET);
-    }
-
-    /** Begins the next round if the last one has ended. */
-    private int completedRounds(Status leader, long applied) {
-        if (applied >= endOfRound) {
-            endOfRound = leader.last().index();
-            roundsBegun++;
-        }
-        return roundsBegun - 1;
     }
 
     private CompletionStage<Void> awaitApplied(long index, LongSupplier applied, int steps) {

@@ -17,7 +17,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -97,33 +96,26 @@ final class HealthTest {
         assertThat(failing(cutOff)).as("at once after an outage").isEmpty();
     }
 
-    @Test
-    void aFollowerThatTrailsSteadilyGetsReadyAfterThreeRounds() {
-        assertThat(LongStream.of(100, 105, 110, 115).mapToObj(index -> isReadyAt(index, index + 5)))
-                .containsExactly(false, false, false, true);
-    }
+    @ParameterizedTest
+    @CsvSource({"100, true", "200, false"})
+    void aFollowerThatTrailsTheLeaderGetsReadyIfItIsWithinThreeSeconds(int looksOf20Millis, boolean ready) {
+        AtomicLong looks = new AtomicLong();
+        AtomicLong comparisons = new AtomicLong();
+        Status own = follower(SELF);
+        Health.Sources sources = new Health.Sources(
+                Optional.empty(),
+                () -> looks.incrementAndGet() < looksOf20Millis ? 100 : 105,
+                address -> CompletableFuture.completedFuture(
+                        comparisons.incrementAndGet() == 1 ? leaderAt(105, "replicating") : own));
 
-    @Test
-    void aFollowerThatMakesNoProgressDoesNotGetReady() {
-        assertThat(LongStream.of(100, 100, 100, 100).mapToObj(index -> isReadyAt(index, index + 5)))
-                .containsOnly(false);
-    }
-
-    /** A probe gets its answer before the comparison has ended, so this goes on until a probe begins the next one. */
-    private boolean isReadyAt(long applied, long leader) {
-        Status own =
-                status("n1", Optional.of("n2"), true, applied, 0, follower(SELF).peers());
-        boolean ready = failing(own, leaderAt(leader, "replicating")).isEmpty();
-        AtomicBoolean asked = new AtomicBoolean();
-        Health.Sources noLeader = new Health.Sources(Optional.empty(), own::applied, address -> {
-            asked.set(true);
-            return CompletableFuture.completedFuture(own);
-        });
-        for (int probes = 0; probes < 100 && !asked.get(); probes++) {
-            health.readiness(own, noLeader).toCompletableFuture().join();
+        // A probe gets its answer before the comparison has ended. The second comparison finds no leader.
+        List<Health.Check> checks = List.of();
+        for (int probes = 0; probes < 100 && comparisons.get() < 2; probes++) {
+            checks = health.readiness(own, sources).toCompletableFuture().join();
         }
-        assertThat(asked).isTrue();
-        return ready;
+
+        assertThat(comparisons).hasValue(2);
+        assertThat(checks.stream().allMatch(Health.Check::ok)).isEqualTo(ready);
     }
 
     @Test
