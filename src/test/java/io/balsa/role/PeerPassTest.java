@@ -88,6 +88,16 @@ final class PeerPassTest {
                 });
     }
 
+    @Test
+    void aWrongPassIsReportedAlsoWhenThePeerItselfStaysAway() {
+        LoggingTestKit.error("n1 refuses messages in the name of n2")
+                .expect(server.kit().system(), () -> {
+                    server.pass(121_000);
+                    speakAs(showing(N2, server.passOf(N2) + 1), 1);
+                    return server.term();
+                });
+    }
+
     private void speakAsN2(int times) {
         speakAs(voiceOf(N2), times);
     }

@@ -19,6 +19,7 @@ import java.util.function.Function;
 public final class PeerLink {
     private static final long NEVER = Long.MIN_VALUE / 2;
     private static final int EAGER_PROBES = 3;
+    private static final Duration LONGEST_MEETING = Duration.ofMinutes(2);
 
     private final NodeId peer;
     private Sender self;
@@ -174,6 +175,7 @@ public final class PeerLink {
      */
     public boolean mayBeOldPass(long pass) {
         return pass != 0
+                && clock.isWithin(LONGEST_MEETING, openedAt)
                 && (firstHelloAt == NEVER || clock.isWithin(clock.timing().firstWord(), firstHelloAt));
     }
 
