@@ -7,7 +7,6 @@ import io.balsa.client.NodeAdmin;
 import io.balsa.config.NodeConfig;
 import io.balsa.machine.StateMachine;
 import io.balsa.measure.Measures;
-import io.balsa.model.NodeId;
 import io.balsa.monitor.EventCounts;
 import io.balsa.monitor.Health;
 import io.balsa.protocol.Target;
@@ -44,7 +43,7 @@ final class ApplicationNode implements HealthReport.Source, ApplicationListener<
     private static final String BY_HOOK = "pekko.coordinated-shutdown.run-by-jvm-shutdown-hook";
 
     /** Applications that end together pass leadership around, and must get their last requests done in between. */
-    private static final Duration SHORTEST_TERM = Duration.ofSeconds(2);
+    private static final Duration BETWEEN_HAND_OVERS = Duration.ofSeconds(2);
 
     private final ApplicationContext application;
     private final NodeConfig config;
@@ -53,7 +52,7 @@ final class ApplicationNode implements HealthReport.Source, ApplicationListener<
     private final Health health;
     private final Raft raft;
     private final CompletableFuture<Throwable> failure;
-    private volatile boolean ending;
+    private volatile boolean closed;
 
     private ApplicationNode(
             NodeConfig config,
@@ -65,8 +64,7 @@ final class ApplicationNode implements HealthReport.Source, ApplicationListener<
         this.development = development;
         this.health = Health.of(config);
         Consumer<RaftEvent> listener = events::hear;
-        this.raft = Raft.start(
-                config, machine, Optional.of(listener.andThen(health::hear).andThen(this::handOverAgain)));
+        this.raft = Raft.start(config, machine, Optional.of(listener.andThen(health::hear)));
         this.failure = raft.internals().failure().toCompletableFuture();
     }
 
@@ -222,31 +220,27 @@ final class ApplicationNode implements HealthReport.Source, ApplicationListener<
     @Override
     public void onApplicationEvent(ContextClosedEvent event) {
         if (event.getApplicationContext().equals(application)) {
-            ending = true;
             handOver();
         }
     }
 
-    /** The node may be elected again while the application ends, or get leadership back for its priority. */
-    private void handOverAgain(RaftEvent event) {
-        if (ending && event instanceof RaftEvent.LeaderChanged change && isSelf(change.leader())) {
-            Future<?> unused = TimerThread.after(SHORTEST_TERM, this::handOver);
-        }
-    }
-
-    private boolean isSelf(Optional<NodeId> node) {
-        return node.equals(Optional.of(config.settings().nodeId()));
-    }
-
-    /** Asks as an operator does. A leader that resigns would refuse commands for good if no voter can take over. */
+    /**
+     * Asks as an operator does. A leader that resigns would refuse commands for good if no voter can take over. It is
+     * repeated, because a transfer may fail, and the node may be elected again.
+     */
     private void handOver() {
+        if (closed) {
+            return;
+        }
+        Future<?> unused = TimerThread.after(BETWEEN_HAND_OVERS, this::handOver);
         if (raft.isLeader()) {
-            CompletionStage<?> unused = nodes().transfer(config.settings().address(), Optional.empty());
+            CompletionStage<?> unusedAnswer = nodes().transfer(config.settings().address(), Optional.empty());
         }
     }
 
     @Override
     public void close() {
+        closed = true;
         raft.close();
         development.ifPresent(DevelopmentCluster::deleteData);
     }
