@@ -28,7 +28,8 @@
 {{- end }}
 
 {{- /* Nodes with and without TLS, or of two clusters, cannot talk. One pod after the other would drop out. */}}
-{{- with dig "data" "cluster.conf" "" (lookup "v1" "ConfigMap" .Release.Namespace $name) }}
+{{- $running := dig "data" "cluster.conf" "" (lookup "v1" "ConfigMap" .Release.Namespace $name) }}
+{{- with regexReplaceAll `(#|//).*` $running "" }}
 {{- $id := regexReplaceAll `^cluster-id[ =:"]+` (regexFind `cluster-id[ =:"]+[\w.-]+` .) "" }}
 {{- $tls := regexMatch `tls\W+enabled\W+(on|true|yes)` . }}
 {{- if or (ne $id $.Values.clusterId) (eq $tls (empty $.Values.tlsSecret)) }}
