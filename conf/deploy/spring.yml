@@ -84,6 +84,8 @@ spec:
             - {name: JDK_JAVA_OPTIONS, value: -Djava.security.properties=/etc/shop/java.security}
           ports:
             - {name: web, containerPort: 8080}
+          resources:
+            requests: {cpu: 500m, memory: 1Gi}
           startupProbe:
             httpGet: {path: /actuator/health/liveness, port: web}
             periodSeconds: 2

@@ -138,9 +138,14 @@ fill() {
         cut -d' ' -f3 /tmp/sent | tr -d '\n' | cksum; rm /tmp/sent" >"$work/checksum"
 }
 
+# Each of the three pods reads a third of the values from its own copy, and verify compares the copies.
 check_state() {
-    k exec shell -- sh -c "seq -f 'get fill/%.0f' $((state_mb * 4)) |
-        /opt/balsa/bin/client.sh -o text --timeout 120s | tr -d '\n' | cksum" | cmp -s - "$work/checksum" ||
+    local keys=$((state_mb * 4))
+    k exec shell -- sh -c "for n in 0 1 2; do
+            seq -f 'get --consistency stale fill/%.0f' \$((n * $keys / 3 + 1)) \$(((n + 1) * $keys / 3)) |
+                RAFT_ENDPOINTS=https://balsa-\$n.balsa.$ns.svc.cluster.local:8051 \
+                    /opt/balsa/bin/client.sh -o text --timeout 120s >/tmp/read\$n &
+        done; wait; cat /tmp/read? | tr -d '\n' | cksum; rm /tmp/read?" | cmp -s - "$work/checksum" ||
         fail "the values are not those that were written"
     client verify >/dev/null || fail "the replicas differ"
 }
