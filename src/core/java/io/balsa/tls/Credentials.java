@@ -4,8 +4,10 @@ import io.balsa.model.HostName;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -48,7 +50,21 @@ public final class Credentials {
         SSLEngine engine = files.get().context().createSSLEngine();
         engine.setUseClientMode(false);
         engine.setEnabledProtocols(PROTOCOLS);
+        if (hasOnlyTheQuickCompiler()) {
+            preferChaCha(engine);
+        }
         return engine;
+    }
+
+    private static boolean hasOnlyTheQuickCompiler() {
+        return System.getProperty("java.vm.info", "").contains("emulated-client");
+    }
+
+    /** Only the optimizing compiler uses the processor's instructions for AES. Without them ChaCha20 is faster. */
+    private static void preferChaCha(SSLEngine engine) {
+        engine.setEnabledCipherSuites(Stream.of(engine.getEnabledCipherSuites())
+                .sorted(Comparator.comparing(suite -> !suite.contains("CHACHA20")))
+                .toArray(String[]::new));
     }
 
     /** Creates an engine for a connection to a host, which must be named in the certificate it presents. */

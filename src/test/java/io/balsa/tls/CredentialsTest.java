@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,6 +53,20 @@ final class CredentialsTest {
         PrivateKey second = manager.getPrivateKey(manager.chooseServerAlias("EC", null, null));
 
         assertThat(second).isNotNull().isSameAs(first);
+    }
+
+    @Test
+    void withOnlyTheQuickCompilerTheServerChoosesChaChaAndStillSpeaksAes() throws SSLException {
+        boolean quick = ManagementFactory.getRuntimeMXBean().getInputArguments().contains("-XX:TieredStopAtLevel=1");
+        SSLEngine any = credentials.client("localhost", 7051);
+        SSLEngine onlyAes = credentials.client("localhost", 7051);
+        onlyAes.setEnabledCipherSuites(new String[] {"TLS_AES_128_GCM_SHA256"});
+
+        shake(any, credentials.server());
+        shake(onlyAes, credentials.server());
+
+        assertThat(any.getSession().getCipherSuite()).contains(quick ? "CHACHA20" : "AES");
+        assertThat(onlyAes.getSession().getCipherSuite()).isEqualTo("TLS_AES_128_GCM_SHA256");
     }
 
     /** Such a certificate was meant for another node, and all peers would reject this one. */
