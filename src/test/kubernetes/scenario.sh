@@ -82,6 +82,7 @@ spec:
     - name: client
       image: $image
       command: [sh, -c, '$2']
+      resources: {requests: {cpu: 100m}}
       securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
       env:
         - {name: JAVA_OPTS, value: -Xmx128m}
