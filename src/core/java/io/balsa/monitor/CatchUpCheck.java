@@ -36,6 +36,9 @@ final class CatchUpCheck {
     private CompletableFuture<Void> comparison = CompletableFuture.completedFuture(null);
     private OptionalLong firstComparedAt = OptionalLong.empty();
 
+    /** Whether the leader was lost after the comparison began. */
+    private boolean outdated;
+
     /** @param clock ns */
     CatchUpCheck(long maxLag, LongSupplier clock) {
         this.maxLag = maxLag;
@@ -45,6 +48,7 @@ final class CatchUpCheck {
     /** Notes that the node has lost its leader, and so may miss any number of entries. */
     synchronized void reset() {
         behind = NOT_COMPARED;
+        outdated = true;
     }
 
     /**
@@ -53,6 +57,7 @@ final class CatchUpCheck {
      */
     synchronized CompletionStage<Optional<String>> ask(Status own, Health.Sources sources) {
         if (comparison.isDone()) {
+            outdated = false;
             comparison = leaderOf(own, sources)
                     .map(answer -> answer.whenComplete((leader, failure) -> noteSilence(own, failure))
                             .thenCompose(leader -> compare(own, leader, sources.applied())))
@@ -87,7 +92,7 @@ final class CatchUpCheck {
     }
 
     private synchronized CompletionStage<Void> compare(Status own, Status leader, LongSupplier applied) {
-        if (!Health.leads(leader)) {
+        if (outdated || !Health.leads(leader)) {
             return CompletableFuture.completedFuture(null);
         }
         boolean isNear = !installs(own, leader) && leader.commitIndex() - applied.getAsLong() <= maxLag;
@@ -122,7 +127,10 @@ final class CatchUpCheck {
         return peer.state().equals(Peer.QUIET);
     }
 
-    private CompletionStage<Void> awaitApplied(long index, LongSupplier applied, int steps) {
+    private synchronized CompletionStage<Void> awaitApplied(long index, LongSupplier applied, int steps) {
+        if (outdated) {
+            return CompletableFuture.completedFuture(null);
+        }
         long now = applied.getAsLong();
         behind = now >= index
                 ? Optional.empty()

@@ -183,6 +183,18 @@ final class HealthTest {
     }
 
     @Test
+    void aComparisonWithALeaderThatWasLostMeanwhileDoesNotCount() {
+        CompletableFuture<Status> late = new CompletableFuture<>();
+        CompletionStage<List<Health.Check>> probe = health.readiness(follower(SELF), sources(follower(SELF), late));
+
+        assertThat(failing(status(Optional.empty(), false, 0, 0))).containsExactly("leader");
+        late.complete(leaderAt(100, "replicating"));
+        probe.toCompletableFuture().join();
+
+        assertThat(failing(follower(SELF), leaderAt(101, "replicating"))).containsExactly("applied");
+    }
+
+    @Test
     void aRemovedNodeIsNotReadyButALearnerIs() {
         assertThat(failing(follower())).containsExactly("member");
         assertThat(failing(follower(peer("n1", false, 0, "self")))).isEmpty();
