@@ -186,7 +186,31 @@ public sealed interface AdminReply {
             long maxSyncMicros,
             List<Refused> refused,
             Optional<Alarm> shortage)
-            implements AdminReply {}
+            implements AdminReply {
+        /** The condition of a server that has enough processor time. */
+        public Condition(
+                long request,
+                String node,
+                String version,
+                long clockMillis,
+                long fullMillis,
+                long syncs,
+                long meanSyncMicros,
+                long maxSyncMicros,
+                List<Refused> refused) {
+            this(
+                    request,
+                    node,
+                    version,
+                    clockMillis,
+                    fullMillis,
+                    syncs,
+                    meanSyncMicros,
+                    maxSyncMicros,
+                    refused,
+                    Optional.empty());
+        }
+    }
 
     /**
      * A peer whose messages are refused.

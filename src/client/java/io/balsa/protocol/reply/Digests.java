@@ -31,7 +31,6 @@ public record Digests(long index, List<Part> parts, Optional<List<LeftOut>> left
     }
 
     /** Creates digests as an older version sends them. */
-    @InternalApi
     public Digests(long index, List<Part> parts) {
         this(index, parts, Optional.empty());
     }
