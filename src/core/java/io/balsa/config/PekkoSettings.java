@@ -38,13 +38,16 @@ public final class PekkoSettings {
 
     /**
      * Settings for an actor system that only Balsa uses. For a faster start it has fewer of Jackson's modules, and no
-     * Artery events in flight recordings. Its streams, apart from Artery's, are those of HTTP.
+     * Artery events in flight recordings. Its streams, apart from Artery's, are those of HTTP. Its scheduler wakes
+     * only for timers that are due.
      */
     private static final Map<String, Object> WHEN_ALONE = Map.of(
             "pekko.stream.materializer.dispatcher",
             "raft.http-dispatcher",
             RequiredPekkoEntries.JACKSON_MODULES,
             RequiredPekkoEntries.MODULES,
+            "pekko.scheduler.implementation",
+            "io.balsa.threads.SleepingScheduler",
             "pekko.java-flight-recorder.enabled",
             false);
 
@@ -218,7 +221,7 @@ public final class PekkoSettings {
 
     /**
      * Sets the tick of the scheduler, unless the user has set it: a twentieth of a heartbeat interval, from 1 to 10 ms.
-     * Timers fire at most two ticks late, but each tick wakes a thread, even in an idle process.
+     * Timers that are due within one tick fire together, at its end.
      *
      * @param config {@link #complete}
      */
