@@ -39,7 +39,8 @@ public final class PekkoSettings {
     /**
      * Settings for an actor system that only Balsa uses. For a faster start it has fewer of Jackson's modules, and no
      * Artery events in flight recordings. Its streams, apart from Artery's, are those of HTTP. Its scheduler wakes
-     * only for timers that are due.
+     * only for timers that are due. A message is written to its socket at once, without a round trip between two actors
+     * to wait for more; what queues up during a write still goes out together.
      */
     private static final Map<String, Object> WHEN_ALONE = Map.of(
             "pekko.stream.materializer.dispatcher",
@@ -48,6 +49,8 @@ public final class PekkoSettings {
             RequiredPekkoEntries.MODULES,
             "pekko.scheduler.implementation",
             "io.balsa.threads.SleepingScheduler",
+            "pekko.stream.materializer.io.tcp.coalesce-writes",
+            0,
             "pekko.java-flight-recorder.enabled",
             false);
 
