@@ -107,6 +107,7 @@ final class BareCluster {
         return new Cost.Sum(
                 threads.getThreadAllocatedBytes(Thread.currentThread().getId()),
                 environment.runtime().events(),
+                environment.runtime().actorTimers(),
                 environment.network().traffic().sent,
                 count(Operation.WRITE),
                 count(Operation.FORCE));

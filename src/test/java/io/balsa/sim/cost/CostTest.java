@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Compares what a command costs with stored figures. On any machine the same commands, in one thread and in virtual
- * time, take the same messages, writes and syncs every time, and nearly the same memory.
+ * time, take the same messages, timers, writes and syncs every time, and nearly the same memory.
  */
 @Tag("slow")
 final class CostTest {
@@ -25,6 +25,7 @@ final class CostTest {
     private static final List<Figure> FIGURES = List.of(
             new Figure("bytes allocated", Cost::allocated, 0.6, 1.25),
             new Figure("events (messages that actors handle, timers, arrivals)", Cost::events, 0.9, 1.02),
+            new Figure("timers started", Cost::timers, 0.9, 1.02),
             new Figure("messages between processes", Cost::messages, 0.9, 1.02),
             new Figure("writes to disks", Cost::writes, 0.9, 1.02),
             new Figure("syncs of disks", Cost::syncs, 0.9, 1.02));
@@ -57,8 +58,8 @@ final class CostTest {
 
     private static Stream<Load> loads() {
         return Stream.of(
-                new Load(1, new Cost(47_000, 33.5, 5.40, 3.0, 3.0)),
-                new Load(48, new Cost(4_350, 0.697, 0.1135, 0.063, 0.063)));
+                new Load(1, new Cost(47_000, 33.5, 5.32, 5.40, 3.0, 3.0)),
+                new Load(48, new Cost(4_350, 0.697, 0.111, 0.1135, 0.063, 0.063)));
     }
 
     @ParameterizedTest

@@ -43,6 +43,7 @@ public final class SimRuntime {
     private long slowestBackground;
     private long order;
     private long events;
+    private long actorTimers;
     private TraceHash traceHash = new TraceHash();
 
     private SimRuntime() {}
@@ -125,6 +126,7 @@ public final class SimRuntime {
         stalled = 0;
         slowestBackground = 0;
         events = 0;
+        actorTimers = 0;
     }
 
     /** Lets the actors of a dead process take no more messages in this run: they would log that their disk fails. */
@@ -178,6 +180,15 @@ public final class SimRuntime {
     void executeInBackground(Runnable work) {
         BackgroundTask task = new BackgroundTask(new ActorState(runningProcess), work);
         after(slowestBackground == 0 ? 0 : random.nextLong(slowestBackground), () -> ready.add(task));
+    }
+
+    /** Returns how many timers actors have started, whether or not they have fired. */
+    public long actorTimers() {
+        return actorTimers;
+    }
+
+    void countActorTimer() {
+        actorTimers++;
     }
 
     /** Runs an action after a delay, which is counted from the time that the running task sees. */

@@ -15,6 +15,7 @@ public final class SimScheduler extends AbstractScheduler {
 
     @Override
     public Cancellable scheduleOnce(FiniteDuration delay, Runnable task, ExecutionContext executor) {
+        SimRuntime.current().countActorTimer();
         return new Once(SimRuntime.current().after(virtualNanos(delay), () -> executor.execute(task)));
     }
 
