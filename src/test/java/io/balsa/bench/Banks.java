@@ -11,10 +11,13 @@ import io.balsa.machine.StateMachine;
 import io.balsa.typed.TypedClient;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 
 /** Compares the typed bank of the tutorial with {@link BytesBank}. Both are in one cluster, and take turns. */
 @Command(name = "bank", mixinStandardHelpOptions = true, description = "A typed bank and one on bytes, in turns.")
@@ -25,11 +28,14 @@ final class Banks extends Measurement {
     @Option(names = "--in-flight", paramLabel = "K", description = "Transfers at a time; default: 64.")
     private int inFlight = 64;
 
-    @Option(names = "--seconds", paramLabel = "S", description = "How long one turn lasts; default: 5.")
-    private int seconds = 5;
+    @Option(names = "--seconds", paramLabel = "S", description = "How long one turn lasts; default: 0.5.")
+    private double seconds = 0.5;
 
-    @Option(names = "--turns", paramLabel = "N", description = "Of each bank; the first ones warm up; default: 15.")
-    private int turns = 15;
+    @Option(names = "--turns", paramLabel = "N", description = "Measured turns of each bank; default: 30.")
+    private int turns = 30;
+
+    @Option(names = "--warmup", paramLabel = "S", description = "How long they take turns before; default: 60.")
+    private int warmup = 60;
 
     @Override
     From from() {
@@ -43,21 +49,33 @@ final class Banks extends Measurement {
 
     @Override
     void measure(LocalCluster cluster, CsvRow csvRow) throws IOException, LocalFailure {
-        InsideSource source = new InsideSource(cluster, folder());
-        for (int turn = 1; turn < 2 * turns; turn++) {
-            CsvRow earlier = row(spec().name());
-            measure(cluster, source, turn % 2 == 1 ? BYTES : TYPED, earlier);
-            write(earlier);
+        if (turns < 1 || seconds < 0.1) {
+            throw new ParameterException(spec().commandLine(), "--turns must be 1 or more, and --seconds 0.1 or more");
         }
-        measure(cluster, source, TYPED, csvRow);
+        InsideSource source = new InsideSource(cluster, folder());
+        ProgressDisplay.phase("warming up, %d s", warmup);
+        for (int turn = 0; turn < warmup / seconds; turn++) {
+            turn(cluster, source, turn % 2 == 0 ? BYTES : TYPED);
+        }
+        Comparison comparison = new Comparison();
+        for (int turn = 0; turn < turns; turn++) {
+            Map<String, CsvRow> rows = new HashMap<>();
+            for (String bank : turn % 2 == 0 ? List.of(BYTES, TYPED) : List.of(TYPED, BYTES)) {
+                rows.put(bank, turn(cluster, source, bank));
+                write(rows.get(bank));
+            }
+            comparison.add(rows.get(TYPED), rows.get(BYTES));
+        }
+        csvRow.put("test", "bank-ratio").put("k", inFlight).put("note", comparison.describe(TYPED, BYTES));
     }
 
-    private void measure(LocalCluster cluster, InsideSource source, String bank, CsvRow csvRow)
-            throws IOException, LocalFailure {
+    private CsvRow turn(LocalCluster cluster, InsideSource source, String bank) throws IOException, LocalFailure {
+        LoadSpec load = new LoadSpec(inFlight, 0, 0, 1, Duration.ofMillis(Math.round(1000 * seconds)));
         ProcessUsage before = ProcessUsage.ofAll(cluster);
-        LoadSource.Outcome outcome = source.run(bank, new LoadSpec(inFlight, 0, 0, 1, Duration.ofSeconds(seconds)));
-        Loads.fill(csvRow, outcome, ProcessUsage.ofAll(cluster).since(before));
-        csvRow.put("k", inFlight).put("note", bank);
+        LoadSource.Outcome outcome = source.run(bank, load);
+        CsvRow row = row(spec().name()).put("k", inFlight).put("note", bank);
+        Loads.fill(row, outcome, ProcessUsage.ofAll(cluster).since(before));
+        return row;
     }
 
     static StateMachine beside(StateMachine main) {

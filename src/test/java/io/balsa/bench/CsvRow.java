@@ -68,6 +68,11 @@ final class CsvRow {
                 .put("errors", loadResult.errors());
     }
 
+    /** Returns the number in a column that was measured. */
+    double number(String column) {
+        return Double.parseDouble(cells.get(column));
+    }
+
     /** Adds the line to a file or to standard output. The names of the columns come first, unless the file exists. */
     void write(Optional<Path> file) throws IOException {
         boolean hasHeader = file.filter(Files::exists).isPresent();

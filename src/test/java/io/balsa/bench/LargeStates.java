@@ -5,7 +5,11 @@ import io.balsa.cli.local.NodeCommand;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -39,6 +43,19 @@ class LargeStates implements Callable<Integer> {
     @Option(names = "--turns", paramLabel = "T", description = "Turns of each measurement; default: 3.")
     private int turns = 3;
 
+    @Option(names = "--warmup-turns", paramLabel = "T", description = "Turns that are not reported; default: 2.")
+    private int warmupTurns = 2;
+
+    @Option(
+            names = "--keys",
+            paramLabel = "KIND",
+            split = ",",
+            description = "Which keys the puts have; default: growing,random.")
+    private List<FilledCluster.Keys> keys = List.of(FilledCluster.Keys.values());
+
+    @Option(names = "--restarts", paramLabel = "T", description = "Turns of restarts; default: as --turns.")
+    private int restarts = -1;
+
     @Option(names = "--heap", paramLabel = "SIZE", description = "The heap of each node; default: 256m.")
     private String heap = "256m";
 
@@ -62,25 +79,53 @@ class LargeStates implements Callable<Integer> {
         return 0;
     }
 
-    /** The first turn of writes lets the JVMs compile their code, and is not reported. */
-    void measure(List<FilledCluster> clusters) throws IOException, LocalFailure {
-        for (FilledCluster cluster : clusters) {
-            ProgressDisplay.phase("warming up %s", cluster);
-            cluster.write(FilledCluster.Keys.GROWING, writes, inFlight);
-        }
-        inTurns(clusters, cluster -> cluster.write(FilledCluster.Keys.GROWING, writes, inFlight));
-        inTurns(clusters, cluster -> cluster.write(FilledCluster.Keys.RANDOM, writes, inFlight));
-        inTurns(clusters, FilledCluster::restartFollower);
-    }
-
-    private void inTurns(List<FilledCluster> clusters, Turn turn) throws IOException, LocalFailure {
-        for (int round = 1; round <= turns; round++) {
+    private void measure(List<FilledCluster> clusters) throws IOException, LocalFailure {
+        for (int round = 0; round < warmupTurns; round++) {
             for (FilledCluster cluster : clusters) {
-                ProgressDisplay.phase("measuring %s, turn %d of %d", cluster, round, turns);
-                CsvRow row = turn.measure(cluster);
-                ProgressDisplay.end();
-                row.write(Optional.ofNullable(csv));
+                ProgressDisplay.phase("warming up %s", cluster);
+                cluster.write(keys.get(round % keys.size()), writes, inFlight);
             }
         }
+        for (FilledCluster.Keys kind : keys) {
+            compare(kind, clusters, inTurns(clusters, turns, cluster -> cluster.write(kind, writes, inFlight)));
+        }
+        inTurns(clusters, restarts < 0 ? turns : restarts, FilledCluster::restartFollower);
+    }
+
+    /** Returns the rows of each round. Every other round goes backwards, so that a drift favours no cluster. */
+    private List<Map<FilledCluster, CsvRow>> inTurns(List<FilledCluster> clusters, int count, Turn turn)
+            throws IOException, LocalFailure {
+        List<Map<FilledCluster, CsvRow>> rounds = new ArrayList<>();
+        List<FilledCluster> order = new ArrayList<>(clusters);
+        for (int round = 1; round <= count; round++) {
+            Map<FilledCluster, CsvRow> rows = new HashMap<>();
+            for (FilledCluster cluster : order) {
+                ProgressDisplay.phase("measuring %s, turn %d of %d", cluster, round, count);
+                rows.put(cluster, turn.measure(cluster));
+                write(rows.get(cluster));
+            }
+            rounds.add(rows);
+            Collections.reverse(order);
+        }
+        return rounds;
+    }
+
+    /** Compares each cluster with the first. */
+    private void compare(FilledCluster.Keys kind, List<FilledCluster> clusters, List<Map<FilledCluster, CsvRow>> rounds)
+            throws IOException {
+        FilledCluster base = clusters.get(0);
+        for (FilledCluster cluster : clusters.subList(1, rounds.isEmpty() ? 1 : clusters.size())) {
+            Comparison comparison = new Comparison();
+            rounds.forEach(rows -> comparison.add(rows.get(cluster), rows.get(base)));
+            write(new CsvRow("state-" + kind.name().toLowerCase(Locale.ROOT) + "-ratio")
+                    .put("k", inFlight)
+                    .put("size", size)
+                    .put("note", comparison.describe(cluster.toString(), base.toString())));
+        }
+    }
+
+    private void write(CsvRow row) throws IOException {
+        ProgressDisplay.end();
+        row.write(Optional.ofNullable(csv));
     }
 }
