@@ -58,6 +58,8 @@ final class RocksOptions implements AutoCloseable {
                 .setWriteBufferManager(buffers)
                 .setWriteBufferSize(buffer)
                 .setMaxWriteBufferNumber(3)
+                .setMemtableWholeKeyFiltering(true) // each put reads the old value, which is seldom in a write buffer
+                .setMemtablePrefixBloomSizeRatio(0.02)
                 .setTargetFileSizeBase(Math.min(2 * buffer, 64 * MIB))
                 .setMaxBytesForLevelBase(8 * buffer)
                 .setLevelCompactionDynamicLevelBytes(true)
