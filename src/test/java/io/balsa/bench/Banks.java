@@ -11,6 +11,8 @@ import io.balsa.machine.StateMachine;
 import io.balsa.typed.TypedClient;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,8 +36,8 @@ final class Banks extends Measurement {
     @Option(names = "--turns", paramLabel = "N", description = "Measured turns of each bank; default: 30.")
     private int turns = 30;
 
-    @Option(names = "--warmup", paramLabel = "S", description = "How long they take turns before; default: 60.")
-    private int warmup = 60;
+    @Option(names = "--warmup", paramLabel = "S", description = "How long they take turns before; default: 90.")
+    private int warmup = 90;
 
     @Override
     From from() {
@@ -58,9 +60,11 @@ final class Banks extends Measurement {
             turn(cluster, source, turn % 2 == 0 ? BYTES : TYPED);
         }
         Comparison comparison = new Comparison();
+        List<String> banks = new ArrayList<>(List.of(BYTES, TYPED));
         for (int turn = 0; turn < turns; turn++) {
+            Collections.shuffle(banks); // a disk that stalls every few seconds would meet one bank in a fixed order
             Map<String, CsvRow> rows = new HashMap<>();
-            for (String bank : turn % 2 == 0 ? List.of(BYTES, TYPED) : List.of(TYPED, BYTES)) {
+            for (String bank : banks) {
                 rows.put(bank, turn(cluster, source, bank));
                 write(rows.get(bank));
             }
