@@ -20,6 +20,8 @@ import picocli.CommandLine.Command;
             Overload.class,
             Failovers.Election.class,
             Failovers.Handover.class,
+            Locks.class,
+            Watches.class,
             Banks.class,
             Recovery.class,
             Starts.class,

@@ -5,6 +5,7 @@ import io.balsa.cli.local.LocalFailure;
 import io.balsa.cli.local.NodeCommand;
 import io.balsa.cli.local.NodeProcess;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,6 +18,8 @@ import picocli.CommandLine.Spec;
 
 /** One kind of measurement of {@code bench.sh}, on a cluster of its own. */
 abstract class Measurement implements Callable<Integer> {
+    private static final int HTTP_PORT_OFFSET = 1000;
+
     /** Where the commands come from. */
     enum From {
         /** A client in a process of its own, over Artery; the nodes are those of {@code node.sh}. */
@@ -91,6 +94,13 @@ abstract class Measurement implements Callable<Integer> {
 
     final Path folder() {
         return folder;
+    }
+
+    /** The addresses at which the nodes serve HTTP, if {@link #ownSettings} turns that on. */
+    static List<String> httpUrls(LocalCluster cluster) {
+        return cluster.addresses().values().stream()
+                .map(address -> "http://127.0.0.1:" + (URI.create(address).getPort() + HTTP_PORT_OFFSET))
+                .toList();
     }
 
     /** A row with everything that is known before the measurement. */

@@ -6,7 +6,6 @@ import io.balsa.cli.local.LocalFailure;
 import io.balsa.cli.local.NodeProcess;
 import io.balsa.it.fixture.ProcessorLimit;
 import java.io.IOException;
-import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -31,7 +30,6 @@ final class Overload extends Measurement {
 
     private static final Duration LIGHT_LOAD = Duration.ofSeconds(5);
     private static final Duration RECOVERY = Duration.ofSeconds(10);
-    private static final int HTTP_PORT_OFFSET = 1000;
 
     /** How the clients reach the cluster. */
     enum Way {
@@ -86,9 +84,7 @@ final class Overload extends Measurement {
     @Override
     void measure(LocalCluster cluster, CsvRow csvRow) throws IOException, LocalFailure {
         List<String> actors = List.copyOf(cluster.addresses().values());
-        List<String> http = actors.stream()
-                .map(address -> "http://127.0.0.1:" + (URI.create(address).getPort() + HTTP_PORT_OFFSET))
-                .toList();
+        List<String> http = httpUrls(cluster);
         LockingClients clients = new LockingClients(way == Way.HTTP ? http : actors, clientCount, size);
         try (ProcessorLimit limit = new ProcessorLimit();
                 LivenessPoll liveness = new LivenessPoll(http)) {
