@@ -1,6 +1,7 @@
 package io.balsa.client;
 
 import io.balsa.Applied;
+import io.balsa.Consistency;
 import io.balsa.client.delivery.InFlightRequests;
 import io.balsa.client.delivery.Outcome;
 import io.balsa.client.delivery.RequestDispatcher;
@@ -51,6 +52,7 @@ final class HttpTransport implements Transport {
     private final Failover tunnel;
     private final Endpoints<Failover> endpoints;
     private final RequestDispatcher dispatcher;
+    private final HttpWatches watches;
     private final HttpAdminRequests adminRequests;
     private final HttpSubscriptions subscriptions;
     private Optional<Consumer<? super Outcome<Long>>> pendingClose = Optional.empty();
@@ -66,8 +68,9 @@ final class HttpTransport implements Transport {
         this.tunnel = new Failover(settings, target, events, this::onTunnelChanged);
         this.endpoints = new Endpoints<>(address -> tunnel);
         endpoints.at(tunnel.address());
-        this.dispatcher =
-                new RequestDispatcher(endpoints, new InFlightRequests(0), settings.client(), requestQueue::release);
+        InFlightRequests inFlight = new InFlightRequests(0);
+        this.dispatcher = new RequestDispatcher(endpoints, inFlight, settings.client(), requestQueue::release);
+        this.watches = new HttpWatches(requestQueue, dispatcher, inFlight);
         this.adminRequests = new HttpAdminRequests(tunnel, () -> --ids);
         this.subscriptions = new HttpSubscriptions(tunnel, () -> --ids, this::run);
         requestQueue.setWaker(this::wake);
@@ -97,6 +100,15 @@ final class HttpTransport implements Transport {
     @Override
     public void await(byte[] query, Duration wait, Consumer<? super Outcome<Applied>> answer) {
         run(() -> requestQueue.waitingQuery(query, wait, answer).ifPresent(dispatcher::accept));
+    }
+
+    @Override
+    public void follow(byte[] query, Duration wait, Consumer<? super Outcome<Applied>> answer) {
+        if (!watches.share(query, answer)) {
+            run(() -> requestQueue
+                    .waitingQuery(query, Consistency.STALE, wait, answer)
+                    .ifPresent(dispatcher::accept));
+        }
     }
 
     @Override
@@ -267,6 +279,8 @@ final class HttpTransport implements Transport {
     private void onAnswer(Frame frame, long now) {
         if (frame instanceof Frame.Replied replied) {
             dispatcher.onRelayed(frame.id(), new Outcome.Done<>(replied.reply()), replied.doubt(), now);
+        } else if (frame instanceof Frame.Continued continued) {
+            watches.onContinued(continued, tunnel, now);
         } else if (frame instanceof Frame.Failed failed && frame.id() > 0) {
             dispatcher.onRelayed(frame.id(), failed.outcome(), failed.doubt(), now);
         } else {

@@ -2,6 +2,7 @@ package io.balsa.client;
 
 import io.balsa.Applied;
 import io.balsa.Consistency;
+import io.balsa.InternalApi;
 import io.balsa.LowLevel;
 import io.balsa.client.delivery.Outcome;
 import io.balsa.model.MachineAddress;
@@ -59,6 +60,14 @@ public final class MachineClient implements BalsaClient {
     @Override
     public CompletionStage<Applied> await(byte[] query, Duration wait) {
         return request(direct -> direct.await(MachineAddress.put(name, query), wait));
+    }
+
+    /** Does {@link #await} with the weaker promises of {@link Transport#follow}. */
+    @InternalApi
+    public CompletionStage<Applied> follow(byte[] query, Duration wait) {
+        byte[] addressed = MachineAddress.put(name, query);
+        ConnectionRuntime runtime = connection.runtime().direct().runtime();
+        return request(direct -> runtime.inquire(answer -> runtime.transport().follow(addressed, wait, answer)));
     }
 
     @Override

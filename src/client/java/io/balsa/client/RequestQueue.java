@@ -130,6 +130,11 @@ public final class RequestQueue {
      */
     public Optional<QueryAwaitingChange> waitingQuery(
             byte[] query, Duration wait, Consumer<? super Outcome<Applied>> answer) {
+        return waitingQuery(query, Consistency.LINEARIZABLE, wait, answer);
+    }
+
+    Optional<QueryAwaitingChange> waitingQuery(
+            byte[] query, Consistency consistency, Duration wait, Consumer<? super Outcome<Applied>> answer) {
         long cost = query.length + (long) Call.OVERHEAD;
         if (!reserve(cost)) {
             answer.accept(busy());
@@ -138,7 +143,7 @@ public final class RequestQueue {
         Duration longest = Request.Query.LONGEST_WAIT;
         Duration limited = wait.compareTo(longest) < 0 ? wait : longest;
         long waitsUntil = nanos.getAsLong() + (limited.isNegative() ? 0 : limited.toNanos());
-        return Optional.of(new QueryAwaitingChange(waitsUntil, settings.timeout(), query, outcome -> {
+        return Optional.of(new QueryAwaitingChange(waitsUntil, settings.timeout(), query, consistency, outcome -> {
             release(cost);
             answer.accept(outcome);
         }));

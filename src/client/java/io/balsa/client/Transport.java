@@ -40,6 +40,14 @@ public interface Transport {
     /** Queries the state machine, and lets the leader wait for a change before it answers. */
     void await(byte[] query, Duration wait, Consumer<? super Outcome<Applied>> answer);
 
+    /**
+     * Does {@link #await} for a watch, which asks for the changes after an index that it knows. So the answer may be
+     * older than this call, and may come early without a change.
+     */
+    default void follow(byte[] query, Duration wait, Consumer<? super Outcome<Applied>> answer) {
+        await(query, wait, answer);
+    }
+
     void openSession(Consumer<? super Outcome<Long>> answer);
 
     /** Opens a session that expires soon when it is not used. */

@@ -71,11 +71,11 @@ final class KeyClient {
      * Does {@link #await}, or shares the answer of an equal query that is open. That answer may be older than this
      * call, so the query must ask for the changes after an index that the caller knows.
      */
-    CompletionStage<Applied> awaitTogether(KvQuery query, Duration wait) {
+    CompletionStage<Applied> awaitTogether(KvQuery.ChangesInGeneration query, Duration wait) {
         ByteBuffer bytes = ByteBuffer.wrap(query.encode());
         CompletableFuture<Void> first = new CompletableFuture<>();
-        CompletionStage<Applied> answer =
-                together.computeIfAbsent(bytes, absent -> first.thenCompose(go -> await(query, wait))
+        CompletionStage<Applied> answer = together.computeIfAbsent(
+                bytes, absent -> first.thenCompose(go -> query.ask(asked -> keys.follow(asked, wait)))
                         .whenComplete((applied, failure) -> together.remove(bytes)));
         first.complete(null); // only now, because an answer at once must find its entry in the map
         return answer;

@@ -149,7 +149,7 @@ public final class Watch implements AutoCloseable {
         return this;
     }
 
-    private KvQuery query() {
+    private KvQuery.ChangesInGeneration query() {
         return new KvQuery.ChangesInGeneration(
                 new KvQuery.Changes(KeyClient.bytes(range.key()), range.prefix(), after, MOST), generation);
     }

@@ -44,7 +44,12 @@ public sealed interface Request {
 
         /** Returns linearizable queries that let the leader wait for a change. */
         public static Query waiting(long millis, byte[]... queries) {
-            return new Query(Consistency.LINEARIZABLE, ANY_AGE, false, queries, Optional.of(millis));
+            return waiting(Consistency.LINEARIZABLE, millis, queries);
+        }
+
+        /** Returns queries that let the leader wait for a change. */
+        public static Query waiting(Consistency consistency, long millis, byte[]... queries) {
+            return new Query(consistency, ANY_AGE, false, queries, Optional.of(millis));
         }
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
 import io.balsa.Applied;
+import io.balsa.Consistency;
 import io.balsa.client.ScriptedNode.Received;
 import io.balsa.client.delivery.Outcome.Refusal;
 import io.balsa.client.tunnel.Frame;
@@ -116,6 +117,50 @@ final class HttpTransportTest {
         again.line().send(new Frame.Failed(again.id(), false, Optional.of(Refusal.DENIED), "no"));
 
         assertThat(failureOf(applied)).isInstanceOf(OutcomeUnknownException.class);
+    }
+
+    @Test
+    void aWatchSendsNoQueryThatTheNodeHasSentForIt() throws Exception {
+        Received first = continuedWith(new byte[] {2});
+        CompletionStage<Applied> second = follow(new byte[] {2});
+
+        first.line().send(new Frame.Continued(first.id(), 6, new byte[] {60}, new byte[] {3}, 25_000));
+
+        assertThat(valueOf(second).reply()).containsExactly(60);
+        follow(new byte[] {2});
+        assertThat(node.next().request(Request.Query.class).queries())
+                .as("a watch that is late asks for itself")
+                .isDeepEqualTo(new byte[][] {{2}});
+        assertThat(node.hasReceivedNothing()).isTrue();
+    }
+
+    @Test
+    void aWatchGoesOnThroughAnotherNodeFromWhereItWas() throws Exception {
+        Received first = continuedWith(new byte[] {2});
+        CompletionStage<Applied> second = follow(new byte[] {2});
+
+        first.line().close();
+
+        Received again = node.next();
+        assertThat(again.request(Request.Query.class).queries()).isDeepEqualTo(new byte[][] {{2}});
+        ClientReply reply = new ClientReply.Queried(again.id(), Consistency.LINEARIZABLE, 6, new byte[][] {{60}});
+        again.line().send(new Frame.Replied(again.id(), false, reply));
+        assertThat(valueOf(second).reply()).containsExactly(60);
+    }
+
+    /** Lets the node answer the first query of a watch, and go on with this one. */
+    private Received continuedWith(byte[] next) throws Exception {
+        CompletionStage<Applied> answer = follow(new byte[] {1});
+        Received first = node.next();
+        first.line().send(new Frame.Continued(first.id(), 5, new byte[] {50}, next, 25_000));
+        assertThat(valueOf(answer).index()).isEqualTo(5);
+        return first;
+    }
+
+    private CompletionStage<Applied> follow(byte[] query) {
+        OutcomeFuture<Applied> answer = new OutcomeFuture<>();
+        client.runtime().transport().follow(query, Duration.ofSeconds(30), answer);
+        return answer;
     }
 
     @Test

@@ -58,10 +58,20 @@ public final class InFlightRequests {
 
     void send(PendingRequest pending, Endpoint endpoint, Target target, long now) {
         long request = ++requests;
+        addAttempt(request, pending, endpoint, now);
+        endpoint.send(target, request, pending.message(), pending.bytes(), pending.awaitedUntil() - now);
+    }
+
+    /** Accepts a request that a node has sent for this client, with the number of one that has ended. */
+    public void adopt(long request, PendingRequest pending, Endpoint endpoint, long now) {
+        accept(pending);
+        addAttempt(request, pending, endpoint, now);
+    }
+
+    private void addAttempt(long request, PendingRequest pending, Endpoint endpoint, long now) {
         pending.sent(request, endpoint, now);
         used.add(endpoint);
         attempts.put(request, new Attempt(pending, endpoint, pending.attempts(), now));
-        endpoint.send(target, request, pending.message(), pending.bytes(), pending.awaitedUntil() - now);
     }
 
     /** Asks a server which queries of this client wait there. Returns the request number. */

@@ -1,6 +1,7 @@
 package io.balsa.client.delivery;
 
 import io.balsa.Applied;
+import io.balsa.Consistency;
 import io.balsa.InternalApi;
 import io.balsa.protocol.Request;
 import io.balsa.protocol.reply.ClientReply;
@@ -13,6 +14,7 @@ public final class QueryAwaitingChange extends PendingRequest {
     private static final int MOST_DOUBLINGS = 4;
 
     private final byte[] query;
+    private final Consistency consistency;
     private final long waitsUntil;
     private final Consumer<? super Outcome<Applied>> answer;
     private int missesInARow;
@@ -23,9 +25,14 @@ public final class QueryAwaitingChange extends PendingRequest {
      * @param timeout how long after that the client gives up
      */
     public QueryAwaitingChange(
-            long waitsUntil, Duration timeout, byte[] query, Consumer<? super Outcome<Applied>> answer) {
+            long waitsUntil,
+            Duration timeout,
+            byte[] query,
+            Consistency consistency,
+            Consumer<? super Outcome<Applied>> answer) {
         super(waitsUntil + timeout.toNanos());
         this.query = query;
+        this.consistency = consistency;
         this.waitsUntil = waitsUntil;
         this.answer = answer;
     }
@@ -45,7 +52,8 @@ public final class QueryAwaitingChange extends PendingRequest {
 
     @Override
     Request message() {
-        return Request.Query.waiting(Duration.ofNanos(answerAfter()).toMillis(), query);
+        return Request.Query.waiting(
+                consistency, Duration.ofNanos(answerAfter()).toMillis(), query);
     }
 
     @Override

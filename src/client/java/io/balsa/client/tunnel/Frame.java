@@ -15,7 +15,7 @@ public sealed interface Frame {
     long id();
 
     /**
-     * A request for the cluster; answered by {@link Replied} or {@link Failed}.
+     * A request for the cluster; answered by {@link Replied}, {@link Continued} or {@link Failed}.
      *
      * @param timeoutMillis how long the client waits. A node that cannot pass the request on gives up after its own
      *     {@code raft.client.timeout}
@@ -51,6 +51,17 @@ public sealed interface Frame {
      * @param doubt whether the node has sent the request more than once, and another attempt may have been applied
      */
     record Replied(long id, boolean doubt, ClientReply reply) implements Frame {}
+
+    /**
+     * The reply to the query of a watch, after which the node has sent the watch's next query by itself. That query is
+     * open under the same id, as if the client had sent it.
+     *
+     * <p>A client allows this by giving a waiting query the consistency {@code STALE}. Older nodes ignore that.
+     *
+     * @param index the last index that was applied to the queried state
+     * @param waitMillis how long the next query waits at most
+     */
+    record Continued(long id, long index, byte[] answer, byte[] next, long waitMillis) implements Frame {}
 
     /** A server is at work on a relayed query, so the node is not stuck. The answer is yet to come. */
     record AtWork(long id) implements Frame {}

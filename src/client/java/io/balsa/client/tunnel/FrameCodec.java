@@ -47,6 +47,7 @@ final class FrameCodec {
     private static final int FAILED = 70;
     private static final int DELIVER = 71;
     private static final int AT_WORK = 72;
+    private static final int CONTINUED = 73;
 
     /** A value is encoded as its position here. */
     private static final List<Consistency> CONSISTENCIES =
@@ -89,13 +90,17 @@ final class FrameCodec {
         } else if (frame instanceof Frame.AtWork) {
             return AT_WORK;
         }
-        return frame instanceof Frame.Ping ? PING : writeOfSubscription(frame, out);
+        return frame instanceof Frame.Ping ? PING : writeOfStream(frame, out);
     }
 
-    private static int writeOfSubscription(Frame frame, ByteWriter out) {
+    private static int writeOfStream(Frame frame, ByteWriter out) {
         if (frame instanceof Frame.Deliver deliver) {
             out.number(deliver.commitIndex()).number(deliver.generation()).bytes(deliver.block());
             return DELIVER;
+        } else if (frame instanceof Frame.Continued continued) {
+            out.number(continued.index()).bytes(continued.answer());
+            out.bytes(continued.next()).number(continued.waitMillis());
+            return CONTINUED;
         } else if (frame instanceof Frame.Processed processed) {
             out.number(processed.index());
             return PROCESSED;
@@ -176,6 +181,7 @@ final class FrameCodec {
                 new Frame.Failed(id, in.flag(), in.flagged(ByteReader::text).map(FrameCodec::refusal), in.text());
             case DELIVER -> new Frame.Deliver(id, in.number(), in.number(), in.bytes());
             case AT_WORK -> new Frame.AtWork(id);
+            case CONTINUED -> new Frame.Continued(id, in.number(), in.bytes(), in.bytes(), in.number());
             default -> new Frame.Unknown(id);
         };
     }

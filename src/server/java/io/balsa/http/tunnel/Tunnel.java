@@ -45,7 +45,7 @@ final class Tunnel implements TunnelReader.Receiver, OpenConnection.Upgrade {
         this.outbox = new TunnelOutbox(shared.backlog());
         this.pending = new TunnelMemory(shared.pending());
         this.waiting = new TunnelMemory(shared.waiting());
-        this.requests = new TunnelRequests(shared, access, () -> open, outbox::send);
+        this.requests = new TunnelRequests(shared, access, () -> open, outbox);
         this.subscriptions =
                 new TunnelSubscriptions(shared.gateway().transport(), shared.subscriptions(), outbox, access);
     }

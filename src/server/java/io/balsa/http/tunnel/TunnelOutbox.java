@@ -15,7 +15,7 @@ import org.apache.pekko.util.ByteString;
  */
 final class TunnelOutbox {
     /** An answer with more bytes is large. */
-    private static final int SMALL = 2048;
+    static final int SMALL = 2048;
 
     /** How many bytes of small answers an outbox may have beyond its limit: those for a thousand watches. */
     private static final int MOST_EXCESS = 128 * 1024;
@@ -51,6 +51,19 @@ final class TunnelOutbox {
         boolean fits = bytes.length <= SMALL || !full;
         add(fits ? bytes : encode(new Frame.Failed(frame.id(), true, Optional.empty(), BACKLOG)), full);
         return fits;
+    }
+
+    /** Sends a frame that the client has not asked for, unless it has fallen behind or gone. Returns false then. */
+    boolean offer(Frame frame) {
+        boolean room = !backlog.isFull() && isKeepingUp();
+        if (room) {
+            add(encode(frame), false);
+        }
+        return room;
+    }
+
+    private synchronized boolean isKeepingUp() {
+        return !closing && unsent.size() <= SMALL;
     }
 
     void pong(byte[] payload) {

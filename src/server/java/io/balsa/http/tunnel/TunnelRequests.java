@@ -33,17 +33,19 @@ final class TunnelRequests {
     private final String self;
     private final TunnelAccess access;
     private final BooleanSupplier isOpen;
-    private final Consumer<Frame> news;
+    private final TunnelOutbox outbox;
+    private final TunnelWatches watches;
 
-    /** @param news takes the frames that are no answers */
-    TunnelRequests(TunnelRoutes.Shared shared, TunnelAccess access, BooleanSupplier isOpen, Consumer<Frame> news) {
+    /** @param outbox takes the frames that end no request */
+    TunnelRequests(TunnelRoutes.Shared shared, TunnelAccess access, BooleanSupplier isOpen, TunnelOutbox outbox) {
         this.gateway = shared.gateway();
         this.reads = shared.reads();
         this.timeout = shared.config().client().timeout();
         this.self = shared.config().settings().address();
         this.access = access;
         this.isOpen = isOpen;
-        this.news = news;
+        this.outbox = outbox;
+        this.watches = new TunnelWatches(shared.watches(), outbox);
     }
 
     /**
@@ -62,11 +64,7 @@ final class TunnelRequests {
             String reason = "the age of a query cannot be negative, and only a single one may wait";
             answer.accept(new Frame.Failed(id, false, Optional.of(Outcome.Refusal.UNSUPPORTED), reason));
         } else if (mayWait) {
-            await(
-                    id,
-                    query.queries()[0],
-                    limited(query.waitMillis().orElseThrow(), Request.Query.LONGEST_WAIT),
-                    answer);
+            relayWaiting(frame, query, bytes, answer);
         } else {
             Request atOnce = query.waitMillis().isPresent() ? Request.Query.waiting(0, query.queries()) : query;
             reads.run(() -> {
@@ -74,6 +72,21 @@ final class TunnelRequests {
                 pass(id, atOnce, bytes, deadline, end, answered::complete);
                 return answered.thenAccept(answer);
             });
+        }
+    }
+
+    /** A watch allows a stale answer; see {@link Frame.Continued}. Its query to the leader is still linearizable. */
+    private void relayWaiting(Frame.Relay frame, Request.Query query, int bytes, Consumer<Frame> answer) {
+        long id = frame.id();
+        byte[] asked = query.queries()[0];
+        Duration wait = limited(query.waitMillis().orElseThrow(), Request.Query.LONGEST_WAIT);
+        if (query.consistency() == Consistency.STALE && SharedQueries.mayShare(asked, wait)) {
+            watches.follow(id, asked, answer, own -> {
+                Request atOnce = Request.Query.waiting(0, own);
+                relay(new Frame.Relay(id, frame.timeoutMillis(), atOnce), bytes, false, answer);
+            });
+        } else {
+            await(id, asked, wait, answer);
         }
     }
 
@@ -90,7 +103,7 @@ final class TunnelRequests {
 
                     @Override
                     public void atWork() {
-                        news.accept(new Frame.AtWork(id));
+                        outbox.send(new Frame.AtWork(id));
                     }
                 }));
     }
@@ -102,19 +115,22 @@ final class TunnelRequests {
         gateway.waitingTransport().await(query, part, outcome -> {
             Duration took = Duration.ofNanos(System.nanoTime() - begin);
             boolean again = !part.equals(wait) && took.compareTo(part.minus(SLACK)) >= 0 && took.compareTo(wait) < 0;
-            if (!(outcome instanceof Outcome.Done<Applied> done)) {
-                answer.accept(Frame.Failed.of(id, false, outcome));
-            } else if (again && isOpen.getAsBoolean()) {
+            if (outcome instanceof Outcome.Done<Applied> && again && isOpen.getAsBoolean()) {
                 await(id, query, wait.minus(took), answer);
             } else {
-                byte[][] reply = {done.value().reply()};
-                answer.accept(new Frame.Replied(
-                        id,
-                        false,
-                        new ClientReply.Queried(
-                                id, Consistency.LINEARIZABLE, done.value().index(), reply)));
+                answer.accept(answerOf(id, Consistency.LINEARIZABLE, outcome));
             }
         });
+    }
+
+    /** Returns the frame for the outcome of a query that has waited. */
+    static Frame answerOf(long id, Consistency consistency, Outcome<Applied> outcome) {
+        if (!(outcome instanceof Outcome.Done<Applied> done)) {
+            return Frame.Failed.of(id, false, outcome);
+        }
+        byte[][] reply = {done.value().reply()};
+        return new Frame.Replied(
+                id, false, new ClientReply.Queried(id, consistency, done.value().index(), reply));
     }
 
     /** Asks only members, so that no client can make this node connect to another host. */

@@ -57,6 +57,7 @@ public final class TunnelRoutes {
             SharedBytes waiting,
             TunnelBacklog backlog,
             Turns reads,
+            SharedQueries watches,
             Semaphore subscriptions) {}
 
     public TunnelRoutes(Gateway gateway, NodeConfig config, NodeView view, WaitingRequests waiting) {
@@ -70,6 +71,8 @@ public final class TunnelRoutes {
                 new SharedBytes(bytes),
                 backlog,
                 new Turns(WaitingRequests.readsAtOnce(bytes), backlog::isFull),
+                new SharedQueries(
+                        (query, answer) -> gateway.waitingTransport().await(query, SharedQueries.WAIT, answer)),
                 new Semaphore(config.settings().subscriptions().max()));
         this.waiting = waiting;
         this.authenticator = new Authenticator(config.http().access());

@@ -174,7 +174,8 @@ final class DispatcherHarness implements RequestDispatcher.Context {
     /** Sends a query that the leader may answer after {@code wait}. */
     List<Outcome<Applied>> awaits(Duration wait) {
         List<Outcome<Applied>> outcomes = new ArrayList<>();
-        dispatcher.accept(new QueryAwaitingChange(nanos + wait.toNanos(), TIMEOUT, new byte[1], outcomes::add));
+        dispatcher.accept(new QueryAwaitingChange(
+                nanos + wait.toNanos(), TIMEOUT, new byte[1], Consistency.LINEARIZABLE, outcomes::add));
         dispatcher.sendPending(this);
         return outcomes;
     }

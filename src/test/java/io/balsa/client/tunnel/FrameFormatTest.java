@@ -41,6 +41,18 @@ final class FrameFormatTest {
         assertThat(checksum(WebSocket.encode(SampleFrames.ofNode(), NO_MASK))).isEqualTo(2312496909L);
     }
 
+    @Test
+    void theFormatOfAContinuedQueryIsKept() throws ProtocolException {
+        Frame frame = new Frame.Continued(7, 1, new byte[] {2}, new byte[] {3}, 4);
+        byte[] encoded =
+                bytes("8227 00000023 49 0000000000000007 0000000000000001 0000000102 0000000103 0000000000000004");
+
+        client.read(encoded, 1);
+
+        assertThat(WebSocket.encode(List.of(frame), NO_MASK)).isEqualTo(encoded);
+        assertThat(client.frames()).usingRecursiveComparison().isEqualTo(List.of(frame));
+    }
+
     /** The name of the record and the names of its components are the format. */
     @Test
     void theFormatOfAnAdminReplyIsKept() {

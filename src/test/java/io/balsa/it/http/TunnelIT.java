@@ -15,6 +15,7 @@ import io.balsa.client.delivery.Outcome.Refusal;
 import io.balsa.coordination.Coordination;
 import io.balsa.coordination.CoordinationMachines;
 import io.balsa.coordination.Held;
+import io.balsa.coordination.SharedMap;
 import io.balsa.it.fixture.HttpNodes;
 import io.balsa.it.fixture.Waiting;
 import io.balsa.kv.KvCommand;
@@ -48,6 +49,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -256,6 +258,35 @@ final class TunnelIT {
                     .isTrue();
             assertThat(tunnels()).isEqualTo(1);
         }
+    }
+
+    /** One listener stands still for half of the changes. Some values are too large to be shared. */
+    @Test
+    void watchesInManyTunnelsSeeEachChangeOnceAndInOrder() throws Exception {
+        start();
+        CompletableFuture<Void> half = new CompletableFuture<>();
+        List<List<String>> seen = new ArrayList<>();
+        for (int i = 0; i < 12; i++) {
+            List<String> own = new CopyOnWriteArrayList<>();
+            CompletableFuture<Void> mayGoOn = i == 0 ? half : CompletableFuture.completedFuture(null);
+            seen.add(own);
+            Coordination.of(open("http", Map.of())).map("m").watch("k", change -> {
+                own.add(change.value().orElseThrow().strip());
+                join(mayGoOn);
+            });
+        }
+        SharedMap map = Coordination.of(open("http", Map.of())).map("m");
+        List<String> all = IntStream.range(0, 200).mapToObj(Integer::toString).toList();
+
+        for (int i = 0; i < all.size(); i++) {
+            map.put("k", all.get(i) + " ".repeat(i % 50 == 49 ? 200_000 : 0));
+            if (i == all.size() / 2) {
+                half.complete(null);
+            }
+        }
+
+        Waiting.await("the last change everywhere", () -> seen.stream().allMatch(own -> own.contains("199")));
+        assertThat(seen).containsOnly(all);
     }
 
     @Test
