@@ -139,15 +139,26 @@ public final class SleepingScheduler extends AbstractScheduler implements Closea
     @Deprecated
     public Cancellable schedule(
             FiniteDuration initial, FiniteDuration interval, Runnable task, ExecutionContext executor) {
-        if (interval.length() <= 0) {
-            throw new IllegalArgumentException("the interval of a timer must be positive: " + interval);
-        }
+        requirePositive(interval);
         Repeated repeated = new Repeated(interval.toNanos(), task, executor);
         try {
             repeated.continueAfter(initial.toNanos());
             return repeated;
         } catch (SchedulerException ended) {
             throw new IllegalStateException(ended.getMessage(), ended);
+        }
+    }
+
+    @Override
+    public Cancellable scheduleWithFixedDelay(
+            FiniteDuration initial, FiniteDuration delay, Runnable task, ExecutionContext executor) {
+        requirePositive(delay);
+        return super.scheduleWithFixedDelay(initial, delay, task, executor);
+    }
+
+    private static void requirePositive(FiniteDuration interval) {
+        if (interval.length() <= 0) {
+            throw new IllegalArgumentException("the interval of a timer must be positive: " + interval);
         }
     }
 

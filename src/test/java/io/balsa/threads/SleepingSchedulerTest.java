@@ -2,6 +2,7 @@ package io.balsa.threads;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
 import java.lang.management.ManagementFactory;
@@ -48,6 +49,14 @@ final class SleepingSchedulerTest {
         }
 
         assertThat(fired).isEmpty();
+    }
+
+    @Test
+    void aTimerCannotRepeatWithoutAPause() {
+        assertThatThrownBy(() -> scheduler.scheduleWithFixedDelay(NEVER, Duration.ZERO, () -> {}, HERE))
+                .isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> scheduler.scheduleAtFixedRate(NEVER, Duration.ZERO, () -> {}, HERE))
+                .isInstanceOf(IllegalArgumentException.class);
     }
 
     @Test
