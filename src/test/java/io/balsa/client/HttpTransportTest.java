@@ -152,6 +152,7 @@ final class HttpTransportTest {
     private Received continuedWith(byte[] next) throws Exception {
         CompletionStage<Applied> answer = follow(new byte[] {1});
         Received first = node.next();
+        assertThat(first.request(Request.Query.class).consistency()).isEqualTo(Consistency.STALE);
         first.line().send(new Frame.Continued(first.id(), 5, new byte[] {50}, next, 25_000));
         assertThat(valueOf(answer).index()).isEqualTo(5);
         return first;

@@ -43,7 +43,7 @@ final class SharedQueries {
         /** Ends the request. */
         void end(Outcome<Applied> outcome);
 
-        /** Ends the request with the answer to a query of its own, which takes its turn with other reads. */
+        /** Ends the request with the answer to a query of its own, which takes its turn with others of its kind. */
         void askAlone(byte[] query);
     }
 

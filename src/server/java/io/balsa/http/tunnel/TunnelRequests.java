@@ -29,6 +29,7 @@ final class TunnelRequests {
 
     private final Gateway gateway;
     private final Turns reads;
+    private final Turns watchReads;
     private final Duration timeout;
     private final String self;
     private final TunnelAccess access;
@@ -40,6 +41,7 @@ final class TunnelRequests {
     TunnelRequests(TunnelRoutes.Shared shared, TunnelAccess access, BooleanSupplier isOpen, TunnelOutbox outbox) {
         this.gateway = shared.gateway();
         this.reads = shared.reads();
+        this.watchReads = shared.watchReads();
         this.timeout = shared.config().client().timeout();
         this.self = shared.config().settings().address();
         this.access = access;
@@ -64,7 +66,7 @@ final class TunnelRequests {
             String reason = "the age of a query cannot be negative, and only a single one may wait";
             answer.accept(new Frame.Failed(id, false, Optional.of(Outcome.Refusal.UNSUPPORTED), reason));
         } else if (mayWait) {
-            relayWaiting(frame, query, bytes, answer);
+            relayWaiting(id, query, answer);
         } else {
             Request atOnce = query.waitMillis().isPresent() ? Request.Query.waiting(0, query.queries()) : query;
             reads.run(() -> {
@@ -76,18 +78,22 @@ final class TunnelRequests {
     }
 
     /** A watch allows a stale answer; see {@link Frame.Continued}. Its query to the leader is still linearizable. */
-    private void relayWaiting(Frame.Relay frame, Request.Query query, int bytes, Consumer<Frame> answer) {
-        long id = frame.id();
+    private void relayWaiting(long id, Request.Query query, Consumer<Frame> answer) {
         byte[] asked = query.queries()[0];
         Duration wait = limited(query.waitMillis().orElseThrow(), Request.Query.LONGEST_WAIT);
         if (query.consistency() == Consistency.STALE && SharedQueries.mayShare(asked, wait)) {
-            watches.follow(id, asked, answer, own -> {
-                Request atOnce = Request.Query.waiting(0, own);
-                relay(new Frame.Relay(id, frame.timeoutMillis(), atOnce), bytes, false, answer);
-            });
+            watches.follow(id, asked, answer, own -> askAlone(id, own, answer));
         } else {
             await(id, asked, wait, answer);
         }
+    }
+
+    private void askAlone(long id, byte[] query, Consumer<Frame> answer) {
+        watchReads.run(() -> {
+            CompletableFuture<Frame> answered = new CompletableFuture<>();
+            await(id, query, Duration.ZERO, answered::complete);
+            return answered.thenAccept(answer);
+        });
     }
 
     private void pass(long id, Request request, int bytes, long deadline, long end, Consumer<Frame> answer) {

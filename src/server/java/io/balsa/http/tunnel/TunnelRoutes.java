@@ -48,6 +48,7 @@ public final class TunnelRoutes {
      * @param pending for requests without an answer
      * @param waiting for queries that wait
      * @param reads limits the queries under way, because the answer to each may be large
+     * @param watchReads does so for watches that cannot share an answer, so that a crowd of them delays no other read
      */
     record Shared(
             Gateway gateway,
@@ -57,6 +58,7 @@ public final class TunnelRoutes {
             SharedBytes waiting,
             TunnelBacklog backlog,
             Turns reads,
+            Turns watchReads,
             SharedQueries watches,
             Semaphore subscriptions) {}
 
@@ -70,6 +72,7 @@ public final class TunnelRoutes {
                 new SharedBytes(bytes),
                 new SharedBytes(bytes),
                 backlog,
+                new Turns(WaitingRequests.readsAtOnce(bytes), backlog::isFull),
                 new Turns(WaitingRequests.readsAtOnce(bytes), backlog::isFull),
                 new SharedQueries(
                         (query, answer) -> gateway.waitingTransport().await(query, SharedQueries.WAIT, answer)),

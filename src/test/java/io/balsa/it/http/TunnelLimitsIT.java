@@ -9,11 +9,13 @@ import com.typesafe.config.ConfigFactory;
 import io.balsa.Consistency;
 import io.balsa.client.Connection;
 import io.balsa.client.tunnel.Frame;
+import io.balsa.coordination.CoordinationMachines;
 import io.balsa.it.fixture.NodeProcesses;
 import io.balsa.it.fixture.RawTunnel;
 import io.balsa.it.fixture.Waiting;
 import io.balsa.kv.KvCommand;
 import io.balsa.kv.KvQuery;
+import io.balsa.model.MachineAddress;
 import io.balsa.protocol.AdminQuestion;
 import io.balsa.protocol.Request;
 import io.balsa.protocol.Target;
@@ -141,6 +143,24 @@ final class TunnelLimitsIT {
         }
 
         assertThat(join(client.read(GET)).reply()).hasSizeGreaterThan(1_000_000);
+    }
+
+    /** A released client asks for a linearizable answer, and does not know the other frame. */
+    @Test
+    void theNodeGoesOnWithAWatchOnlyIfItsClientAllowsThat() throws Exception {
+        byte[] key = "watched".getBytes(UTF_8);
+        long index = join(client.submit(new KvCommand.Put(key, key).encode())).index();
+        KvQuery changes = new KvQuery.ChangesInGeneration(
+                new KvQuery.Changes(key, false, index, 10), KvQuery.ChangesInGeneration.ANY);
+        byte[] query = MachineAddress.put(CoordinationMachines.KEYS, changes.encode());
+        join(client.submit(new KvCommand.Put(key, KEY).encode()));
+        RawTunnel tunnel = open();
+
+        tunnel.send(new Frame.Relay(1, 60_000, Request.Query.waiting(Consistency.LINEARIZABLE, 30_000, query)));
+        assertThat(tunnel.answerTo(1)).isInstanceOf(Frame.Replied.class);
+
+        tunnel.send(new Frame.Relay(2, 60_000, Request.Query.waiting(Consistency.STALE, 30_000, query)));
+        assertThat(tunnel.answerTo(2)).isInstanceOf(Frame.Continued.class);
     }
 
     @Test
