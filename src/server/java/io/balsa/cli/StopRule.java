@@ -39,7 +39,8 @@ record StopRule(ClusterView view, long committed, Map<String, Long> stopping) {
         List<ClusterView.Node> voters =
                 view.nodes().values().stream().filter(ClusterView.Node::isVoter).toList();
         if (voters.stream().noneMatch(voter -> voter.id().equals(id))) {
-            return new Verdict(When.NOW, "it has no vote");
+            List<String> names = voters.stream().map(ClusterView.Node::id).toList();
+            return new Verdict(When.NOW, "it is none of the voters " + String.join(", ", names));
         }
         return voters.size() == 1 ? new Verdict(When.NOW, "it is the only voter") : judgeVoter(id, voters);
     }

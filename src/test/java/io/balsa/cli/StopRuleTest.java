@@ -55,7 +55,7 @@ final class StopRuleTest {
 
         assertThat(judge("c").when()).isEqualTo(When.NOT_YET);
         assertThat(judge("b").when()).isEqualTo(When.NOW);
-        assertThat(judge("removed").when()).isEqualTo(When.NOW);
+        assertThat(judge("removed")).isEqualTo(new StopRule.Verdict(When.NOW, "it is none of the voters a, c"));
     }
 
     @Test
