@@ -168,8 +168,10 @@ public final class RequestQueue {
 
     /** Moves all calls to the send queue, in the order in which they were added. */
     public void drainTo(SendQueue sendQueue) {
-        if (newest.get() != null && newest.get() != CLOSED) {
-            moveTo(sendQueue, newest.getAndSet(null));
+        // In one step, because another thread may close the queue at any moment.
+        Call last = newest.get() == null ? null : newest.getAndUpdate(call -> call == CLOSED ? CLOSED : null);
+        if (last != CLOSED) {
+            moveTo(sendQueue, last);
         }
     }
 

@@ -63,6 +63,22 @@ final class RequestQueueTest {
     }
 
     @Test
+    void aCloseFromAnotherThreadIsNotUndoneByADrain() throws InterruptedException {
+        for (int round = 0; round < 2000; round++) {
+            RequestQueue requestQueue = inbox(Long.MAX_VALUE);
+            Thread closer = new Thread(() -> requestQueue.closeInto(new SendQueue()));
+            closer.start();
+            for (int drains = 0; drains < 2000 && closer.isAlive(); drains++) {
+                requestQueue.submit(bytes(drains));
+                requestQueue.drainTo(new SendQueue());
+            }
+            closer.join(TimeUnit.MINUTES.toMillis(1));
+
+            assertThat(requestQueue.submit(bytes(0))).as("round %d", round).isCompletedExceptionally();
+        }
+    }
+
+    @Test
     void manyThreadsHandInEachCommandOnceAndInTheirOwnOrder() throws InterruptedException {
         int threads = 4;
         int each = 20_000;
