@@ -4,14 +4,15 @@ import static io.balsa.machine.apply.ApplierHarness.commands;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
+import io.balsa.it.fixture.Waiting;
 import io.balsa.model.EntryId;
 import io.balsa.protocol.Client;
 import io.balsa.protocol.reply.ClientReply;
-import java.util.stream.LongStream;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.ManualTime;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.AutoClose;
@@ -39,26 +40,31 @@ final class ApplierThreadTest {
 
     private final ApplierHarness harness = ApplierHarness.of(kit);
     private final TestProbe<String> answeredOn = kit.createTestProbe();
-    private final ActorRef<ClientReply> client = kit.spawn(
-            Behaviors.receiveMessage(reply -> {
-                answeredOn.getRef().tell(Thread.currentThread().getName());
-                return Behaviors.same();
-            }),
-            DispatcherSelector.fromConfig("lender"));
+    private final TestProbe<Thread> startedOn = kit.createTestProbe();
+    private final ActorRef<ClientReply> client =
+            kit.spawn(Behaviors.setup(context -> start()), DispatcherSelector.fromConfig("lender"));
 
     private long next;
 
-    /** A pool lends only while it is idle, and at first it is still starting the client. */
+    private Behavior<ClientReply> start() {
+        startedOn.getRef().tell(Thread.currentThread());
+        return Behaviors.receiveMessage(reply -> {
+            answeredOn.getRef().tell(Thread.currentThread().getName());
+            return Behaviors.same();
+        });
+    }
+
+    /** A pool lends only while it is idle. Its thread is still at work for a moment after the client has spoken. */
     @BeforeEach
-    void theAnswerToALoneCommandWakesNoThread() {
-        next = 1
-                + LongStream.rangeClosed(1, 100)
-                        .filter(index -> {
-                            harness.commitFor(index, commands(index, index), waiting(index));
-                            return !answeredOn.receiveMessage().contains("lender");
-                        })
-                        .findFirst()
-                        .orElseThrow();
+    void theAnswerToALoneCommandWakesNoThread() throws Exception {
+        Thread lender = startedOn.receiveMessage();
+        String answered = "lender";
+        for (next = 1; next <= 100 && answered.contains("lender"); next++) {
+            Waiting.await("the pool is idle", () -> lender.getState() == Thread.State.WAITING);
+            harness.commitFor(next, commands(next, next), waiting(next));
+            answered = answeredOn.receiveMessage();
+        }
+        assertThat(answered).doesNotContain("lender");
     }
 
     @Test
