@@ -134,7 +134,7 @@ public final class Connection implements BalsaClient, AutoCloseable {
     public CompletionStage<Applied> await(byte[] query, Duration wait) {
         Objects.requireNonNull(query, "query");
         Objects.requireNonNull(wait, "wait");
-        return runtime.inquire(answer -> transport.await(query, wait, answer));
+        return runtime.inquire(answer -> transport.await(query, Consistency.LINEARIZABLE, wait, answer));
     }
 
     @Override

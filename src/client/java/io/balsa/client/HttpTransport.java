@@ -98,16 +98,14 @@ final class HttpTransport implements Transport {
     }
 
     @Override
-    public void await(byte[] query, Duration wait, Consumer<? super Outcome<Applied>> answer) {
-        run(() -> requestQueue.waitingQuery(query, wait, answer).ifPresent(dispatcher::accept));
+    public void await(byte[] query, Consistency consistency, Duration wait, Consumer<? super Outcome<Applied>> answer) {
+        run(() -> requestQueue.waitingQuery(query, consistency, wait, answer).ifPresent(dispatcher::accept));
     }
 
     @Override
     public void follow(byte[] query, Duration wait, Consumer<? super Outcome<Applied>> answer) {
         if (!watches.share(query, answer)) {
-            run(() -> requestQueue
-                    .waitingQuery(query, Consistency.STALE, wait, answer)
-                    .ifPresent(dispatcher::accept));
+            await(query, Consistency.STALE, wait, answer);
         }
     }
 

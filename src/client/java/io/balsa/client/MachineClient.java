@@ -9,6 +9,7 @@ import io.balsa.model.MachineAddress;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /** What {@link BalsaClient#machine} returns: the client of one of several state machines. */
@@ -62,12 +63,18 @@ public final class MachineClient implements BalsaClient {
         return request(direct -> direct.await(MachineAddress.put(name, query), wait));
     }
 
+    /** Does {@link #await} without a confirmation round while the leader's lease holds. */
+    @InternalApi
+    public CompletionStage<Applied> awaitUnderLease(byte[] query, Duration wait) {
+        byte[] addressed = MachineAddress.put(name, query);
+        return inquire((transport, answer) -> transport.await(addressed, Consistency.LEASE, wait, answer));
+    }
+
     /** Does {@link #await} with the weaker promises of {@link Transport#follow}. */
     @InternalApi
     public CompletionStage<Applied> follow(byte[] query, Duration wait) {
         byte[] addressed = MachineAddress.put(name, query);
-        ConnectionRuntime runtime = connection.runtime().direct().runtime();
-        return request(direct -> runtime.inquire(answer -> runtime.transport().follow(addressed, wait, answer)));
+        return inquire((transport, answer) -> transport.follow(addressed, wait, answer));
     }
 
     @Override
@@ -83,6 +90,11 @@ public final class MachineClient implements BalsaClient {
     @Override
     public Connection connection() {
         return connection;
+    }
+
+    private CompletionStage<Applied> inquire(BiConsumer<Transport, OutcomeFuture<Applied>> query) {
+        ConnectionRuntime runtime = connection.runtime().direct().runtime();
+        return request(direct -> runtime.inquire(answer -> query.accept(runtime.transport(), answer)));
     }
 
     private CompletionStage<Applied> request(Function<Connection, CompletionStage<Applied>> request) {

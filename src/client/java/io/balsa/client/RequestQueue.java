@@ -129,11 +129,6 @@ public final class RequestQueue {
      * @param wait how long the leader may wait before it answers, at most {@link Request.Query#LONGEST_WAIT}
      */
     public Optional<QueryAwaitingChange> waitingQuery(
-            byte[] query, Duration wait, Consumer<? super Outcome<Applied>> answer) {
-        return waitingQuery(query, Consistency.LINEARIZABLE, wait, answer);
-    }
-
-    Optional<QueryAwaitingChange> waitingQuery(
             byte[] query, Consistency consistency, Duration wait, Consumer<? super Outcome<Applied>> answer) {
         long cost = query.length + (long) Call.OVERHEAD;
         if (!reserve(cost)) {

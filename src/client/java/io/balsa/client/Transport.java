@@ -2,6 +2,7 @@ package io.balsa.client;
 
 import com.typesafe.config.Config;
 import io.balsa.Applied;
+import io.balsa.Consistency;
 import io.balsa.InternalApi;
 import io.balsa.client.delivery.Outcome;
 import io.balsa.protocol.AdminQuestion;
@@ -38,14 +39,14 @@ public interface Transport {
             Consumer<? super Outcome<Applied>> answer);
 
     /** Queries the state machine, and lets the leader wait for a change before it answers. */
-    void await(byte[] query, Duration wait, Consumer<? super Outcome<Applied>> answer);
+    void await(byte[] query, Consistency consistency, Duration wait, Consumer<? super Outcome<Applied>> answer);
 
     /**
      * Does {@link #await} for a watch, which asks for the changes after an index that it knows. So the answer may be
      * older than this call, and may come early without a change.
      */
     default void follow(byte[] query, Duration wait, Consumer<? super Outcome<Applied>> answer) {
-        await(query, wait, answer);
+        await(query, Consistency.LINEARIZABLE, wait, answer);
     }
 
     void openSession(Consumer<? super Outcome<Long>> answer);

@@ -1,9 +1,12 @@
 package io.balsa.coordination;
 
+import io.balsa.Applied;
 import io.balsa.client.KeptSession;
 import io.balsa.client.OutcomeUnknownException;
+import io.balsa.client.RefusedException;
 import io.balsa.client.SessionLostException;
 import io.balsa.client.UnavailableException;
+import io.balsa.client.delivery.Outcome;
 import io.balsa.lock.LockQuery;
 import io.balsa.lock.LockReply;
 import io.balsa.threads.Backoff;
@@ -14,6 +17,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiFunction;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 
 /**
@@ -211,7 +216,7 @@ final class Acquisition {
                         failure == null
                                 ? reply.status() != LockReply.Status.TAKEN
                                 : !Operation.isClientRefused(failure));
-                onAnswer(reply, failure, System.nanoTime() - PAUSE.toNanos());
+                onAnswer(reply, failure, System.nanoTime());
             });
         }
 
@@ -264,10 +269,14 @@ final class Acquisition {
 
         /** The leader may answer a little earlier than it was asked to. */
         private void onWaiting(long askedAt) {
-            queued = true;
             taken = left().compareTo(LAST_ANSWER.plus(PAUSE)) <= 0;
             endIfTaken();
-            askSoon(askedAt);
+            if (queued) {
+                askSoon(askedAt);
+            } else {
+                queued = true;
+                askUnderLease();
+            }
         }
 
         private void onFailure(RuntimeException failure) {
@@ -297,8 +306,27 @@ final class Acquisition {
             }
         }
 
-        /** When the answer with a grant is lost, the permits may stay unused until the query is over. */
+        /**
+         * The first query needs no confirmation round. A state that has the claim is as new as the answer which has
+         * just shown it, and a grant is committed on any server. Only a state without the claim may be too old.
+         */
+        private void askUnderLease() {
+            ask(
+                    context.connection().machine(Context.LOCKS)::awaitUnderLease,
+                    (reply, failure) -> failure == null
+                            ? reply.status() != LockReply.Status.NOT_HELD
+                            : !(Operation.unchecked(failure) instanceof RefusedException refused
+                                    && refused.refusal() == Outcome.Refusal.UNSUPPORTED));
+        }
+
         private void askForGrant() {
+            ask(context.connection().machine(Context.LOCKS)::await, (reply, failure) -> true);
+        }
+
+        /** When the answer with a grant is lost, the permits may stay unused until the query is over. */
+        private void ask(
+                BiFunction<byte[], Duration, CompletionStage<Applied>> await,
+                BiPredicate<LockReply, Throwable> isCertain) {
             if (over.get()) {
                 return;
             }
@@ -306,11 +334,15 @@ final class Acquisition {
             Duration longest = min(context.session().timeToLive().dividedBy(3), LONGEST_QUERY);
             LockQuery query = new LockQuery.Await(wanted.name(), claim.session().id(), claim.owner());
             long askedAt = System.nanoTime();
-            CompletionStage<LockReply> answer = context.connection()
-                    .machine(Context.LOCKS)
-                    .await(query.encode(), min(wait, longest))
-                    .thenApply(OwnClaim::decode);
-            answer.whenComplete((reply, failure) -> onAnswer(reply, failure, askedAt));
+            CompletionStage<LockReply> answer =
+                    await.apply(query.encode(), min(wait, longest)).thenApply(OwnClaim::decode);
+            answer.whenComplete((reply, failure) -> {
+                if (isCertain.test(reply, failure)) {
+                    onAnswer(reply, failure, askedAt);
+                } else {
+                    askForGrant();
+                }
+            });
         }
     }
 

@@ -1,6 +1,7 @@
 package io.balsa.client;
 
 import io.balsa.Applied;
+import io.balsa.Consistency;
 import io.balsa.InternalApi;
 import io.balsa.client.delivery.Outcome;
 import io.balsa.client.delivery.RelayedRequest;
@@ -56,8 +57,8 @@ public class ActorTransport implements Transport {
     }
 
     @Override
-    public void await(byte[] query, Duration wait, Consumer<? super Outcome<Applied>> answer) {
-        client.tell(new RaftClient.Await(query, wait, answer));
+    public void await(byte[] query, Consistency consistency, Duration wait, Consumer<? super Outcome<Applied>> answer) {
+        client.tell(new RaftClient.Await(query, consistency, wait, answer));
     }
 
     @Override

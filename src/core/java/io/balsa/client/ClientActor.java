@@ -154,7 +154,7 @@ final class ClientActor {
 
     private Behavior<Command> onAwait(Await request) {
         requestQueue
-                .waitingQuery(request.query(), request.atMost(), guarded(request.answer()))
+                .waitingQuery(request.query(), request.consistency(), request.atMost(), guarded(request.answer()))
                 .ifPresent(dispatcher::accept);
         return sendSoon();
     }

@@ -77,7 +77,8 @@ public final class RaftClient extends AbstractBehavior<RaftClient.Command> {
      * Queries the state machine, and lets the leader wait for a change before it answers. The index of the answer is
      * the last index that was applied to the queried state.
      */
-    record Await(byte[] query, Duration atMost, Consumer<? super Outcome<Applied>> answer) implements Command {}
+    record Await(byte[] query, Consistency consistency, Duration atMost, Consumer<? super Outcome<Applied>> answer)
+            implements Command {}
 
     /** Opens a session that expires soon when it is not used. */
     record OpenKept(Duration expireAfter, Consumer<? super Outcome<SessionOpened>> answer) implements Command {}

@@ -1,6 +1,7 @@
 package io.balsa.client;
 
 import io.balsa.Applied;
+import io.balsa.Consistency;
 import io.balsa.client.delivery.Call;
 import io.balsa.client.delivery.Outcome;
 import io.balsa.client.delivery.SendQueue;
@@ -43,6 +44,7 @@ public final class InMemoryMachines {
     private final Semaphore refused = new Semaphore(0);
     private Optional<Outcome.Refusal> refusal = Optional.empty();
     private boolean letsNoneWait;
+    private Optional<Outcome<Applied>> underLease = Optional.empty();
     private boolean losesNextAnswer;
     private int unansweredOpenings;
     private long index = 1;
@@ -91,6 +93,11 @@ public final class InMemoryMachines {
     /** From now on the leader answers waiting queries at once, as if too many of them waited. */
     public synchronized void letNoneWait() {
         letsNoneWait = true;
+    }
+
+    /** From now on waiting queries that rely on the leader's lease end in this way. */
+    public synchronized void answerUnderLease(Outcome<Applied> outcome) {
+        underLease = Optional.of(outcome);
     }
 
     /** The next requests for a session end with an unknown outcome, as when the client is cut off. */
@@ -177,9 +184,7 @@ public final class InMemoryMachines {
         } else if (message instanceof RaftClient.SubmitKept submit) {
             onSubmit(submit);
         } else if (message instanceof RaftClient.Await request) {
-            waiting.add(new Waiting(machines.readyFor(request.query()), request));
-            lastWait = request.atMost();
-            asked.release();
+            onAwait(request);
         } else if (message instanceof RaftClient.CloseSession close) {
             endSession(close.session());
             close.answer().accept(new Outcome.Done<>(close.session()));
@@ -187,6 +192,16 @@ public final class InMemoryMachines {
             throw new IllegalArgumentException("this cluster does not know " + message);
         }
         answerWaiting();
+    }
+
+    private void onAwait(RaftClient.Await request) {
+        if (request.consistency() == Consistency.LEASE && underLease.isPresent()) {
+            request.answer().accept(underLease.get());
+        } else {
+            waiting.add(new Waiting(machines.readyFor(request.query()), request));
+        }
+        lastWait = request.atMost();
+        asked.release();
     }
 
     private void refuse(RaftClient.Command message) {

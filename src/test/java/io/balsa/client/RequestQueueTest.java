@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.Applied;
+import io.balsa.Consistency;
 import io.balsa.client.delivery.Call;
 import io.balsa.client.delivery.SendQueue;
 import io.balsa.client.delivery.SingleRequest;
@@ -48,7 +49,8 @@ final class RequestQueueTest {
     @ParameterizedTest
     @ValueSource(longs = {Long.MIN_VALUE, -1, 0, Long.MAX_VALUE})
     void aQueryMayWaitForAnyTime(long seconds) {
-        assertThat(inbox(1 << 20).waitingQuery(bytes(1), Duration.ofSeconds(seconds), outcome -> {}))
+        assertThat(inbox(1 << 20)
+                        .waitingQuery(bytes(1), Consistency.LINEARIZABLE, Duration.ofSeconds(seconds), outcome -> {}))
                 .isPresent();
     }
 

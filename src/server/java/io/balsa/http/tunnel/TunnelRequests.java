@@ -84,14 +84,15 @@ final class TunnelRequests {
         if (query.consistency() == Consistency.STALE && SharedQueries.mayShare(asked, wait)) {
             watches.follow(id, asked, answer, own -> askAlone(id, own, answer));
         } else {
-            await(id, asked, wait, answer);
+            boolean underLease = query.consistency() == Consistency.LEASE;
+            await(id, asked, underLease ? Consistency.LEASE : Consistency.LINEARIZABLE, wait, answer);
         }
     }
 
     private void askAlone(long id, byte[] query, Consumer<Frame> answer) {
         watchReads.run(() -> {
             CompletableFuture<Frame> answered = new CompletableFuture<>();
-            await(id, query, Duration.ZERO, answered::complete);
+            await(id, query, Consistency.LINEARIZABLE, Duration.ZERO, answered::complete);
             return answered.thenAccept(answer);
         });
     }
@@ -115,16 +116,16 @@ final class TunnelRequests {
     }
 
     /** An answer at the end of a part may have no change. If it has one, the next part is answered at once. */
-    private void await(long id, byte[] query, Duration wait, Consumer<Frame> answer) {
+    private void await(long id, byte[] query, Consistency consistency, Duration wait, Consumer<Frame> answer) {
         long begin = System.nanoTime();
         Duration part = wait.compareTo(LONGEST_PART) < 0 ? wait : LONGEST_PART;
-        gateway.waitingTransport().await(query, part, outcome -> {
+        gateway.waitingTransport().await(query, consistency, part, outcome -> {
             Duration took = Duration.ofNanos(System.nanoTime() - begin);
             boolean again = !part.equals(wait) && took.compareTo(part.minus(SLACK)) >= 0 && took.compareTo(wait) < 0;
             if (outcome instanceof Outcome.Done<Applied> && again && isOpen.getAsBoolean()) {
-                await(id, query, wait.minus(took), answer);
+                await(id, query, consistency, wait.minus(took), answer);
             } else {
-                answer.accept(answerOf(id, Consistency.LINEARIZABLE, outcome));
+                answer.accept(answerOf(id, consistency, outcome));
             }
         });
     }

@@ -1,5 +1,6 @@
 package io.balsa.http.tunnel;
 
+import io.balsa.Consistency;
 import io.balsa.client.tunnel.WebSocket;
 import io.balsa.config.NodeConfig;
 import io.balsa.http.access.AuditLog;
@@ -74,8 +75,8 @@ public final class TunnelRoutes {
                 backlog,
                 new Turns(WaitingRequests.readsAtOnce(bytes), backlog::isFull),
                 new Turns(WaitingRequests.readsAtOnce(bytes), backlog::isFull),
-                new SharedQueries(
-                        (query, answer) -> gateway.waitingTransport().await(query, SharedQueries.WAIT, answer)),
+                new SharedQueries((query, answer) ->
+                        gateway.waitingTransport().await(query, Consistency.LINEARIZABLE, SharedQueries.WAIT, answer)),
                 new Semaphore(config.settings().subscriptions().max()));
         this.waiting = waiting;
         this.authenticator = new Authenticator(config.http().access());
