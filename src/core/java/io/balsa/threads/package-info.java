@@ -11,7 +11,7 @@
  * selector. An actor still handles one message at a time, in the order of its mailbox.
  *
  * <p>No task may wait for the user's state machine. So the applier's thread borrows only at the end of a task, when it
- * will not call the machine again: {@code SharingExecutor.userCodeHasEnded}.
+ * will call no machine but that of the locks: {@code SharingExecutor.userCodeHasEnded}.
  *
  * <p>A thread that is stuck delays the tasks of other pools only for some milliseconds: {@code Borrower} has the
  * limits. {@code config.host.SharedThreads} says which dispatchers take part.

@@ -339,12 +339,18 @@ public final class Applier extends AbstractBehavior<ApplierMessage> implements S
         parts.applied().uses(sessions.usage());
         store.requireHeap(parts.applied().usage().onDisk());
         store.poll();
-        if (last && queries.isEmpty() && !snapshots.isDue()) {
+        boolean onlyLocks = queries.waitOnlyForLocks();
+        if (last && onlyLocks && !snapshots.isDue()) {
             SharingExecutor.userCodeHasEnded();
         }
         state.replay().appliedThrough(lastApplied);
-        replies.send();
-        queries.serve(lastApplied);
+        if (onlyLocks) { // a lock is unused until its grant arrives
+            queries.serve(lastApplied);
+            replies.send();
+        } else { // a user's query may take long
+            replies.send();
+            queries.serve(lastApplied);
+        }
         snapshots.takeIfDue();
     }
 }

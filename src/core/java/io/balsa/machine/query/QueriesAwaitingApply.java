@@ -108,9 +108,9 @@ public final class QueriesAwaitingApply {
         suspended = now;
     }
 
-    /** Returns whether no query waits, neither for its read index nor for a change. */
-    public boolean isEmpty() {
-        return waiting.isEmpty() && waitingForChange.isEmpty();
+    /** Returns whether no query waits, except for a change of a lock. Then {@link #serve} runs no user's code. */
+    public boolean waitOnlyForLocks() {
+        return waiting.isEmpty() && waitingForChange.areAllOfLocks();
     }
 
     /** The timer has a fixed rate, because a delay of each tick would add up to seconds in a long wait. */

@@ -43,6 +43,8 @@ final class QueriesAwaitingChange {
      */
     private static final long BYTES_PER_TICK = 1024 * 1024;
 
+    private static final String LOCKS = "balsa.locks";
+
     private final UnansweredQueries open;
     private final ToLongFunction<ClientRequest.Query> answer;
     private final Function<Client, Address> processOf;
@@ -53,6 +55,9 @@ final class QueriesAwaitingChange {
     private long ticks;
     private int checksLeft = CHECKS_PER_TICK;
     private boolean changed;
+
+    /** How many of the waiting queries are not of the lock machine. */
+    private int others;
 
     /** A query that waits at most until a tick. */
     private record Waiting(
@@ -99,6 +104,11 @@ final class QueriesAwaitingChange {
         return waiting.isEmpty();
     }
 
+    /** Returns whether all that wait are queries of the lock machine. */
+    boolean areAllOfLocks() {
+        return others == 0;
+    }
+
     /** Returns the request numbers of the waiting queries of a client. */
     Set<Long> requestsOf(Client client) {
         return requests.getOrDefault(client, Set.of());
@@ -111,9 +121,14 @@ final class QueriesAwaitingChange {
             var unused = answer.applyAsLong(query);
         } else {
             Address process = processOf.apply(query.client());
-            waiting.add(new Waiting(query, machineOf(query), process, ready, ticks + wait / TICK.toMillis()));
+            keep(new Waiting(query, machineOf(query), process, ready, ticks + wait / TICK.toMillis()));
             requests.computeIfAbsent(query.client(), first -> new HashSet<>()).add(query.request());
         }
+    }
+
+    private void keep(Waiting one) {
+        waiting.add(one);
+        others += one.machine().equals(LOCKS) ? 0 : 1;
     }
 
     private static String machineOf(ClientRequest.Query query) {
@@ -153,13 +168,14 @@ final class QueriesAwaitingChange {
         List<Waiting> before = waiting;
         checksLeft -= before.size();
         waiting = new ArrayList<>();
+        others = 0;
         boolean many = before.size() > open.largeAnswers();
         boolean deferred = false;
         for (Waiting one : before) {
             boolean ready = changed && isReady(one);
             boolean due = ready || ticks >= one.lastTick();
             if (!due || !answerWithin(new Budget(one.machine(), ready), one, many)) {
-                waiting.add(one);
+                keep(one);
                 deferred |= ready;
             }
         }

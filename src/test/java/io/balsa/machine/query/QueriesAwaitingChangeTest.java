@@ -3,6 +3,7 @@ package io.balsa.machine.query;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.Consistency;
+import io.balsa.coordination.CoordinationMachines;
 import io.balsa.machine.context.UnansweredQueries;
 import io.balsa.model.MachineAddress;
 import io.balsa.protocol.ClientRequest;
@@ -131,6 +132,20 @@ final class QueriesAwaitingChangeTest {
         queries.tick();
 
         assertThat(queries.requestsOf(null)).contains(99L).doesNotContain(100L);
+    }
+
+    @Test
+    void knowsWhetherAQueryOfAnotherMachineWaitsBesideThoseOfLocks() {
+        queries.add(query(1, MachineAddress.put(CoordinationMachines.LOCKS, new byte[1]), 60_000), () -> false);
+        assertThat(queries.areAllOfLocks()).isTrue();
+
+        queries.add(query(2, new byte[1], 60_000), () -> ready);
+        queries.applied();
+        assertThat(queries.areAllOfLocks()).isFalse();
+
+        ready = true;
+        queries.applied();
+        assertThat(queries.areAllOfLocks()).isTrue();
     }
 
     private static ClientRequest.Query query(int number, byte[] bytes, long waitMillis) {
