@@ -110,7 +110,7 @@ final class ClientSystem implements Transport.Actors {
                     RaftClient.NAME,
                     DispatcherSelector.fromConfig(RaftClient.DISPATCHER));
             context.watch(client);
-            return Behaviors.receiveMessage(command -> {
+            return Behaviors.receive((same, command) -> {
                 client.tell(command);
                 return Behaviors.same();
             });

@@ -3,11 +3,11 @@ package io.balsa.tls;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import org.apache.pekko.actor.AbstractActorWithTimers;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Props;
 import org.apache.pekko.actor.Terminated;
+import org.apache.pekko.actor.UntypedAbstractActorWithTimers;
 
 /**
  * The TLS connections that this process has opened. They are closed when its actor system ends.
@@ -20,8 +20,7 @@ final class DialledConnections {
     private final Set<TlsConnection> open = ConcurrentHashMap.newKeySet();
 
     DialledConnections(ActorSystem system) {
-        Props closer =
-                Props.create(Closer.class, () -> new Closer(open)).withDispatcher("pekko.actor.internal-dispatcher");
+        Props closer = Props.create(Closer.class, open).withDispatcher("pekko.actor.internal-dispatcher");
         ((ExtendedActorSystem) system).systemActorOf(closer, "balsa-tls-closer");
     }
 
@@ -31,7 +30,7 @@ final class DialledConnections {
     }
 
     /** Closes the connections after {@code /user} has stopped, which is when the shutdown of Artery begins. */
-    private static final class Closer extends AbstractActorWithTimers {
+    static final class Closer extends UntypedAbstractActorWithTimers {
         private static final String FLUSH = "pekko.remote.artery.advanced.shutdown-flush-timeout";
 
         /** Additional time for Artery to close the connections itself, which it nearly always does. */
@@ -43,7 +42,7 @@ final class DialledConnections {
             CLOSE
         }
 
-        private Closer(Set<TlsConnection> open) {
+        Closer(Set<TlsConnection> open) {
             this.open = open;
         }
 
@@ -53,11 +52,14 @@ final class DialledConnections {
         }
 
         @Override
-        public Receive createReceive() {
-            return receiveBuilder()
-                    .match(Terminated.class, user -> startTimer())
-                    .matchEquals(Order.CLOSE, order -> open.forEach(one -> one.close("the actor system ends")))
-                    .build();
+        public void onReceive(Object message) {
+            if (message instanceof Terminated) {
+                startTimer();
+            } else if (message == Order.CLOSE) {
+                open.forEach(one -> one.close("the actor system ends"));
+            } else {
+                unhandled(message);
+            }
         }
 
         /** Starts a repeated timer, because Artery may open another connection during its shutdown. */

@@ -89,7 +89,7 @@ final class WarmupCluster {
                     (address, client) -> link(address, serialization),
                     0);
             spawn(context, RaftClient.create(setup, requestQueue), RaftClient.NAME);
-            return Behaviors.receiveMessage(fault -> {
+            return Behaviors.receive((same, fault) -> {
                 leader().flatMap(id -> context.getChild(id.name())).ifPresent(leader -> inject(leader, fault, context));
                 return Behaviors.same();
             });

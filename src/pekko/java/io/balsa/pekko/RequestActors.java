@@ -17,9 +17,9 @@ import org.apache.pekko.pattern.StatusReply;
 record RequestActors(ActorRef<Submit> commands, ActorRef<Query> queries, ActorRef<Subscribe> subscriptions) {
     static RequestActors spawn(ActorSystem<?> system, Connection connection) {
         Behavior<Submit> commands =
-                Behaviors.receiveMessage(submit -> reply(connection.submit(submit.command()), submit.replyTo()));
-        Behavior<Query> queries = Behaviors.receiveMessage(
-                query -> reply(connection.read(query.query(), query.consistency()), query.replyTo()));
+                Behaviors.receive((context, submit) -> reply(connection.submit(submit.command()), submit.replyTo()));
+        Behavior<Query> queries = Behaviors.receive(
+                (context, query) -> reply(connection.read(query.query(), query.consistency()), query.replyTo()));
         Behavior<Subscribe> subscriptions = Behaviors.receive((context, request) -> {
             context.spawnAnonymous(SubscriptionActor.create(connection, request));
             return Behaviors.same();

@@ -6,12 +6,12 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import org.apache.pekko.actor.AbstractActorWithTimers;
 import org.apache.pekko.actor.ActorIdentity;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Identify;
 import org.apache.pekko.actor.Props;
+import org.apache.pekko.actor.UntypedAbstractActorWithTimers;
 import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.cluster.Member;
 import scala.Option;
@@ -25,7 +25,7 @@ import scala.Option;
  * when the lease ends, because it must not lead a proxy away from a successor. It is a classic actor, because typed
  * ones have no selections.
  */
-final class SingletonAnnouncer extends AbstractActorWithTimers {
+final class SingletonAnnouncer extends UntypedAbstractActorWithTimers {
     /** The path of a typed singleton's manager is this, and then the name of the singleton. */
     static final String MANAGER = "/system/singletonManager";
 
@@ -46,14 +46,14 @@ final class SingletonAnnouncer extends AbstractActorWithTimers {
         TICK
     }
 
-    private SingletonAnnouncer(String name, Held lease) {
+    SingletonAnnouncer(String name, Held lease) {
         this.name = name;
         this.lease = lease;
         getTimers().startTimerWithFixedDelay(Tick.TICK, Tick.TICK, INTERVAL);
     }
 
     static void start(ExtendedActorSystem system, String name, Held lease) {
-        Props props = Props.create(SingletonAnnouncer.class, () -> new SingletonAnnouncer(name, lease));
+        Props props = Props.create(SingletonAnnouncer.class, name, lease);
         try {
             system.systemActorOf(props, "balsaAnnouncer-" + name + "-" + lease.fence());
         } catch (IllegalStateException terminating) {
@@ -62,11 +62,14 @@ final class SingletonAnnouncer extends AbstractActorWithTimers {
     }
 
     @Override
-    public Receive createReceive() {
-        return receiveBuilder()
-                .matchEquals(Tick.TICK, tick -> onTick())
-                .match(ActorIdentity.class, this::onIdentity)
-                .build();
+    public void onReceive(Object message) {
+        if (message == Tick.TICK) {
+            onTick();
+        } else if (message instanceof ActorIdentity identity) {
+            onIdentity(identity);
+        } else {
+            unhandled(message);
+        }
     }
 
     private void onTick() {

@@ -42,7 +42,7 @@ record FirstSteps(NodeConfig config, boolean keepsData, Path home, Map<String, S
     }
 
     private static Behavior<Object> awaiting(Set<Class<?>> events, Runnable print) {
-        return Behaviors.receiveMessage(event -> {
+        return Behaviors.receive((context, event) -> {
             Set<Class<?>> others =
                     events.stream().filter(type -> !type.isInstance(event)).collect(Collectors.toSet());
             if (!others.isEmpty()) {

@@ -23,8 +23,10 @@ import org.apache.pekko.actor.setup.ActorSystemSetup;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.serialization.SerializationSetup;
+import org.apache.pekko.serialization.SerializerDetails;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import scala.jdk.javaapi.CollectionConverters;
 
 /**
  * Starts an actor system. If the start fails, nothing of it keeps running.
@@ -107,9 +109,10 @@ public final class ActorSystemStarter {
                                 .withFallback(SharedThreads.above(config))
                                 .withFallback(PekkoSettings.alone(config)))
                         .withClassloader(ClassPath.loader()),
-                SerializationSetup.create(system -> {
+                SerializationSetup.apply(system -> {
                     begun.set(system);
-                    return List.of();
+                    return CollectionConverters.asScala(List.<SerializerDetails>of())
+                            .toList();
                 }));
     }
 

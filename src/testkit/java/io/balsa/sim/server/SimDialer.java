@@ -86,7 +86,7 @@ public final class SimDialer implements Dialer {
         }
 
         private <T> Behavior<T> forward(Class<T> kind, boolean large, Consumer<T> arrive) {
-            return Behaviors.receiveMessage(reply -> {
+            return Behaviors.receive((same, reply) -> {
                 Transmission transmission = new Transmission(route, reply, large);
                 environment.network().send(SimProcess.NONE, transmission, arrived -> arrive.accept(kind.cast(arrived)));
                 return Behaviors.same();
