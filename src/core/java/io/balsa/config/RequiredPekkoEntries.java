@@ -7,15 +7,13 @@ import com.typesafe.config.ConfigList;
 import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueFactory;
+import io.balsa.config.system.PekkoInternals.PathPatterns;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.apache.pekko.util.WildcardIndex;
-import org.apache.pekko.util.WildcardTree;
-import scala.jdk.javaapi.CollectionConverters;
 
 /** The entries that Balsa needs in lists and tables of Pekko's settings. */
 final class RequiredPekkoEntries {
@@ -26,6 +24,7 @@ final class RequiredPekkoEntries {
     private static final String LARGE = ARTERY + "large-message-destinations";
     private static final String UNTRUSTED = ARTERY + "untrusted-mode";
     private static final String TRUSTED = ARTERY + "trusted-selection-paths";
+    private static final String MAGIC = ARTERY + "advanced.tcp-magic";
     private static final String NODE = "/user/raft";
     private static final String BINDINGS = "pekko.actor.serialization-bindings";
     private static final String JACKSON = "pekko.serialization.jackson.";
@@ -55,14 +54,14 @@ final class RequiredPekkoEntries {
 
     /**
      * Combines a setting of the user with Balsa's. In a list, Balsa's entries come first; any other value of the user
-     * is kept. The user may replace the loggers. Only loggers that were added to Pekko's, as {@code +=} does, are added
-     * to Balsa's instead.
+     * is kept. The user may replace the first bytes of connections, and the loggers. Only loggers that were added to
+     * Pekko's, as {@code +=} does, are added to Balsa's instead.
      *
      * @param ours the value in {@code balsa-pekko.conf}
      */
     static ConfigValue merge(String key, ConfigValue ours, Config config) {
         ConfigValue theirs = ConfigReader.find(config, key).orElse(ours);
-        if (!(theirs instanceof ConfigList added && ours instanceof ConfigList own)) {
+        if (!(theirs instanceof ConfigList added && ours instanceof ConfigList own) || key.equals(MAGIC)) {
             return theirs;
         }
         List<Object> entries = new ArrayList<>(added.unwrapped());
@@ -161,18 +160,16 @@ final class RequiredPekkoEntries {
     }
 
     private void large() {
-        WildcardIndex<Boolean> patterns = new WildcardIndex<>(WildcardTree.apply(), WildcardTree.apply());
+        PathPatterns patterns = new PathPatterns();
         try {
             for (String pattern : texts(LARGE)) {
-                patterns = patterns.insert(steps(pattern), true);
+                patterns.add(steps(pattern));
             }
         } catch (IllegalArgumentException malformed) {
             configReader.reject(LARGE, "has a pattern that Pekko refuses: " + malformed.getMessage());
         }
         for (String receiver : LARGE_RECEIVERS) {
-            boolean found = patterns.find(CollectionConverters.asScala(List.of(steps(receiver))))
-                    .isDefined();
-            if (!found && configReader.usable(LARGE)) {
+            if (!patterns.covers(steps(receiver)) && configReader.usable(LARGE)) {
                 configReader.addProblem(
                         LARGE,
                         LARGE + " does not cover " + receiver + ", where large messages would be lost."

@@ -6,7 +6,6 @@ import org.apache.pekko.dispatch.DispatcherPrerequisites;
 import org.apache.pekko.dispatch.ExecutorServiceConfigurator;
 import org.apache.pekko.dispatch.ExecutorServiceFactory;
 import org.apache.pekko.dispatch.MonitorableThreadFactory;
-import org.apache.pekko.dispatch.ThreadPoolExecutorConfigurator;
 
 /** Gives a dispatcher a {@link SharingPool}. Pekko creates this class by its name. */
 public final class SharingExecutor extends ExecutorServiceConfigurator {
@@ -18,10 +17,18 @@ public final class SharingExecutor extends ExecutorServiceConfigurator {
      */
     public SharingExecutor(Config dispatcher, DispatcherPrerequisites prerequisites) {
         super(dispatcher, prerequisites);
-        this.threads = new ThreadPoolExecutorConfigurator(dispatcher.getConfig("thread-pool-executor"), prerequisites)
-                .threadPoolConfig()
-                .corePoolSize();
+        this.threads = size(dispatcher.getConfig("thread-pool-executor"));
         this.sharing = dispatcher.getEnum(Sharing.class, "sharing");
+    }
+
+    /** Returns the number of threads that Pekko's own pool keeps with these settings. */
+    private static int size(Config pool) {
+        if (!pool.getString("fixed-pool-size").equals("off")) {
+            return pool.getInt("fixed-pool-size");
+        }
+        int scaled =
+                (int) Math.ceil(Runtime.getRuntime().availableProcessors() * pool.getDouble("core-pool-size-factor"));
+        return Math.min(Math.max(scaled, pool.getInt("core-pool-size-min")), pool.getInt("core-pool-size-max"));
     }
 
     /**

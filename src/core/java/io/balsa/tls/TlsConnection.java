@@ -1,5 +1,6 @@
 package io.balsa.tls;
 
+import io.balsa.config.system.PekkoInternals;
 import io.balsa.config.system.SelfTest;
 import io.balsa.threads.Waits;
 import java.security.GeneralSecurityException;
@@ -11,19 +12,15 @@ import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManager;
-import org.apache.pekko.actor.ActorCell;
-import org.apache.pekko.actor.ActorContext;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.stream.TLSClosing;
 import org.apache.pekko.stream.TLSProtocol.SslTlsOutbound;
-import org.apache.pekko.stream.impl.FanIn;
 import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.stream.javadsl.TLS;
 import org.apache.pekko.util.ByteString;
-import scala.collection.immutable.List;
 
 /**
  * A TLS connection of Artery, identified by Pekko's actor that encrypts it.
@@ -31,27 +28,21 @@ import scala.collection.immutable.List;
  * @param actor the actor, which lives as long as the connection
  */
 record TlsConnection(ActorRef actor) {
-    /** The number of the actor's input from the network. */
-    private static final int TRANSPORT = 0;
-
     /**
      * Returns the connection whose actor this thread is constructing. Pekko requests the {@link
      * javax.net.ssl.SSLEngine} at that time.
      */
     static TlsConnection underConstruction() {
-        // While an actor is constructed, Pekko puts null on top of this stack, above the context of that actor.
-        List<ActorContext> contexts = ActorCell.contextStack().get();
-        ActorContext top = contexts.head();
-        return new TlsConnection((top == null ? contexts.apply(1) : top).self());
+        return new TlsConnection(PekkoInternals.actorUnderConstruction());
     }
 
     boolean isClosed() {
-        return actor.isTerminated();
+        return PekkoInternals.hasStopped(actor);
     }
 
     /** Closes the connection as if the network had failed. Stopping the actor would leave the socket open. */
     void close(String reason) {
-        actor.tell(new FanIn.OnError(TRANSPORT, new TimeoutException(reason)), ActorRef.noSender());
+        actor.tell(PekkoInternals.failedNetworkOfTls(new TimeoutException(reason)), ActorRef.noSender());
     }
 
     /**

@@ -1,13 +1,12 @@
 package io.balsa.transport;
 
+import io.balsa.config.system.PekkoInternals;
 import io.balsa.config.system.SelfTest;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import org.apache.pekko.remote.artery.ArteryTransport;
-import org.apache.pekko.remote.artery.EnvelopeBuffer;
 
 /**
  * Checks the bytes of one connection for anything that Artery never sends. A connection begins with four bytes that
@@ -20,8 +19,19 @@ final class FrameReader {
     private static final int LENGTH = Integer.BYTES;
     private static final int HEADER = 28;
 
-    /** The layout that this class was written for: the version of the envelope, and its positions in bytes. */
-    static final List<Integer> KNOWN_LAYOUT = List.of(0, 0, 4, 12, 16, 20, 24, HEADER);
+    /** The only version of the envelope, and the positions in its header. */
+    private static final int KNOWN_VERSION = 0;
+
+    private static final int VERSION = 0;
+    private static final int UID = 4;
+    private static final int SERIALIZER = 12;
+    private static final int SENDER = 16;
+    private static final int RECIPIENT = 20;
+    private static final int MANIFEST = 24;
+
+    /** The layout that this class was written for; see {@link PekkoInternals#envelopeLayout}. */
+    static final List<Integer> KNOWN_LAYOUT =
+            List.of(KNOWN_VERSION, VERSION, UID, SERIALIZER, SENDER, RECIPIENT, MANIFEST, HEADER);
 
     /** The number of the stream for handshakes and system messages. */
     private static final int CONTROL = 1;
@@ -74,16 +84,7 @@ final class FrameReader {
     /** Refuses a Pekko whose envelopes have another layout, because they could have fields that are not checked. */
     static void selfTest(List<Integer> known) {
         SelfTest.require(
-                "check the frames that arrive at its port",
-                () -> known.equals(List.of(
-                        (int) ArteryTransport.HighestVersion(),
-                        EnvelopeBuffer.VersionOffset(),
-                        EnvelopeBuffer.UidOffset(),
-                        EnvelopeBuffer.SerializerOffset(),
-                        EnvelopeBuffer.SenderActorRefTagOffset(),
-                        EnvelopeBuffer.RecipientActorRefTagOffset(),
-                        EnvelopeBuffer.ClassManifestTagOffset(),
-                        EnvelopeBuffer.MetadataContainerAndLiteralSectionOffset())));
+                "check the frames that arrive at its port", () -> known.equals(PekkoInternals.envelopeLayout()));
     }
 
     /**
@@ -150,7 +151,7 @@ final class FrameReader {
         }
         checkEnvelope();
         if (origin.isEmpty()) {
-            origin = OptionalLong.of(head.getLong(LENGTH + EnvelopeBuffer.UidOffset()));
+            origin = OptionalLong.of(head.getLong(LENGTH + UID));
         }
         findLetter();
         missing = length - HEADER;
@@ -159,8 +160,8 @@ final class FrameReader {
     }
 
     private void findLetter() {
-        int tag = head.getInt(LENGTH + EnvelopeBuffer.ClassManifestTagOffset());
-        boolean own = control && head.getInt(LENGTH + EnvelopeBuffer.SerializerOffset()) == OF_ARTERY && tag >= HEADER;
+        int tag = head.getInt(LENGTH + MANIFEST);
+        boolean own = control && head.getInt(LENGTH + SERIALIZER) == OF_ARTERY && tag >= HEADER;
         letterAt = own ? tag + Short.BYTES : -1;
         if (control && !own) {
             countRequest(false);
@@ -192,13 +193,11 @@ final class FrameReader {
     }
 
     private void checkEnvelope() {
-        int version = head.get(LENGTH + EnvelopeBuffer.VersionOffset());
-        boolean known = version >= 0 && version <= ArteryTransport.HighestVersion();
-        if (!known
-                || head.getInt(LENGTH + EnvelopeBuffer.SerializerOffset()) == OF_NULL
-                || !isTag(EnvelopeBuffer.SenderActorRefTagOffset())
-                || !isTag(EnvelopeBuffer.RecipientActorRefTagOffset())
-                || !isTag(EnvelopeBuffer.ClassManifestTagOffset())) {
+        if (head.get(LENGTH + VERSION) != KNOWN_VERSION
+                || head.getInt(LENGTH + SERIALIZER) == OF_NULL
+                || !isTag(SENDER)
+                || !isTag(RECIPIENT)
+                || !isTag(MANIFEST)) {
             fault = Optional.of("a frame that holds no message");
         }
     }

@@ -1,13 +1,12 @@
 package io.balsa.transport;
 
+import io.balsa.config.system.PekkoInternals.Streams;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.dispatch.Envelope;
 import org.apache.pekko.dispatch.MessageQueue;
 import org.apache.pekko.dispatch.NodeMessageQueue;
 import org.apache.pekko.io.Tcp;
 import org.apache.pekko.stream.TLSProtocol.SessionBytes;
-import org.apache.pekko.stream.impl.fusing.ActorGraphInterpreter.BatchingActorInputBoundary;
-import org.apache.pekko.stream.impl.fusing.GraphInterpreterShell;
 import scala.Tuple2;
 
 /**
@@ -39,12 +38,10 @@ final class InboundQueue implements MessageQueue {
     }
 
     private boolean isAdmitted(Object message) {
-        if (message instanceof GraphInterpreterShell.AsyncInput input) {
-            return !(input.evt() instanceof Tuple2<?, ?> event)
-                    || !(event._1() instanceof ActorRef socket)
-                    || isAdmitted(socket, event._2());
+        if (Streams.asyncEvent(message) instanceof Tuple2<?, ?> event && event._1() instanceof ActorRef socket) {
+            return isAdmitted(socket, event._2());
         }
-        if (message instanceof BatchingActorInputBoundary.OnNext next && next.e() instanceof SessionBytes decrypted) {
+        if (Streams.element(message) instanceof SessionBytes decrypted) {
             port.seeDecryptedBytes();
             return connection == null || connection.admits(decrypted.bytes());
         }

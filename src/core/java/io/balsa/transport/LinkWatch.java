@@ -1,5 +1,7 @@
 package io.balsa.transport;
 
+import io.balsa.config.system.PekkoInternals;
+import io.balsa.config.system.PekkoInternals.Peer;
 import io.balsa.tls.RateLimitedLogger;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -11,16 +13,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import org.apache.pekko.actor.AbstractActorWithTimers;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Props;
 import org.apache.pekko.actor.Terminated;
+import org.apache.pekko.actor.UntypedAbstractActorWithTimers;
 import org.apache.pekko.io.TcpMessage;
-import org.apache.pekko.remote.UniqueAddress;
-import org.apache.pekko.remote.artery.Association;
-import org.apache.pekko.remote.artery.QuarantinedEvent;
 
 /**
  * Looks after the links of an actor system once a second. It replaces connections that get no answers, because TCP
@@ -30,7 +29,7 @@ import org.apache.pekko.remote.artery.QuarantinedEvent;
  *
  * <p>It runs on the threads of the transport, so it is late whenever the reading of answers is.
  */
-final class LinkWatch extends AbstractActorWithTimers {
+final class LinkWatch extends UntypedAbstractActorWithTimers {
     static final String NAME = "balsa-link-watch";
 
     /** Host names are checked once in this many ticks. */
@@ -41,7 +40,7 @@ final class LinkWatch extends AbstractActorWithTimers {
     private final Map<ActorRef, InetSocketAddress> sockets = new HashMap<>();
     private final RateLimitedLogger quarantines = new RateLimitedLogger(LinkWatch.class.getName());
     private final NameCheck names = new NameCheck(getContext().getSystem(), getSelf());
-    private Map<Association, Link> links = new HashMap<>();
+    private Map<Peer, Link> links = new HashMap<>();
     private long ticks;
 
     enum Timer {
@@ -78,17 +77,17 @@ final class LinkWatch extends AbstractActorWithTimers {
         }
     }
 
-    private LinkWatch(PeerPort port, Associations associations) {
+    LinkWatch(PeerPort port, Associations associations) {
         this.port = port;
         this.associations = associations;
     }
 
     static void start(PeerPort port, ExtendedActorSystem system) {
         Associations associations = new Associations(system);
-        Props props = Props.create(LinkWatch.class, () -> new LinkWatch(port, associations))
-                .withDispatcher("pekko.actor.internal-dispatcher");
+        Props props =
+                Props.create(LinkWatch.class, port, associations).withDispatcher("pekko.actor.internal-dispatcher");
         ActorRef watch = system.systemActorOf(props, NAME);
-        system.eventStream().subscribe(watch, QuarantinedEvent.class);
+        system.eventStream().subscribe(watch, PekkoInternals.quarantineEvent());
         port.reportDialledTo(watch);
     }
 
@@ -98,14 +97,18 @@ final class LinkWatch extends AbstractActorWithTimers {
     }
 
     @Override
-    public Receive createReceive() {
-        return receiveBuilder()
-                .matchEquals(Timer.TICK, tick -> onTick())
-                .match(Dialled.class, this::onDialled)
-                .match(NameCheck.LookedUp.class, result -> names.end(result).forEach(this::close))
-                .match(Terminated.class, closed -> sockets.remove(closed.actor()))
-                .match(QuarantinedEvent.class, event -> onQuarantine(event.uniqueAddress()))
-                .build();
+    public void onReceive(Object message) {
+        if (message == Timer.TICK) {
+            onTick();
+        } else if (message instanceof Dialled dialled) {
+            onDialled(dialled);
+        } else if (message instanceof NameCheck.LookedUp result) {
+            names.end(result).forEach(this::close);
+        } else if (message instanceof Terminated closed) {
+            sockets.remove(closed.actor());
+        } else {
+            PekkoInternals.quarantined(message).ifPresentOrElse(this::onQuarantine, () -> unhandled(message));
+        }
     }
 
     private void onDialled(Dialled dialled) {
@@ -116,12 +119,12 @@ final class LinkWatch extends AbstractActorWithTimers {
     private void onTick() {
         associations.completeRemovals();
         Map<Long, InboundConnection> controls = port.controlConnections();
-        Map<Association, Link> before = links;
+        Map<Peer, Link> before = links;
         links = new HashMap<>();
-        for (Association association : associations.all()) {
+        for (Peer association : associations.all()) {
             Link link = before.computeIfAbsent(association, fresh -> new Link(fresh.remoteAddress()));
             links.put(association, link);
-            Optional<InboundConnection> control = Associations.uid(association).map(controls::get);
+            Optional<InboundConnection> control = association.uid().map(controls::get);
             judge(association, link, control);
         }
         if (++ticks % CHECK_NAMES_EVERY == 0) {
@@ -135,7 +138,7 @@ final class LinkWatch extends AbstractActorWithTimers {
         Set<InetSocketAddress> answering = new HashSet<>();
         links.forEach((association, link) -> {
             Optional<InboundConnection> control =
-                    Associations.uid(association).map(controls::get).filter(open -> !link.health.isUnanswered());
+                    association.uid().map(controls::get).filter(open -> !link.health.isUnanswered());
             control.ifPresent(open -> confirmed.add(new NameCheck.Host(link.host(), open.source())));
             if (control.filter(open -> !open.onlyAsks()).isPresent() && associations.mayForget(link.address)) {
                 answering.add(link.unresolved());
@@ -144,18 +147,18 @@ final class LinkWatch extends AbstractActorWithTimers {
         names.begin(sockets, confirmed, answering);
     }
 
-    private void judge(Association association, Link link, Optional<InboundConnection> control) {
+    private void judge(Peer association, Link link, Optional<InboundConnection> control) {
         control.ifPresent(open -> link.answersFrom = Optional.of(open.source()));
         OptionalLong answered =
                 control.map(open -> OptionalLong.of(open.heard())).orElse(OptionalLong.empty());
         boolean onlyAsks = control.filter(InboundConnection::onlyAsks).isPresent();
-        LinkHealth.Verdict verdict = link.health.tick(Associations.usedAt(association), answered, onlyAsks);
+        LinkHealth.Verdict verdict = link.health.tick(association.usedAt(), answered, onlyAsks);
         if (verdict == LinkHealth.Verdict.REDIAL) {
             redial(link);
         } else if (verdict == LinkHealth.Verdict.PING && associations.mayForget(link.address)) {
             associations.ping(association);
         } else if (verdict == LinkHealth.Verdict.FORGET && associations.mayForget(link.address)) {
-            Associations.uid(association).ifPresent(port::closeAllOf);
+            association.uid().ifPresent(port::closeAllOf);
             associations.forget(association);
         }
     }
@@ -176,16 +179,15 @@ final class LinkWatch extends AbstractActorWithTimers {
         }
     }
 
-    private void onQuarantine(UniqueAddress process) {
-        String what = "Pekko has quarantined a process: " + process.address();
-        if (!associations.mayForget(process.address())) {
+    private void onQuarantine(Address process) {
+        String what = "Pekko has quarantined a process: " + process;
+        if (!associations.mayForget(process)) {
             quarantines.warn(what + " gets no more messages from this one. If it still runs, restart one of the two");
             return;
         }
         quarantines.warn(what + "; the link to it is opened anew");
-        for (Association association : associations.all()) {
-            if (association.remoteAddress().equals(process.address())
-                    && association.associationState().isQuarantined()) {
+        for (Peer association : associations.all()) {
+            if (association.remoteAddress().equals(process) && association.isQuarantined()) {
                 associations.forget(association);
             }
         }

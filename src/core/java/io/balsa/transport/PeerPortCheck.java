@@ -34,6 +34,11 @@ public final class PeerPortCheck implements ExtensionIdProvider {
     private static final String ARTERY = "pekko.remote.artery.";
     private static final String MAILBOX = "pekko.stream.materializer.mailbox.mailbox-type";
 
+    private static final String WITHOUT_CHECK = ". Or, if only trusted processes can reach the port, set " + MAILBOX
+            + " = org.apache.pekko.dispatch.SingleConsumerOnlyUnboundedMailbox (for Balsa's Pekko extension, under"
+            + " raft.extension). Then connections are not limited, and links need longer to recover from a partition or"
+            + " a change of address";
+
     /** Time limit for a stream of a test. It needs milliseconds, but a busy machine must not fail the test. */
     private static final Duration LIMIT = Duration.ofSeconds(30);
 
@@ -97,7 +102,7 @@ public final class PeerPortCheck implements ExtensionIdProvider {
 
     /** The news that the port is open comes the same way as the bytes of a socket, and Artery has waited for it. */
     static void testMailbox(PeerPort port, ActorSystem system) {
-        SelfTest.require("check the data that arrives at its port", port::isOpen);
+        SelfTest.require("check the data that arrives at its port", port::isOpen, WITHOUT_CHECK);
         FrameReader.selfTest(FrameReader.KNOWN_LAYOUT);
         if (port.isEncrypted()) {
             SelfTest.require("check the data that TLS has decrypted", () -> seesDecryptedBytes(port, system));

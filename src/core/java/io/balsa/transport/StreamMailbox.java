@@ -2,6 +2,7 @@ package io.balsa.transport;
 
 import com.typesafe.config.Config;
 import io.balsa.InternalApi;
+import io.balsa.config.system.PekkoVersions;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.dispatch.MailboxType;
@@ -29,7 +30,8 @@ public final class StreamMailbox implements MailboxType {
 
     @Override
     public MessageQueue create(Option<ActorRef> owner, Option<ActorSystem> system) {
-        boolean watched = owner.isDefined()
+        boolean watched = PekkoVersions.streamsLink()
+                && owner.isDefined()
                 && system.isDefined()
                 && owner.get().path().name().startsWith(OF_ARTERY + "-");
         return watched ? new InboundQueue(PeerPort.of(system.get())) : new NodeMessageQueue();

@@ -164,6 +164,9 @@ final class ArchitectureTest {
     @ArchTest
     static final ArchTests consensusIsByItself = ArchTests.in(ConsensusBorders.class);
 
+    @ArchTest
+    static final ArchTests pekkoHasABorder = ArchTests.in(PekkoBorder.class);
+
     /** A released class cannot move, so it may be alone. */
     @ArchTest
     static void noPackageHasOnlyOneClass(JavaClasses balsa) throws IOException {

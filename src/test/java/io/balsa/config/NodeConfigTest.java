@@ -178,6 +178,16 @@ final class NodeConfigTest {
     }
 
     @Test
+    void theFirstBytesOfConnectionsAreThoseThatTheUserHasSet() {
+        String key = "pekko.remote.artery.advanced.tcp-magic";
+
+        assertThat(NodeConfig.of(embedded(Map.of(key, List.of("OURS"))))
+                        .actorSystemConfig()
+                        .getStringList(key))
+                .containsExactly("OURS");
+    }
+
+    @Test
     void aPatternThatHidesLargeMessagesFromTheNodeIsRefused() {
         Config hiding = embedded(Map.of("pekko.remote.artery.large-message-destinations", List.of("/user/raft/mine")));
 

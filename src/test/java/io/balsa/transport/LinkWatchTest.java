@@ -6,6 +6,7 @@ import static io.balsa.transport.ArteryFrames.join;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
+import io.balsa.config.system.PekkoInternals.Peer;
 import io.balsa.it.fixture.Ports;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -27,7 +28,6 @@ import org.apache.pekko.io.dns.CachePolicy;
 import org.apache.pekko.io.dns.DnsProtocol;
 import org.apache.pekko.io.dns.ResourceRecord;
 import org.apache.pekko.remote.AddressUidExtension;
-import org.apache.pekko.remote.artery.Association;
 import org.apache.pekko.remote.artery.QuarantinedEvent;
 import org.apache.pekko.testkit.javadsl.TestKit;
 import org.junit.jupiter.api.AfterEach;
@@ -209,9 +209,7 @@ final class LinkWatchTest {
 
         new TestKit(system).awaitAssert(PATIENCE, Duration.ofMillis(20), () -> {
             tick(system);
-            return assertThat(known(system))
-                    .extracting(Association::remoteAddress)
-                    .containsExactly(address(idle));
+            return assertThat(known(system)).extracting(Peer::remoteAddress).containsExactly(address(idle));
         });
 
         assertThat(PeerPort.of(system).controlConnections()).containsOnlyKeys(uid(idle));
@@ -219,7 +217,7 @@ final class LinkWatchTest {
         toIdle.receiver().fishForMessage(PATIENCE, "", "the first message"::equals);
     }
 
-    private static Iterable<Association> known(ActorSystem system) {
+    private static Iterable<Peer> known(ActorSystem system) {
         return new Associations((ExtendedActorSystem) system).all();
     }
 

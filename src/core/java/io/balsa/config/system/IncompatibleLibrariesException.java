@@ -8,9 +8,8 @@ import org.apache.pekko.Version;
 import scala.util.Properties;
 
 /**
- * Balsa does not support this version of Pekko, a protection that depends on Pekko's internals has failed its
- * self-test, or a library on the class path lacks a class or method that another one needs. The message has the
- * versions.
+ * Pekko is too old or lacks what Balsa calls, a protection that depends on Pekko's internals has failed its self-test,
+ * or a library on the class path lacks a class or method that another one needs. The message has the versions.
  */
 @LowLevel
 public final class IncompatibleLibrariesException extends IllegalStateException {

@@ -1,41 +1,82 @@
 package io.balsa.config.system;
 
 import io.balsa.InternalApi;
+import java.util.List;
 import java.util.regex.Pattern;
 import org.apache.pekko.Version;
+import org.slf4j.LoggerFactory;
 
 /**
- * The versions of Pekko that Balsa runs with. The checks of {@code io.balsa.transport} depend on internals of Pekko's
- * streams. Where those differ, a node would start and leave its port unprotected.
+ * Decides whether Balsa runs with the Pekko on the class path. A version that is newer than the tested ones is judged
+ * by what it has, and not by its number.
  */
 @InternalApi
 public final class PekkoVersions {
     static final String RANGE = "Pekko 1.1 to Pekko 1.7";
 
-    private static final Pattern SUPPORTED = Pattern.compile("1\\.[1-7]\\..*");
-    private static final Pattern OLDER = Pattern.compile("(0|1\\.0)\\..*");
+    /** Leads to every class of a node or a client. It is a name, because this package must not import it. */
+    static final String FRONT_DOOR = "io.balsa.Raft";
 
-    private static final String TOO_OLD =
-            "With this one, Balsa cannot check the data that arrives at its port, so a few"
-                    + " bytes could end the process. Upgrade all artifacts of Pekko to one version of that range";
-    private static final String UNTRIED = "Balsa protects its port through internals of Pekko, which may differ in this"
-            + " one. Use one version of that range for all artifacts of Pekko, or a newer Balsa";
+    private static final Pattern TESTED = Pattern.compile("1\\.[1-7]\\..*");
+    private static final Pattern OLDER = Pattern.compile("(0|1\\.0)\\..*");
+    private static final boolean IS_TESTED = isTested(Version.current());
+    private static final int MOST_NAMES = 10;
+
+    private static final String TOO_OLD = "Balsa needs " + RANGE + ", and the class path has Pekko %s. With this one,"
+            + " Balsa cannot check the data that arrives at its port, so a few bytes could end the process. Upgrade all"
+            + " artifacts of Pekko to one version of that range";
+    private static final String LACKS = "Balsa is tested with " + RANGE + ", and the class path has Pekko %s, which"
+            + " lacks or has changed %s. Use one version of that range for all artifacts of Pekko, or a newer Balsa";
+
+    /** What an untested Pekko lacks. It is determined once, because that takes some time. */
+    private static final class Untested {
+        /** Only a protection that can be turned off needs this class, and it has a self-test. */
+        private static final String STREAMS = PekkoInternals.Streams.class.getName();
+
+        private static final List<String> MISSING = new Linkage(FRONT_DOOR, name -> !name.equals(STREAMS)).missing();
+        private static final boolean STREAMS_LINK =
+                new Linkage(STREAMS, name -> false).missing().isEmpty();
+
+        static {
+            LoggerFactory.getLogger(PekkoVersions.class)
+                    .warn("Balsa is tested with {}, and not with Pekko {}", RANGE, Version.current());
+        }
+    }
 
     private PekkoVersions() {}
 
     /**
-     * Checks the version of Pekko on the class path.
+     * Checks the Pekko on the class path.
      *
-     * @throws IncompatibleLibrariesException with the reason, when it is outside the range
+     * @throws IncompatibleLibrariesException with the reason, when it is too old or lacks what Balsa uses
      */
     public static void requireSupported() {
-        requireSupported(Version.current());
+        if (!IS_TESTED) {
+            requireNotOlder(Version.current());
+            requireComplete(Version.current(), Untested.MISSING);
+        }
     }
 
-    static void requireSupported(String version) {
-        if (!SUPPORTED.matcher(version).matches()) {
-            throw new IncompatibleLibrariesException("Balsa needs " + RANGE + ", and the class path has Pekko "
-                    + version + ". " + (OLDER.matcher(version).matches() ? TOO_OLD : UNTRIED));
+    /** Returns whether this Pekko has what {@link PekkoInternals.Streams} uses. */
+    public static boolean streamsLink() {
+        return IS_TESTED || Untested.STREAMS_LINK;
+    }
+
+    static boolean isTested(String version) {
+        return TESTED.matcher(version).matches();
+    }
+
+    private static void requireNotOlder(String version) {
+        if (OLDER.matcher(version).matches()) {
+            throw new IncompatibleLibrariesException(TOO_OLD.formatted(version));
+        }
+    }
+
+    static void requireComplete(String version, List<String> missing) {
+        if (!missing.isEmpty()) {
+            String names = String.join(", ", missing.stream().limit(MOST_NAMES).toList());
+            String more = missing.size() > MOST_NAMES ? " and " + (missing.size() - MOST_NAMES) + " more" : "";
+            throw new IncompatibleLibrariesException(LACKS.formatted(version, names + more));
         }
     }
 }

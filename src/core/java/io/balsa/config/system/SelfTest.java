@@ -19,6 +19,13 @@ public final class SelfTest {
      * @throws IncompatibleLibrariesException when the test returns false or throws
      */
     public static void require(String protection, BooleanSupplier test) {
+        require(protection, test, "");
+    }
+
+    /**
+     * @param wayOut is appended to the message, and says how to run without the protection
+     */
+    public static void require(String protection, BooleanSupplier test, String wayOut) {
         Throwable cause = null;
         try {
             if (test.getAsBoolean()) {
@@ -28,6 +35,6 @@ public final class SelfTest {
             cause = failure;
         }
         throw new IncompatibleLibrariesException(
-                FAILED.formatted(protection, Version.current(), PekkoVersions.RANGE), cause);
+                FAILED.formatted(protection, Version.current(), PekkoVersions.RANGE) + wayOut, cause);
     }
 }

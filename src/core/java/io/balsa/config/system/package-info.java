@@ -1,2 +1,7 @@
-/** Refuses libraries that Balsa cannot run with: by their version, and by self-tests of their internals. */
+/**
+ * The border to Pekko's internals, and the refusal of libraries that Balsa cannot run with.
+ *
+ * <p>Only {@code PekkoInternals} names internals. {@code PekkoVersions} has {@code Linkage} look for missing methods in
+ * a Pekko that was not tested, and each protection shows with a {@code SelfTest} that it works.
+ */
 package io.balsa.config.system;

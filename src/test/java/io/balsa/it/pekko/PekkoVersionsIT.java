@@ -124,6 +124,18 @@ final class PekkoVersionsIT {
         }
     }
 
+    /** Sends a command to the node of another process. */
+    static final class Calling {
+        private Calling() {}
+
+        public static void main(String[] args) throws Exception {
+            Connection client = connect();
+            FirstAnswer.await(client);
+            byte[] reply = Waiting.join(client.submit(new byte[] {'e', 8})).reply();
+            System.out.println(Version.current() + " replied " + reply[1]);
+        }
+    }
+
     private static Connection connect() {
         Config config = ConfigFactory.load();
         return Connection.open(List.of(config.getString("raft.peers.n")), new Target("shop", "main"), config);
@@ -140,40 +152,110 @@ final class PekkoVersionsIT {
     @CsvSource({"1.1.0, true", "1.7.1, false"})
     void theEndsOfTheRangeWorkAndCheckFrames(String version, boolean tls) throws Exception {
         try (JavaPrograms programs = new JavaPrograms(folder)) {
-            programs.start("shop", command(version, Working.class, tls));
+            programs.start("shop", command(classPath(version), Working.class, tls));
             programs.await("shop", version + " leased true, replied 7, " + Pattern.quote(STATE));
 
             SocketFactory sockets = tls
                     ? TlsClient.context(folder.resolve("keys"), folder.resolve("trust"))
                             .getSocketFactory()
                     : SocketFactory.getDefault();
-            try (Socket socket = sockets.createSocket(InetAddress.getLoopbackAddress(), port)) {
-                socket.getOutputStream().write(ArteryFrames.greeting(2));
-                socket.getOutputStream().write(ArteryFrames.frame(1 << 30));
-                programs.await("shop", "WARN io.balsa.transport.PeerPort .*closed .*:" + socket.getLocalPort());
-            }
+            awaitRefusedFrame(programs, sockets);
         }
     }
 
     @Test
     void anOlderOneIsRefusedAtEveryStart() throws Exception {
+        assertThat(refusedStarts(classPath("1.0.3"), "has Pekko 1.0.3. With this one, Balsa cannot check the data"))
+                .containsExactly("node", "client", "extension", "own node", "own client");
+    }
+
+    @Test
+    void aNewerOneRunsWithAWarningAndChecksFrames() throws Exception {
         try (JavaPrograms programs = new JavaPrograms(folder)) {
-            programs.start("shop", command("1.0.3", Refused.class, false));
-            programs.await("shop", "done");
+            programs.start("shop", command(classPath(newer()), Working.class, false));
+            programs.await("shop", "2.0.0 leased true, replied 7, " + Pattern.quote(STATE));
 
             assertThat(programs.said("shop"))
-                    .filteredOn(line -> line.contains("has Pekko 1.0.3. With this one, Balsa cannot check the data"))
-                    .map(line -> line.substring(0, line.indexOf(':')))
-                    .containsExactly("node", "client", "extension", "own node", "own client");
+                    .filteredOn(line -> line.endsWith("Pekko 1.7, and not with Pekko 2.0.0"))
+                    .hasSize(1);
+            awaitRefusedFrame(programs, SocketFactory.getDefault());
         }
     }
 
-    private List<String> command(String version, Class<?> main, boolean tls) throws IOException {
+    /** A start calls none of these methods: a static one, one of a class, and one of an interface. */
+    @Test
+    void aNewerOneThatLacksMethodsIsRefusedAtEveryStart() throws Exception {
+        AlteredPekko pekko = newer().without("io.TcpMessage", "abort")
+                .without("remote.artery.Association", "swapState")
+                .without("actor.typed.javadsl.ActorContext", "watchWith");
+        String lacks = "has Pekko 2.0.0, which lacks or has changed org.apache.pekko.actor.typed.javadsl.ActorContext"
+                + ".watchWith, org.apache.pekko.io.TcpMessage.abort, org.apache.pekko.remote.artery.Association"
+                + ".swapState. Use one version";
+
+        assertThat(refusedStarts(classPath(pekko), lacks))
+                .containsExactly("node", "client", "extension", "own node", "own client");
+    }
+
+    @Test
+    @Tag("soak")
+    void aNewerOneThatHidesTheDataOfSocketsRunsOnlyAsItsRefusalSays() throws Exception {
+        String classPath = classPath(newer().without("stream.impl.fusing.GraphInterpreterShell$AsyncInput", "evt"));
+        String setting = "pekko.stream.materializer.mailbox.mailbox-type"
+                + " = org.apache.pekko.dispatch.SingleConsumerOnlyUnboundedMailbox";
+        String option = setting.replace(" ", "");
+
+        assertThat(refusedStarts(classPath, "set " + setting + " (for Balsa's Pekko extension, under raft.extension)"))
+                .containsExactly("node", "client", "extension");
+        try (JavaPrograms programs = new JavaPrograms(folder)) {
+            programs.start(
+                    "unchecked", command(classPath, Working.class, false, "-D" + option, "-Draft.extension." + option));
+            programs.await("unchecked", "2.0.0 leased true, replied 7, " + Pattern.quote(STATE));
+            assertThat(programs.said("unchecked")).anyMatch(line -> line.contains("port " + port + " is not checked"));
+        }
+    }
+
+    @Test
+    @Tag("soak")
+    void aPekkoThatBeginsConnectionsWithOtherBytesReachesTheOldestOne() throws Exception {
+        try (JavaPrograms programs = new JavaPrograms(folder)) {
+            programs.start("shop", command(classPath("1.1.0"), Working.class, false));
+            programs.await("shop", "1.1.0 leased true, replied 7, " + Pattern.quote(STATE));
+            programs.start("client", command(classPath(newer()), Calling.class, false));
+            programs.await("client", "2.0.0 replied 8");
+        }
+    }
+
+    private AlteredPekko newer() throws IOException {
+        return AlteredPekko.in(folder.resolve("newer"));
+    }
+
+    private void awaitRefusedFrame(JavaPrograms programs, SocketFactory sockets) throws Exception {
+        try (Socket socket = sockets.createSocket(InetAddress.getLoopbackAddress(), port)) {
+            socket.getOutputStream().write(ArteryFrames.greeting(2));
+            socket.getOutputStream().write(ArteryFrames.frame(1 << 30));
+            programs.await("shop", "WARN io.balsa.transport.PeerPort .*closed .*:" + socket.getLocalPort());
+        }
+    }
+
+    /** Returns the ways to start that are refused with these words. */
+    private List<String> refusedStarts(String classPath, String words) throws Exception {
+        try (JavaPrograms programs = new JavaPrograms(folder)) {
+            programs.start("shop", command(classPath, Refused.class, false));
+            programs.await("shop", "done");
+            return programs.said("shop").stream()
+                    .filter(line -> line.contains(words))
+                    .map(line -> line.substring(0, line.indexOf(':')))
+                    .toList();
+        }
+    }
+
+    private List<String> command(String classPath, Class<?> main, boolean tls, String... more) throws IOException {
         Path config = Files.writeString(
                 folder.resolve("shop.conf"), config(tls).root().render());
         Path log = Files.writeString(folder.resolve("logback.xml"), LOG);
+        Stream<String> options = Stream.of("-Dconfig.file=" + config, "-Dlogback.configurationFile=" + log);
         return JavaPrograms.on(
-                classPath(version), main, List.of("-Dconfig.file=" + config, "-Dlogback.configurationFile=" + log));
+                classPath, main, Stream.concat(options, Stream.of(more)).toList());
     }
 
     private Config config(boolean tls) throws IOException {
@@ -198,6 +280,10 @@ final class PekkoVersionsIT {
                         trust.toString(),
                         "raft.tls.password-file",
                         password.toString())));
+    }
+
+    private static String classPath(AlteredPekko pekko) {
+        return pekko.folder() + File.pathSeparator + System.getProperty("java.class.path");
     }
 
     /** Returns the class path of the tests, with another Pekko and its libraries. */
