@@ -53,7 +53,7 @@ final class Incident {
     private static final Duration INTERVAL = Duration.ofMillis(200);
     private static final Duration FAULTS = Duration.ofSeconds(3);
     private static final Set<FaultKind> LEFT_OUT =
-            EnumSet.of(FaultKind.REFORM, FaultKind.LOST_DISK, FaultKind.BIT_FLIP, FaultKind.OVERLOAD);
+            EnumSet.of(FaultKind.REFORM, FaultKind.LOST_DISK, FaultKind.FILE_DAMAGE, FaultKind.OVERLOAD);
 
     /** So many that no session ends during a run. */
     private static final int SESSIONS = 1000;

@@ -161,7 +161,7 @@ public final class SafetyChecks implements ClusterServer.Watcher {
     @Override
     public void ended(ClusterServer server, Optional<Throwable> cause) {
         boolean waitsForRoom = server.stoppedForLackOfRoom() && isCausedBy(cause, StorageFullException.class);
-        if (server.damage().hasBitRot() && isRefusal(cause)) {
+        if (server.damage().hasDamagedFile() && isRefusal(cause)) {
             server.damage().retire();
         } else if (cannotBeRefilled(server) && isCausedBy(cause, CorruptionException.class)) {
             server.bootSoon();
@@ -179,7 +179,7 @@ public final class SafetyChecks implements ClusterServer.Watcher {
     }
 
     /**
-     * Whether the server has refused its disk. A changed bit may also make a folder look like one of a newer version.
+     * Whether the server has refused its disk. Damage may also make a folder look like one of a newer version.
      */
     private static boolean isRefusal(Optional<Throwable> cause) {
         return isCausedBy(cause, CorruptionException.class) || isCausedBy(cause, FolderRefusedException.class);

@@ -104,7 +104,7 @@ public final class FaultInjector {
             case FAILED_READ -> servers.breakDisk(victim, "read", victim.diskFaults()::failNextRead);
             case NO_SPACE -> servers.breakDisk(victim, "write (no space)", victim.diskFaults()::reportFullAtNextWrite);
             case HANGING_SYNC -> servers.hangNextSync(victim);
-            case BIT_FLIP -> servers.flipBit(victim);
+            case FILE_DAMAGE -> servers.damageFile(victim, counts);
             case TRANSFER -> transfer();
             case SNAPSHOT -> snapshot(victim);
             case OVERLOAD -> clientPopulation.flood(random);

@@ -49,7 +49,7 @@ public final class ReplicaOperator {
             int oldest = plan.hasNamedMachines() ? FormatLevel.THIRD : FormatLevel.FIRST;
             // A member with a damaged disk cannot be upgraded, and would keep the cluster at its level.
             boolean upgrades =
-                    random.nextBoolean() && !plan.runConditions().faults().contains(FaultKind.BIT_FLIP);
+                    random.nextBoolean() && !plan.runConditions().faults().contains(FaultKind.FILE_DAMAGE);
             environment.formatsUpTo(upgrades ? random.nextInt(oldest, FormatLevel.NEWEST) : FormatLevel.NEWEST);
         }
     }

@@ -2,7 +2,9 @@ package io.balsa.sim.faults;
 
 import io.balsa.sim.cluster.Cluster;
 import io.balsa.sim.fixture.ClusterServer;
+import io.balsa.sim.fixture.FileDamage;
 import io.balsa.sim.plan.FaultKind;
+import io.balsa.sim.runtime.EventCounts;
 import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -44,16 +46,18 @@ final class ServerFaults {
     }
 
     /**
-     * Stops a server and changes one bit on its disk, on a minority of the servers. The server must notice that before
+     * Stops a server and damages a file on its disk, on a minority of the servers. The server must notice that before
      * another one does.
      */
-    void flipBit(ClusterServer server) {
+    void damageFile(ClusterServer server, EventCounts counts) {
         long damaged = cluster.servers().stream()
-                .filter(each -> each.damage().hasBitRot())
+                .filter(each -> each.damage().hasDamagedFile())
                 .count();
-        if (2 * (damaged + 1) < cluster.servers().size() && !server.damage().hasBitRot()) {
+        if (2 * (damaged + 1) < cluster.servers().size() && !server.damage().hasDamagedFile()) {
             server.crashProcess();
-            context.note("bit rot on " + server.id() + ": " + server.damage().flipRandomBit(context.random()));
+            FileDamage how = FileDamage.drawn(context.random());
+            counts.add(how.count(), 1);
+            context.note("on " + server.id() + " " + server.damage().damageAnyFile(how, context.random()));
             context.later(1, 1500, () -> restart(server));
         }
     }

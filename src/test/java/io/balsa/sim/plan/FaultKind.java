@@ -35,8 +35,8 @@ public enum FaultKind {
     NO_SPACE,
     /** A sync takes longer than an election. */
     HANGING_SYNC,
-    /** While a process is down, one bit of its files changes, on a minority of the servers. */
-    BIT_FLIP,
+    /** While a process is down, one of its files gets a {@code FileDamage}, on a minority of the servers. */
+    FILE_DAMAGE,
     /** An operator asks the leader to hand over to a server, whether that one can lead or not. */
     TRANSFER,
     /** An operator asks a server for a snapshot, whatever it is doing. */
@@ -59,7 +59,7 @@ public enum FaultKind {
     /** A server is killed or loses its power in a checkpoint, a transfer, a start or a write of its engine. */
     STORE_CRASH,
 
-    /** A bit changes in a file of the store, or the file is deleted; in a run always on the same server. */
+    /** A file of the store gets a {@code FileDamage}, or is deleted; in a run always on the same server. */
     STORE_DAMAGE,
 
     /** A disk reports too little room for the state on disk, and may be full, for a while. */

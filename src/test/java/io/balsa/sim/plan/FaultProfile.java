@@ -33,7 +33,7 @@ public enum FaultProfile {
             FaultKind.FAILED_READ,
             FaultKind.NO_SPACE,
             FaultKind.HANGING_SYNC,
-            FaultKind.BIT_FLIP);
+            FaultKind.FILE_DAMAGE);
     private static final Set<FaultKind> OF_NETWORKS = EnumSet.of(
             FaultKind.PARTITION,
             FaultKind.ONE_WAY,

@@ -107,8 +107,8 @@ public record RunConditions(
                 .filter(fault -> random.nextInt(5) < (fault.isOfPrograms() ? 4 : 2) && profile.allows(fault))
                 .toList());
         List<FaultKind> ofMembers = List.of(FaultKind.REFORM, FaultKind.LOST_DISK);
-        if (drawn.contains(FaultKind.BIT_FLIP) && !Collections.disjoint(drawn, ofMembers)) {
-            drawn.removeAll(random.nextInt(4) == 0 ? ofMembers : List.of(FaultKind.BIT_FLIP));
+        if (drawn.contains(FaultKind.FILE_DAMAGE) && !Collections.disjoint(drawn, ofMembers)) {
+            drawn.removeAll(random.nextInt(4) == 0 ? ofMembers : List.of(FaultKind.FILE_DAMAGE));
         }
         return List.copyOf(drawn);
     }

@@ -108,12 +108,12 @@ public record RunPlan(
         return storeConditions(seed, profile, reduction, runConditions);
     }
 
-    /** Few seeds flip bits in the log, and state on disk would displace that fault. Its own profile has both. */
+    /** Few seeds damage the log, and state on disk would displace that fault. Its own profile has both. */
     private static Optional<StoreConditions> storeConditions(
             long seed, FaultProfile profile, RunReduction reduction, RunConditions conditions) {
         return StoreConditions.of(seed, profile, reduction)
                 .filter(store ->
-                        profile == FaultProfile.STORE || !conditions.faults().contains(FaultKind.BIT_FLIP));
+                        profile == FaultProfile.STORE || !conditions.faults().contains(FaultKind.FILE_DAMAGE));
     }
 
     /** Whether the servers have machines with names, which need format level 3. */

@@ -63,7 +63,7 @@ public record StoreConditions(
 
     /** A damaged server needs a sound leader, which these faults could take away for good. */
     boolean excludes(FaultKind fault) {
-        return damage && (fault == FaultKind.REFORM || fault == FaultKind.LOST_DISK || fault == FaultKind.BIT_FLIP);
+        return damage && (fault == FaultKind.REFORM || fault == FaultKind.LOST_DISK || fault == FaultKind.FILE_DAMAGE);
     }
 
     FaultKind nextFault(SplittableRandom random) {

@@ -284,7 +284,7 @@ public final class FaultRun {
             counts.add("bytesLost", losses.bytes());
             counts.add("tornWrites", losses.torn());
             counts.add("namesLost", server.disk().namesLost());
-            counts.add("flipsFound", server.damage().isRetired() ? 1 : 0);
+            counts.add("disksRefused", server.damage().isRetired() ? 1 : 0);
         }
     }
 

@@ -26,7 +26,7 @@ public final class MinimumCounts {
     private static final long FOR_OTHER_FAULTS_WITH_STORE = 4;
 
     /** For damaged disks, which never come together with changes of members. */
-    private static final long FOR_BIT_FLIPS = 12;
+    private static final long FOR_FILE_DAMAGE = 12;
 
     private static final Map<String, Long> PER_HUNDRED_SEEDS = Map.ofEntries(
             Map.entry("hashes", 100L),
@@ -50,7 +50,10 @@ public final class MinimumCounts {
             Map.entry("bytesLost", 2000L),
             Map.entry("tornWrites", 5L),
             Map.entry("namesLost", 2L),
-            Map.entry("flipsFound", 7L),
+            Map.entry("disksRefused", 7L),
+            Map.entry("flippedBits", 3L),
+            Map.entry("truncatedFiles", 3L),
+            Map.entry("misdirectedWrites", 3L),
             Map.entry("writes", 40_000L),
             Map.entry("reads", 8000L),
             Map.entry("confirmedReads", 4000L),
@@ -173,6 +176,6 @@ public final class MinimumCounts {
         if (fault.isOfPrograms()) {
             return 0;
         }
-        return fault == FaultKind.BIT_FLIP ? FOR_BIT_FLIPS : FOR_OTHER_FAULTS;
+        return fault == FaultKind.FILE_DAMAGE ? FOR_FILE_DAMAGE : FOR_OTHER_FAULTS;
     }
 }

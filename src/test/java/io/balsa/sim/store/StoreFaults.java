@@ -5,6 +5,7 @@ import io.balsa.sim.cluster.Cluster;
 import io.balsa.sim.disk.SimDisk;
 import io.balsa.sim.fixture.ClusterEnvironment;
 import io.balsa.sim.fixture.ClusterServer;
+import io.balsa.sim.fixture.FileDamage;
 import io.balsa.sim.fixture.StoreFiles;
 import io.balsa.sim.plan.RunPlan;
 import io.balsa.sim.plan.RunPlan.PlannedFault;
@@ -131,7 +132,7 @@ final class StoreFaults {
         schedule.later(ambush.random, 1, 700, () -> restart(server));
     }
 
-    /** Flips a bit in a file of the store, or deletes the file, whether the server runs or not. */
+    /** Damages a file of the store, or deletes it, whether the server runs or not. */
     private void damage(ClusterServer server, SplittableRandom random) {
         SimDisk disk = server.disk();
         List<String> names = disk.names().stream()
@@ -140,15 +141,16 @@ final class StoreFaults {
         if (names.isEmpty()) {
             return;
         }
-        String name = names.get(random.nextInt(names.size()));
         damaged = Optional.of(server);
         server.damage().expectDamagedStore();
-        if (random.nextInt(3) == 0) {
+        if (random.nextInt(4) == 0) {
+            String name = names.get(random.nextInt(names.size()));
             note(server.id() + " loses " + name);
             disk.remove(name);
         } else {
-            note("bit rot on " + server.id() + " in " + name);
-            disk.flip(name, random.nextInt(disk.bytes(name).length), random.nextInt(Byte.SIZE));
+            FileDamage how = FileDamage.drawn(random);
+            counts.add(how.count(), 1);
+            note("on " + server.id() + " " + how.apply(disk, names, random));
         }
         if (random.nextInt(3) == 0) {
             server.crashProcess();

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 
 /**
@@ -173,6 +174,11 @@ public final class SimDisk implements Disk {
     /** Changes one bit of a file, on the disk and in the cache. */
     public void flip(String name, long offset, int bit) {
         existing(name).flip(Math.toIntExact(offset), bit);
+    }
+
+    /** Replaces the bytes of a file under all its names, on the disk and in the cache. */
+    public void damage(String name, UnaryOperator<byte[]> change) {
+        existing(name).damage(change);
     }
 
     /** What a reader sees of a file. */

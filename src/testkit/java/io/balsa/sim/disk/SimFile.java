@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 
 /** The bytes of one file: what a reader sees, what is on the disk, and the changes in between. */
@@ -98,6 +99,11 @@ public final class SimFile {
         if (offset < synced.length) {
             synced[offset] ^= (byte) (1 << bit);
         }
+    }
+
+    void damage(UnaryOperator<byte[]> change) {
+        cached = change.apply(cached);
+        synced = change.apply(synced);
     }
 
     /** Each change reaches the disk, or does not, or only some of its sectors and a part of one. */
