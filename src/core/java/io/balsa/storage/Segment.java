@@ -386,6 +386,7 @@ final class Segment implements Closeable {
         Entries entries() throws IOException {
             byte[] block = new byte[header().bytes()];
             load(BatchHeader.SIZE + block.length);
+            check(at + BatchHeader.SIZE + block.length <= start + window.limit(), "the file ends within a batch");
             window.get(at - start + BatchHeader.SIZE, block);
             Entries entries = Entries.validPrefix(block);
             check(entries.bytes() == block.length && entries.count() == header.count(), "an entry is damaged");

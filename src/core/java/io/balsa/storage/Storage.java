@@ -3,6 +3,8 @@ package io.balsa.storage;
 import io.balsa.model.EntryId;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -262,7 +264,9 @@ public final class Storage implements AutoCloseable {
     private static final class SnapshotRecovery {
         private final SnapshotStore snapshots;
         private final SegmentedLog log;
-        private Optional<String> warning = Optional.empty();
+
+        /** The damaged snapshots whose last entry is in the log, newest first. */
+        private final Map<EntryId, CorruptionException> skipped = new LinkedHashMap<>();
 
         SnapshotRecovery(SnapshotStore snapshots, SegmentedLog log) {
             this.snapshots = snapshots;
@@ -270,7 +274,7 @@ public final class Storage implements AutoCloseable {
         }
 
         Optional<String> warning() {
-            return warning;
+            return skipped.values().stream().findFirst().map(damage -> "skips a damaged snapshot: " + damage.getMessage());
         }
 
         /**
@@ -289,7 +293,7 @@ public final class Storage implements AutoCloseable {
                     return sound;
                 }
             }
-            checkReaches(EntryId.NONE);
+            beginAfter(EntryId.NONE);
             return Optional.empty();
         }
 
@@ -299,7 +303,7 @@ public final class Storage implements AutoCloseable {
          * and before it reset the log.
          */
         private void alignLog(EntryId last) throws IOException {
-            checkReaches(last);
+            beginAfter(last);
             if (!holds(last)) {
                 log.restart(log.epoch() + 1, last);
             }
@@ -312,8 +316,7 @@ public final class Storage implements AutoCloseable {
                 if (!holds(last)) {
                     throw damage;
                 }
-                snapshots.setAside(last);
-                warning = Optional.of("skips a damaged snapshot: " + damage.getMessage());
+                skipped.put(last, damage);
                 return Optional.empty();
             }
         }
@@ -322,10 +325,16 @@ public final class Storage implements AutoCloseable {
             return log.terms().covers(id.index()) && log.terms().termAt(id.index()) == id.term();
         }
 
-        private void checkReaches(EntryId last) {
+        /** Sets the damaged snapshots aside if the log reaches back to this entry. Otherwise they are to blame. */
+        private void beginAfter(EntryId last) throws IOException {
             if (log.base().index() > last.index()) {
                 String reason = "the entries between " + last + " and " + log.base() + " are missing";
-                throw new CorruptionException(Segment.name(log.firstIndex()), 0, reason);
+                throw skipped.values().stream()
+                        .findFirst()
+                        .orElseGet(() -> new CorruptionException(Segment.name(log.firstIndex()), 0, reason));
+            }
+            for (EntryId damaged : skipped.keySet()) {
+                snapshots.setAside(damaged);
             }
         }
     }

@@ -55,7 +55,7 @@
  * <p><b>Caveats.</b> After a failed write or sync only a new process may use the folder, because a later sync would
  * prove nothing. A full disk is not a failure: the log stays as it is until there is room. The mark that says how far
  * the log is synced is written with the next batch, or a second later, so damage to the newest entries can look like a
- * torn tail although they were synced.
+ * torn tail although they were synced. So can damage that destroys them together with that mark.
  *
  * <p>Begin with {@link io.balsa.storage.SegmentedLog}, then read {@code LogRecovery}. All files are accessed through
  * {@link io.balsa.storage.Disk}, which tests replace by one that loses unsynced data, fails or fills up.

@@ -157,7 +157,8 @@ final class CompactionTest {
 
         assertThatThrownBy(() -> TestFolder.open(disk))
                 .isInstanceOf(CorruptionException.class)
-                .hasMessageContaining("are missing");
+                .hasMessageContaining(newest);
+        assertThat(disk.names()).contains(newest);
     }
 
     @Test
