@@ -1,7 +1,8 @@
 #!/bin/sh
 # Runs the checks that are too long for .ci/run: bin/soak.sh [PART ...]. It takes hours, and needs an idle machine.
 # Parts: seeds (the simulator), bugs (all planted ones), tests (those with the tag soak), rounds (long forms of other
-# tests), fuzz, kubernetes (needs a cluster and two images: src/test/kubernetes/scenario.sh --help).
+# tests), fuzz, long-run (real processes under all faults, for LONG_RUN_MINUTES, by default 120, from LONG_RUN_SEED),
+# kubernetes (needs a cluster and two images: src/test/kubernetes/scenario.sh --help).
 # Without PART all run except kubernetes, which uses the cluster that kubectl points at.
 # The output of each step is in target/soak, and a failure does not end the run.
 # The tests need root, and the programs that .ci/run installs. Exit codes: 0 all has passed, 1 a step has failed, 2 usage.
@@ -11,7 +12,7 @@ home=$(readlink -f "$0")
 home=${home%/bin/*}
 cd "$home"
 
-parts='seeds bugs tests rounds fuzz kubernetes'
+parts='seeds bugs tests rounds fuzz long-run kubernetes'
 for part; do
     case " $parts --help -h " in
         *" $part "*) ;;
@@ -21,7 +22,7 @@ for part; do
             exit 2
             ;;
     esac
-    case $part in -*) sed -n '2,7s/^# //p' bin/soak.sh && exit 0 ;; esac
+    case $part in -*) sed -n '2,8s/^# //p' bin/soak.sh && exit 0 ;; esac
 done
 # shellcheck disable=SC2086
 [ $# -gt 0 ] || set -- ${parts% kubernetes}
@@ -108,13 +109,19 @@ fuzz() {
     step fuzz bin/fuzz.sh 600
 }
 
+long_run() {
+    longer LongRunIT "balsa.longrun.minutes=${LONG_RUN_MINUTES:-120}" "balsa.longrun.seed=${LONG_RUN_SEED:-$(date +%s)}"
+    grep -E '^(the long run is in |FAILED|\| )' target/soak/LongRunIT.log || :
+    step long-run-bug src/test/mutants/mutants.py --long-run never-synced
+}
+
 kubernetes() {
     echo "kubernetes: in the context $(kubectl config current-context)"
     step kubernetes src/test/kubernetes/scenario.sh
 }
 
 for part; do
-    "$part"
+    "$(echo "$part" | tr - _)"
 done
 [ -z "$failed" ] || {
     echo "failed:$failed" >&2

@@ -3,13 +3,15 @@
 
     src/test/mutants/mutants.py [--seeds N | --quick] [--jobs J] [--table FILE] [NAME...]
     src/test/mutants/mutants.py --show NAME
+    src/test/mutants/mutants.py --long-run NAME
     src/test/mutants/mutants.py --check
 
 Prints a row of a Markdown table for each: seed and events at which it was caught, and by which check; or the test that
 fails, for the few bugs for which more has to coincide than a seed has room for. Ends with 1 when one survives. Some
 bugs take hundreds of seeds, and all together take hours. With --quick, a test stands in for the simulator where
 mutants.txt names one. With --show, prints the report of the first failed seed. With --check, only checks that each bug
-can still be planted, and that its test exists. Needs what bin/sim.sh has compiled; runs that first.
+can still be planted, and that its test exists. With --long-run, plants one into a copy of the built distribution, whose
+nodes must break a promise in LongRunIT. Needs what bin/sim.sh has compiled; runs that first.
 """
 import argparse
 import concurrent.futures
@@ -25,6 +27,8 @@ SOURCES = [HOME / "src/core/java/io/balsa", HOME / "src/client/java/io/balsa"]
 WORK = HOME / "target/mutants"
 # Most bugs are caught within so many seeds, before the optimizing compiler would have earned what it costs.
 FEW_SEEDS = 15
+# The run ends at the first broken promise.
+LONG_RUN_MINUTES = 15
 SHORT_RUN = ["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"]
 
 
@@ -162,6 +166,25 @@ def test(mutant):
     return f"| {mutant.name} | {mutant.why} | | | {name if caught else '**survives**'} |", caught
 
 
+def long_run(mutant):
+    """Returns the exit code. A run that fails for another reason, such as a stall, has not caught the bug."""
+    built = [lib.parent for lib in HOME.glob("target/balsa-*/lib")]
+    if len(built) != 1:
+        sys.exit("mutants: target must have one distribution; run mvn clean package -DskipTests")
+    classes = build(mutant)
+    planted = shutil.copytree(built[0], classes.parent / "distribution", ignore=shutil.ignore_patterns("cds-*"))
+    subprocess.run(["jar", "uf", next(planted.glob("lib/balsa-core-*.jar")), "-C", classes, "."], check=True)
+    properties = [f"-Dbalsa.distribution={planted}", "-Dbalsa.machines=required", f"-Dbalsa.longrun.minutes={LONG_RUN_MINUTES}"]
+    launcher = ["org.junit.platform.console.ConsoleLauncher", "execute", "--config=junit.jupiter.execution.timeout.mode=disabled"]
+    path = f"{HOME}/target/tests/test-classes:{classpath()}"
+    command = ["java", *SHORT_RUN, "-cp", path, *properties, *launcher, "--select-class", "io.balsa.it.longrun.LongRunIT"]
+    out = subprocess.run(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, cwd=HOME).stdout
+    shutil.rmtree(classes.parent)
+    caught = re.search(r"^FAILED: \S+BrokenPromise: (.*)$", out, re.M)
+    print(f"{mutant.name} is caught by the long run: {caught.group(1)}" if caught else f"{out}\n{mutant.name} survives")
+    return 0 if caught else 1
+
+
 def hunt(mutant, seeds):
     if mutant.test:
         return test(mutant)
@@ -198,6 +221,7 @@ def main():
     parser.add_argument("--table", type=pathlib.Path)
     parser.add_argument("--quick", action="store_true")
     parser.add_argument("--show", action="store_true")
+    parser.add_argument("--long-run", action="store_true")
     parser.add_argument("--check", action="store_true")
     parser.add_argument("names", nargs="*")
     options = parser.parse_args()
@@ -211,6 +235,8 @@ def main():
     subprocess.run([HOME / "bin/sim.sh", "--help"], check=True, stdout=subprocess.DEVNULL)
     if options.show:
         sys.exit(show(chosen[0]))
+    if options.long_run:
+        sys.exit(long_run(chosen[0]))
     rows, caught = ["| bug | what is wrong | seed | events | caught by |", "|---|---|---|---|---|"], 0
     with concurrent.futures.ThreadPoolExecutor(options.jobs) as pool:
         for row, found in pool.map(lambda mutant: hunt_or_report(mutant, options.seeds), chosen):

@@ -5,6 +5,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.math.BigInteger;
+import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -60,11 +61,20 @@ public final class CertificateAuthority {
 
     /** Creates a key store with a certificate that is valid for the day around another time. */
     public Path issue(Path file, String urn, Instant when) {
+        return issue(file, urn, when, new byte[] {127, 0, 0, 1});
+    }
+
+    /** Creates a key store with a certificate for a host at another address, which is valid now. */
+    public Path issue(Path file, String urn, InetAddress host) {
+        return issue(file, urn, Instant.now(), host.getAddress());
+    }
+
+    private Path issue(Path file, String urn, Instant when, byte[] address) {
         KeyPair own = newKey();
         byte[] names = join(
                 der(0x86, urn.getBytes(StandardCharsets.US_ASCII)),
                 der(0x82, "localhost".getBytes(StandardCharsets.US_ASCII)),
-                der(0x87, new byte[] {127, 0, 0, 1}));
+                der(0x87, address));
         byte[] extension = der(SEQUENCE, ALTERNATIVE_NAMES, der(OCTETS, der(SEQUENCE, names)));
         Certificate signed = sign(urn, own.getPublic(), validFrom(when), extension);
         store(

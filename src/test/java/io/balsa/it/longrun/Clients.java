@@ -1,0 +1,110 @@
+package io.balsa.it.longrun;
+
+import com.typesafe.config.ConfigFactory;
+import io.balsa.client.Connection;
+import io.balsa.coordination.Coordination;
+import io.balsa.it.fixture.ClientKind;
+import io.balsa.it.fixture.Waiting;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/**
+ * Four programs: an actor client and an HTTP client that read from the leader, and one of each that reads from any
+ * node. Each has a session, a watch, and workers of all kinds. The load is low enough for two cores.
+ */
+final class Clients implements AutoCloseable {
+    static final Duration TIME_TO_LIVE = Duration.ofSeconds(6);
+
+    private final FiveNodes nodes;
+    private final History history;
+    private final Vigil vigil;
+    private final List<Connection> connections = new ArrayList<>();
+    private final List<CounterWorker> counters = new ArrayList<>();
+    private final Map<String, Thread> threads = new TreeMap<>();
+    private final RegisterWorker.Turns turns = new RegisterWorker.Turns();
+    private final AtomicReference<AssertionError> failure = new AtomicReference<>();
+    private volatile boolean over;
+
+    Clients(FiveNodes nodes, History history, Vigil vigil) {
+        this.nodes = nodes;
+        this.history = history;
+        this.vigil = vigil;
+        vigil.alsoCheck(() -> {
+            if (failure.get() != null) {
+                throw failure.get();
+            }
+        });
+    }
+
+    void start(SplittableRandom random) {
+        for (ClientKind kind : ClientKind.values()) {
+            for (String readFrom : List.of("leader", "any")) {
+                Connection connection =
+                        nodes.connect(kind, ConfigFactory.parseString("raft.client.read-from = " + readFrom));
+                connections.add(connection);
+                String program = kind.name().toLowerCase(Locale.ROOT) + "-" + readFrom;
+                addProgram(program, Coordination.of(connection, TIME_TO_LIVE), random);
+            }
+        }
+        threads.values().forEach(Thread::start);
+    }
+
+    private void addProgram(String program, Coordination shared, SplittableRandom random) {
+        Function<String, Worker.Setting> setting =
+                role -> new Worker.Setting(program + "-" + role, shared, history, random.split());
+        history.stalls().expect(program + "-watch");
+        Waiting.served(() -> FeedWorker.watch(program + "-watch", shared, history));
+        CounterWorker counter = new CounterWorker(setting.apply("counter"));
+        counters.add(counter);
+        add(counter);
+        add(new RegisterWorker(setting.apply("a"), turns));
+        add(new RegisterWorker(setting.apply("b"), turns));
+        add(new SlotWorker(setting.apply("slots")));
+        add(new LockWorker(setting.apply("lock")));
+        add(new FeedWorker(setting.apply("feed")));
+    }
+
+    private void add(Worker worker) {
+        history.stalls().expect(worker.name);
+        Thread thread = new Thread(() -> work(worker), worker.name);
+        thread.setDaemon(true);
+        threads.put(worker.name, thread);
+    }
+
+    private void work(Worker worker) {
+        try {
+            worker.work(() -> over);
+        } catch (InterruptedException | RuntimeException | Error failed) {
+            failure.compareAndSet(null, new AssertionError(worker.name + " has failed: " + failed, failed));
+        }
+    }
+
+    /** Returns the newest sum of each counter, by its key. */
+    Map<String, Long> acknowledged() {
+        return counters.stream().collect(Collectors.toMap(CounterWorker::key, CounterWorker::acknowledged));
+    }
+
+    /** Waits until the workers have read all slots once more, and the watches have got the last change. */
+    void stop() throws Exception {
+        over = true;
+        vigil.await("the end of the workers", () -> threads.keySet().stream()
+                .filter(name -> threads.get(name).isAlive())
+                .toList());
+        vigil.await("the last change", history::watchersBehind);
+    }
+
+    @Override
+    public void close() {
+        over = true;
+        threads.values().forEach(Thread::interrupt);
+        connections.forEach(Connection::close);
+    }
+}

@@ -1,0 +1,86 @@
+package io.balsa.it.longrun;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.it.fixture.JavaPrograms;
+import io.balsa.it.fixture.NamespaceHosts;
+import io.balsa.it.fixture.Shell;
+import io.balsa.it.fixture.Version;
+import io.balsa.released.Release;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Runs {@link LongRun} in a new folder below {@code target/long-run}. {@code -Dbalsa.longrun.minutes} is its duration,
+ * {@code -Dbalsa.longrun.seed} chooses the faults, and {@code -Dbalsa.longrun.patience} gives the seconds within which
+ * the cluster must make progress.
+ */
+@Tag("soak")
+final class LongRunIT {
+    private static final long MINUTES = Long.getLong("balsa.longrun.minutes", 5);
+    private static final long SEED = Long.getLong("balsa.longrun.seed", 1);
+    private static final long PATIENCE = Long.getLong("balsa.longrun.patience", 120);
+
+    /** For the start, the last round and the end, which are some waits each. */
+    private static final Duration LIMIT = Duration.ofMinutes(MINUTES).plusSeconds(20 * PATIENCE);
+
+    private static final String NAME = "run";
+
+    @Test
+    void nothingIsLostAndNothingGrows() throws Exception {
+        NamespaceHosts.require(NamespaceHosts.apart("nft", "list", "ruleset").toArray(String[]::new));
+        Path all = Files.createDirectories(Path.of("target", "long-run").toAbsolutePath());
+        Path folder = Files.createTempDirectory(all, "seed-" + SEED + "-");
+        System.out.println("the long run is in " + folder);
+
+        List<String> said = run(folder, Version.withStateOnDisk(lastRelease(), folder));
+
+        said.stream().dropWhile(line -> !line.matches("(PASSED|FAILED).*")).forEach(System.out::println);
+        assertThat(said.stream().filter(line -> line.matches("(PASSED|FAILED).*")))
+                .as("the verdict in %s", folder.resolve(NAME + ".log"))
+                .containsExactly("PASSED");
+        Shell.run(
+                "sh",
+                "-c",
+                "cd \"$0\" && rm -r disks \"$1\"",
+                folder.toString(),
+                lastRelease().toString());
+    }
+
+    private static Release lastRelease() {
+        return Release.all().stream()
+                .max(Comparator.comparingInt(Release::formatLevel))
+                .orElseThrow();
+    }
+
+    private static List<String> run(Path folder, Version released) throws Exception {
+        List<String> options = List.of(
+                "-Xmx512m",
+                "-Dfile.encoding=UTF-8",
+                "-Dbalsa.distribution=" + Shell.HOME,
+                "-Dbalsa.machines=required",
+                "-Dlogback.configurationFile=" + Shell.HOME.resolve("conf/logback.xml"));
+        List<String> command =
+                new ArrayList<>(JavaPrograms.on(System.getProperty("java.class.path"), LongRun.class, options));
+        command.addAll(
+                List.of(MINUTES + "", SEED + "", PATIENCE + "", released.home().toString()));
+        try (JavaPrograms programs = new JavaPrograms(folder)) {
+            programs.start(NAME, NamespaceHosts.apart(command.toArray(String[]::new)));
+            long end = System.nanoTime() + LIMIT.toNanos();
+            while (programs.isAlive(NAME) && System.nanoTime() - end < 0) {
+                TimeUnit.SECONDS.sleep(1);
+            }
+            if (programs.isAlive(NAME)) {
+                programs.printAll();
+            }
+            return programs.said(NAME);
+        }
+    }
+}

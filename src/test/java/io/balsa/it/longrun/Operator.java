@@ -1,0 +1,196 @@
+package io.balsa.it.longrun;
+
+import com.typesafe.config.ConfigFactory;
+import io.balsa.cli.InProcessClient;
+import io.balsa.client.Admin;
+import io.balsa.client.ClusterStatus;
+import io.balsa.client.ClusterStatus.Member;
+import io.balsa.client.Connection;
+import io.balsa.client.OutcomeUnknownException;
+import io.balsa.client.RefusedException;
+import io.balsa.client.UnavailableException;
+import io.balsa.client.Verification;
+import io.balsa.history.BrokenPromise;
+import io.balsa.it.fixture.ClientKind;
+import io.balsa.it.fixture.Shell;
+import io.balsa.it.fixture.Waiting;
+import io.balsa.model.FormatLevel;
+import io.balsa.protocol.reply.AdminReply.Status;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** Does what the manual tells an operator to do, and repeats a request while it is unavailable or unknown. */
+final class Operator implements AutoCloseable {
+    /** The exit codes of {@code client.sh} for the same two outcomes. */
+    private static final Set<Integer> TRY_AGAIN = Set.of(3, 4);
+
+    private final FiveNodes nodes;
+    private final Vigil vigil;
+    private final Connection connection;
+    private final Admin admin;
+
+    Operator(FiveNodes nodes, Vigil vigil) {
+        this.nodes = nodes;
+        this.vigil = vigil;
+        this.connection = nodes.connect(ClientKind.ACTOR, ConfigFactory.parseString("raft.client.timeout = 10 s"));
+        this.admin = connection.admin();
+    }
+
+    Optional<String> leader() {
+        return Waiting.served(admin::status).leader();
+    }
+
+    void demote(String id) throws Exception {
+        repeat("the demotion of " + id, () -> admin.demote(id));
+    }
+
+    void promote(String id) throws Exception {
+        repeat("the promotion of " + id, () -> admin.promote(id));
+    }
+
+    void add(String id) throws Exception {
+        repeat("the addition of " + id, () -> admin.add(id, nodes.endpoint(id)));
+    }
+
+    /** The repetition of a removal is refused. */
+    void remove(String id) throws Exception {
+        repeat("the removal of " + id, () -> admin.remove(id)
+                .exceptionallyCompose(failure -> admin.status().thenAccept(status -> {
+                    if (!(cause(failure) instanceof RefusedException)
+                            || status.member(id).isPresent()) {
+                        throw new CompletionException(cause(failure));
+                    }
+                })));
+    }
+
+    void replace(String id) throws Exception {
+        vigil.await("the replacement of " + id, () -> tryVerb("member", "replace", id));
+        promote(id);
+    }
+
+    boolean triesTransfer(String id) {
+        return attempt(admin.transferLeadership(id), done -> List.of()).isEmpty();
+    }
+
+    void transfer(String id) throws Exception {
+        repeat("the transfer to " + id, () -> admin.transferLeadership(id));
+    }
+
+    /** Runs a verb of {@code client.sh}, and returns nothing, or why it is worth another attempt. */
+    List<String> tryVerb(String... words) {
+        Stream<String> options = Stream.of("--config", nodes.clientConf().toString(), "--timeout", "20s");
+        String[] line = Stream.concat(options, Stream.of(words)).toArray(String[]::new);
+        InProcessClient.Ended ended = InProcessClient.run(Shell.HOME, line);
+        if (ended.code() != 0 && !TRY_AGAIN.contains(ended.code())) {
+            throw new AssertionError(List.of(words) + " has ended with code " + ended.code() + ": " + ended.err());
+        }
+        return ended.code() == 0 ? List.of() : List.of(ended.err());
+    }
+
+    /** Waits until all five nodes vote, have no alarm, and have applied what any of them has at the first answer. */
+    void awaitSound() throws Exception {
+        long[] target = {-1};
+        vigil.await("a sound cluster", () -> {
+            nodes.restartAfterFullDisks();
+            return attempt(admin.status(), status -> {
+                target[0] = target[0] < 0 ? newestApplied(status) : target[0];
+                return flaws(status, target[0]);
+            });
+        });
+        nodes.forgetFullDisks();
+    }
+
+    /** A new cluster serves locks, watches and state on disk only when each node has told its version. */
+    void awaitFormats() throws Exception {
+        Predicate<Status> isRaised = status ->
+                status.formats().filter(levels -> levels.cluster() >= FormatLevel.FOURTH).isPresent();
+        for (String id : FiveNodes.ALL) {
+            vigil.await(
+                    "format level 4", () -> attempt(statusOf(id), own -> isRaised.test(own) ? List.of() : List.of(id)));
+        }
+    }
+
+    private CompletionStage<Status> statusOf(String id) {
+        return admin.nodes().status("pekko://raft@" + nodes.endpoint(id) + "/user/raft");
+    }
+
+    private static long newestApplied(ClusterStatus status) {
+        return status.members().stream()
+                .map(Member::appliedIndex)
+                .flatMapToLong(OptionalLong::stream)
+                .max()
+                .orElse(0);
+    }
+
+    private static List<String> flaws(ClusterStatus status, long applied) {
+        List<String> flaws = new ArrayList<>(status.leader().isPresent() ? List.of() : List.of("no leader"));
+        for (String id : FiveNodes.ALL) {
+            Optional<Member> member = status.member(id);
+            if (member.filter(one -> isSound(one, applied)).isEmpty()) {
+                flaws.add(id + " is not a sound voter at " + applied + ": " + member);
+            }
+        }
+        return flaws;
+    }
+
+    private static boolean isSound(Member member, long applied) {
+        return member.voter()
+                && member.appliedIndex().orElse(-1) >= applied
+                && member.alarms().isEmpty();
+    }
+
+    void compareReplicas() throws Exception {
+        vigil.await("digests of all nodes", () -> attempt(admin.verify(Duration.ofSeconds(30)), Operator::omitted));
+    }
+
+    private static List<String> omitted(Verification compared) {
+        if (!compared.isSound()) {
+            throw new BrokenPromise("Replicas are equal and whole", compared.toString());
+        }
+        return List.copyOf(compared.omitted().keySet());
+    }
+
+    /** Returns what each node says about itself, for the report of a failure. */
+    String statusOfAll() {
+        List<CompletionStage<String>> answers = FiveNodes.ALL.stream()
+                .map(id -> statusOf(id)
+                        .handle((status, failure) -> id + ": " + (failure == null ? status : failure) + "\n"))
+                .toList();
+        return String.join("", answers.stream().map(Waiting::join).toList());
+    }
+
+    private void repeat(String what, Supplier<CompletionStage<Void>> request) throws Exception {
+        vigil.await(what, () -> attempt(request.get(), done -> List.of()));
+    }
+
+    /** Returns what is missing in the answer, or why there is none. */
+    private static <T> List<String> attempt(CompletionStage<T> request, Function<T, List<String>> missing) {
+        try {
+            return missing.apply(Waiting.join(request));
+        } catch (CompletionException failed) {
+            if (cause(failed) instanceof UnavailableException || cause(failed) instanceof OutcomeUnknownException) {
+                return List.of(cause(failed).toString());
+            }
+            throw failed;
+        }
+    }
+
+    private static Throwable cause(Throwable failure) {
+        return failure instanceof CompletionException ? failure.getCause() : failure;
+    }
+
+    @Override
+    public void close() {
+        connection.close();
+    }
+}
