@@ -274,7 +274,9 @@ public final class Storage implements AutoCloseable {
         }
 
         Optional<String> warning() {
-            return skipped.values().stream().findFirst().map(damage -> "skips a damaged snapshot: " + damage.getMessage());
+            return skipped.values().stream()
+                    .findFirst()
+                    .map(damage -> "skips a damaged snapshot: " + damage.getMessage());
         }
 
         /**

@@ -20,7 +20,7 @@ enum Fault {
     PARTITION,
     /** The node reaches only one or two of the sound nodes. */
     PARTIAL_PARTITION,
-    /** The node gets a tenth to a third of a core. */
+    /** The node gets a fifth to half of a core. */
     PROCESSOR_LIMIT,
     DEMOTION,
     /** The node is made the leader. */

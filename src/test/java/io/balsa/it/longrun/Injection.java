@@ -46,7 +46,7 @@ final class Injection {
             case PARTITION -> forEach(victims, id -> hosts.separate(id, others), hosts::unite);
             case PARTIAL_PARTITION ->
                 forEach(victims, id -> hosts.separate(id, others.subList(0, 1 + random.nextInt(2))), hosts::unite);
-            case PROCESSOR_LIMIT -> limit(victim, random.nextInt(100, 334));
+            case PROCESSOR_LIMIT -> limit(victim, random.nextInt(200, 501));
             case DEMOTION -> forEach(victims, operator::demote, operator::promote);
             case TRANSFER -> operator.triesTransfer(victim) ? () -> {} : () -> operator.transfer(victim);
             case BACKUP -> backups.begin();

@@ -31,8 +31,8 @@ import java.util.stream.Stream;
 
 /** Does what the manual tells an operator to do, and repeats a request while it is unavailable or unknown. */
 final class Operator implements AutoCloseable {
-    /** The exit codes of {@code client.sh} for the same two outcomes. */
-    private static final Set<Integer> TRY_AGAIN = Set.of(3, 4);
+    /** The exit codes of {@code client.sh} for these two outcomes, and for a member that has not caught up yet. */
+    private static final Set<Integer> TRY_AGAIN = Set.of(3, 4, 7);
 
     private final FiveNodes nodes;
     private final Vigil vigil;
@@ -112,8 +112,9 @@ final class Operator implements AutoCloseable {
 
     /** A new cluster serves locks, watches and state on disk only when each node has told its version. */
     void awaitFormats() throws Exception {
-        Predicate<Status> isRaised = status ->
-                status.formats().filter(levels -> levels.cluster() >= FormatLevel.FOURTH).isPresent();
+        Predicate<Status> isRaised = status -> status.formats()
+                .filter(levels -> levels.cluster() >= FormatLevel.FOURTH)
+                .isPresent();
         for (String id : FiveNodes.ALL) {
             vigil.await(
                     "format level 4", () -> attempt(statusOf(id), own -> isRaised.test(own) ? List.of() : List.of(id)));
