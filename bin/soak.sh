@@ -1,8 +1,8 @@
 #!/bin/sh
 # Runs the checks that are too long for .ci/run: bin/soak.sh [PART ...]. It takes hours, and needs an idle machine.
-# Parts: seeds (the simulator), bugs (all planted ones), tests (those with the tag soak), rounds (long forms of other
-# tests), fuzz, long-run (real processes under all faults, for LONG_RUN_MINUTES, by default 120, from LONG_RUN_SEED),
-# kubernetes (needs a cluster and two images: src/test/kubernetes/scenario.sh --help).
+# Parts: seeds (the simulator, and schedules of threads), bugs (all planted ones), tests (those with the tag soak), rounds
+# (long forms of other tests), fuzz, long-run (real processes under all faults, for LONG_RUN_MINUTES, by default 120, from
+# LONG_RUN_SEED), kubernetes (needs a cluster and two images: src/test/kubernetes/scenario.sh --help).
 # Without PART all run except kubernetes, which uses the cluster that kubectl points at.
 # The output of each step is in target/soak, and a failure does not end the run.
 # The tests need root, and the programs that .ci/run installs. Exit codes: 0 all has passed, 1 a step has failed, 2 usage.
@@ -65,6 +65,7 @@ seeds() {
     step seeds-lasting bin/sim.sh --seeds 2000 --profile lasting
     step seeds-store bin/sim.sh --seeds 1000 --profile store
     step seeds-locks bin/sim.sh --seeds 1000 --profile locks
+    step schedules bin/schedules.sh --seeds 3000
 }
 
 bugs() {

@@ -16,6 +16,7 @@
         <exclude>bench.sh</exclude>
         <exclude>fuzz.sh</exclude>
         <exclude>release.sh</exclude>
+        <exclude>schedules.sh</exclude>
         <exclude>sim.sh</exclude>
         <exclude>soak.sh</exclude>
         <exclude>tests.sh</exclude>

@@ -7,7 +7,8 @@
     src/test/mutants/mutants.py --check
 
 Prints a row of a Markdown table for each: seed and events at which it was caught, and by which check; or the test that
-fails, for the few bugs for which more has to coincide than a seed has room for. Ends with 1 when one survives. Some
+fails, for the few bugs for which more has to coincide than a seed has room for. Races of real threads are looked for
+by bin/schedules.sh, whose steps stand for the events. Ends with 1 when one survives. Some
 bugs take hundreds of seeds, and all together take hours. With --quick, a test stands in for the simulator where
 mutants.txt names one. With --show, prints the report of the first failed seed. With --check, only checks that each bug
 can still be planted, and that its test exists. With --long-run, plants one into a copy of the built distribution, whose
@@ -24,6 +25,7 @@ import sys
 
 HOME = pathlib.Path(__file__).resolve().parents[3]
 SOURCES = [HOME / "src/core/java/io/balsa", HOME / "src/client/java/io/balsa"]
+SCENARIOS = HOME / "src/test/java/io/balsa/schedule/Scenarios.java"
 WORK = HOME / "target/mutants"
 # Most bugs are caught within so many seeds, before the optimizing compiler would have earned what it costs.
 FEW_SEEDS = 15
@@ -39,6 +41,7 @@ def source(path):
 class Mutant:
     def __init__(self, name):
         self.name, self.why, self.changes, self.profile, self.test = name, "", [], "all", None
+        self.scenario = None
 
     def changed(self):
         """The changed sources; ends the script when a place for a change is not found."""
@@ -88,6 +91,8 @@ def load(quick):
             continue
         elif mark == "% ":
             mutants[-1].profile = rest
+        elif mark == "~ ":
+            mutants[-1].scenario = rest
         elif mark == "? ":
             mutants[-1].test = rest
         elif mark == "! ":
@@ -185,7 +190,24 @@ def long_run(mutant):
     return 0 if caught else 1
 
 
+def explore(mutant, seeds):
+    """Lets bin/schedules.sh look for a race."""
+    environment = dict(os.environ, BALSA_PLANTED=str(build(mutant)))
+    command = [HOME / "bin/schedules.sh", "--seeds", str(seeds), mutant.scenario]
+    run = subprocess.run(command, capture_output=True, text=True, env=environment)
+    shutil.rmtree(WORK / mutant.name, ignore_errors=True)
+    if run.returncode == 0:
+        return f"| {mutant.name} | {mutant.why} | **survives {seeds}** | | |", False
+    caught = re.search(r"^failed \w+ seed (\d+) steps (\d+) (?:java.lang.AssertionError: )?(.*)$", run.stdout, re.M)
+    if caught is None or re.search(r"(NoClassDefFound|NoSuchMethod|NoSuchField)Error", caught.group(3)):
+        sys.exit(f"mutants: {mutant.name}: the scenario did not run to its end\n{run.stdout}{run.stderr}")
+    seed, steps, check = caught.groups()
+    return f"| {mutant.name} | {mutant.why} | {seed} of {mutant.scenario} | {int(steps):,} | {check[:70]} |", True
+
+
 def hunt(mutant, seeds):
+    if mutant.scenario:
+        return explore(mutant, seeds)
     if mutant.test:
         return test(mutant)
     few = min(seeds, FEW_SEEDS)
@@ -209,6 +231,8 @@ def hunt_or_report(mutant, seeds):
 
 def show(mutant):
     row, caught = hunt(mutant, 2000)
+    if mutant.scenario:
+        return print(row)
     first = re.search(r"\| (\d+)( of \w+)? \|", row)
     if caught:
         print(simulate(mutant, [], "--seeds", "1", "--seed", first.group(1), "--shrink", "60"))
@@ -230,9 +254,13 @@ def main():
         mutant.changed()
         if mutant.test:
             mutant.check_test()
+        if mutant.scenario and f'"{mutant.scenario}"' not in SCENARIOS.read_text():
+            sys.exit(f"mutants: {mutant.name}: no scenario {mutant.scenario}")
     if options.check:
         sys.exit(print(f"{len(chosen)} bugs can be planted"))
     subprocess.run([HOME / "bin/sim.sh", "--help"], check=True, stdout=subprocess.DEVNULL)
+    if any(mutant.scenario for mutant in chosen):  # prepares Fray, which two jobs must not do at once
+        subprocess.run([HOME / "bin/schedules.sh", "--seeds", "1", "outbox"], check=True, stdout=subprocess.DEVNULL)
     if options.show:
         sys.exit(show(chosen[0]))
     if options.long_run:
