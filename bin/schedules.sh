@@ -27,7 +27,8 @@ quick='-XX:TieredStopAtLevel=1 -XX:+UseSerialGC'
 
 [ -x "$jdk/bin/java" ] || [ -n "${JDK25_HOME:-}" ] ||
     micromamba create -q -y -p "$work/jdk" -c conda-forge --no-deps openjdk=25.0.2 >&2 || true
-grep -qs '^JAVA_VERSION="25[."]' "$jdk/release" || fail "there is no JDK 25 in $jdk" "set JDK25_HOME, or install micromamba"
+grep -qs '^JAVA_VERSION="25[."]' "$jdk/release" ||
+    fail "there is no JDK 25 in $jdk" "set JDK25_HOME, or install micromamba"
 
 # The hooks are for one build of the JDK.
 key=$(cat "$jdk/release" "$sources/pom.xml" "$sources/InstrumentJdk.java" | cksum)
@@ -35,8 +36,8 @@ if [ "$(cat "$work/key" 2>/dev/null)" != "$key" ]; then
     echo "preparing Fray, once" >&2
     rm -rf "$work/key" "$work/lib" "$work/base" "$work/classes"
     # shellcheck disable=SC2086
-    MAVEN_OPTS="${MAVEN_OPTS:-} $quick" mvn -B -q -f "$sources/pom.xml" dependency:copy-dependencies -Dmdep.stripVersion \
-        -DoutputDirectory="$work/lib" >&2 &&
+    MAVEN_OPTS="${MAVEN_OPTS:-} $quick" mvn -B -q -f "$sources/pom.xml" dependency:copy-dependencies \
+        -Dmdep.stripVersion -DoutputDirectory="$work/lib" >&2 &&
         "$jdk/bin/java" $quick -cp "$work/lib/*" "$sources/InstrumentJdk.java" "$work/base" &&
         (cd "$work/base" && "$jdk/bin/jar" xf ../lib/fray-runtime.jar org) &&
         (cd "$work/lib" && "$jdk/bin/jar" xf fray-jvmti-linux-x8664.jar libjvmti.so) ||
@@ -44,8 +45,10 @@ if [ "$(cat "$work/key" 2>/dev/null)" != "$key" ]; then
     echo "$key" >"$work/key"
 fi
 [ "$work/classes/Explore.class" -nt "$sources/Explore.java" ] ||
-    "$jdk/bin/javac" -J-XX:TieredStopAtLevel=1 -proc:none -cp "$classes:$work/lib/*" -d "$work/classes" "$sources/Explore.java"
+    "$jdk/bin/javac" -J-XX:TieredStopAtLevel=1 -proc:none -cp "$classes:$work/lib/*" -d "$work/classes" \
+        "$sources/Explore.java"
 
+# With one processor the JDK does not spin, and with this source of entropy SecureRandom takes the same steps each time.
 # BALSA_PLANTED has the classes of a planted bug.
 # shellcheck disable=SC2086
 exec "$jdk/bin/java" $quick -Xmx1g -Xshare:off -XX:ActiveProcessorCount=1 \
@@ -53,5 +56,6 @@ exec "$jdk/bin/java" $quick -Xmx1g -Xshare:off -XX:ActiveProcessorCount=1 \
     --patch-module java.base="$work/base" --add-exports java.base/org.pastalab.fray.runtime=ALL-UNNAMED \
     -agentpath:"$work/lib/libjvmti.so" -javaagent:"$work/lib/fray-instrumentation-agent.jar" \
     -Dfray.workDir="$work/report" -Dfray.transformation.excludePrefixes=Explore,org.slf4j,scala,org.apache.pekko \
-    -Dslf4j.provider=io.balsa.schedule.FailingLog -Dslf4j.internal.verbosity=WARN -Djava.security.egd=file:/dev/./urandom \
+    -Dslf4j.provider=io.balsa.schedule.FailingLog -Dslf4j.internal.verbosity=WARN \
+    -Djava.security.egd=file:/dev/./urandom \
     -cp "${BALSA_PLANTED:+$BALSA_PLANTED:}$work/classes:$classes:$work/lib/*" Explore "$seed" "$seeds" "$@"
