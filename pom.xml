@@ -39,6 +39,10 @@
     <build.folder>${maven.multiModuleProjectDirectory}/target</build.folder>
     <!-- The folder under test, with bin, conf and lib. -->
     <distribution>${build.folder}/balsa-${project.version}</distribution>
+    <!-- For the profile api. A module with public classes turns it on, and may name what is internal without the mark. -->
+    <api.skip>true</api.skip>
+    <api.internal/>
+    <last.release>${maven.multiModuleProjectDirectory}/src/test/resources/released/2c3d26f</last.release>
     <maven.compiler.release>17</maven.compiler.release>
     <skipTests>false</skipTests>
 
@@ -73,6 +77,7 @@
     <error-prone.version>2.42.0</error-prone.version>
     <palantir-java-format.version>2.80.0</palantir-java-format.version>
     <checkstyle.version>11.1.0</checkstyle.version>
+    <japicmp.version>0.27.0</japicmp.version>
     <jacoco.version>0.8.14</jacoco.version>
     <!-- The profile lint puts Error Prone here. -->
     <linter>-Xdiags:compact</linter>
@@ -403,6 +408,56 @@
         </plugins>
       </build>
     </profile>
+    <!--
+      mvn verify -Papi -Dmaven.test.skip: japicmp fails if a program for the last release would not link with a jar, or
+      would not compile. Its report is japicmp.txt in the folder of each module. Its own plugin for Maven is of no use here,
+      because that gives both versions one class path, or leaves the libraries out.
+    -->
+    <profile>
+      <id>api</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-antrun-plugin</artifactId>
+            <dependencies>
+              <dependency>
+                <groupId>com.github.siom79.japicmp</groupId>
+                <artifactId>japicmp</artifactId>
+                <version>${japicmp.version}</version>
+              </dependency>
+            </dependencies>
+            <executions>
+              <execution>
+                <id>api</id>
+                <phase>verify</phase>
+                <goals>
+                  <goal>run</goal>
+                </goals>
+                <configuration>
+                  <skip>${api.skip}</skip>
+                  <target>
+                    <property name="old" location="${last.release}/${project.artifactId}.jar"/>
+                    <property name="new" location="${project.build.directory}/${project.build.finalName}.jar"/>
+                    <property name="libraries" refid="maven.compile.classpath"/>
+                    <java classname="japicmp.JApiCmp" classpathref="maven.plugin.classpath" fork="true" failonerror="true"
+                          output="${project.build.directory}/japicmp.txt" logError="true">
+                      <jvmarg value="-XX:TieredStopAtLevel=1"/>
+                      <arg line="--old '${old}' --old-classpath '${old}:${last.release}/balsa-core.jar:${libraries}'"/>
+                      <arg line="--new '${new}' --new-classpath '${new}:${libraries}'"/>
+                      <arg line="--error-on-binary-incompatibility --error-on-source-incompatibility"/>
+                      <!-- A public class may lose an internal interface, and a method that returns an internal class. -->
+                      <arg value="--no-error-on-exclusion-incompatibility"/>
+                      <arg line="--exclude '@io.balsa.InternalApi;${api.internal}'"/>
+                    </java>
+                  </target>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- mvn test -Pquick: without the checks of format and limits, and longer tests (see src/test/pom.xml). -->
     <profile>
       <id>quick</id>
@@ -435,8 +490,6 @@
                   <target>
                     <loadfile property="javadoc.files" srcFile="${maven.multiModuleProjectDirectory}/src/test/api/classes.txt">
                       <filterchain>
-                        <replaceregex pattern="[$:].*" replace=""/>
-                        <uniqfilter/>
                         <replacestring from="." to="/"/>
                         <replaceregex pattern="(.*)/.*" replace="\0.java,\1/package-info.java"/>
                         <replaceregex pattern="\s+(\S)" replace=",\1" flags="g" byline="false"/>

@@ -17,6 +17,9 @@
 
   <properties>
     <module.name>io.balsa.core</module.name>
+    <api.skip>false</api.skip>
+    <!-- No program can call this constructor without internal classes. -->
+    <api.internal>io.balsa.role.Environment#Environment(*,*,*,*,*,*,*,*,*,*,*)</api.internal>
   </properties>
 
   <!-- Pekko and SLF4J only: programs that embed a node bring their own logging backend and HTTP server. -->

@@ -17,6 +17,7 @@
 
   <properties>
     <module.name>io.balsa.pekko</module.name>
+    <api.skip>false</api.skip>
   </properties>
 
   <dependencies>

@@ -17,6 +17,7 @@
 
   <properties>
     <module.name>io.balsa.spring</module.name>
+    <api.skip>false</api.skip>
     <!-- src/test/api/classes.txt does not cover this module. -->
     <javadoc.files>io/balsa/spring/BalsaAutoConfiguration.java,io/balsa/spring/LeaderContext.java,io/balsa/spring/package-info.java</javadoc.files>
   </properties>

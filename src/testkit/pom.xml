@@ -17,6 +17,8 @@
 
   <properties>
     <module.name>io.balsa.testkit</module.name>
+    <api.skip>false</api.skip>
+    <api.internal>io.balsa.sim</api.internal>
   </properties>
 
   <dependencies>

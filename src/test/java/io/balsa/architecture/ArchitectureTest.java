@@ -170,14 +170,14 @@ final class ArchitectureTest {
     /** A released class cannot move, so it may be alone. */
     @ArchTest
     static void noPackageHasOnlyOneClass(JavaClasses balsa) throws IOException {
-        String released = Files.readString(Path.of("src/test/api/classes.txt"));
+        List<String> released = Files.readAllLines(Path.of("src/test/api/classes.txt"));
         Map<String, List<String>> packages = balsa.stream()
                 .filter(type -> type.isTopLevelClass() && !type.getSimpleName().equals("package-info"))
                 .collect(groupingBy(JavaClass::getPackageName, mapping(JavaClass::getName, toList())));
 
         assertThat(packages.values().stream().filter(names -> names.size() == 1).flatMap(List::stream))
                 .as("classes that are alone in their package")
-                .filteredOn(name -> !released.contains(name + ":"))
+                .filteredOn(name -> !released.contains(name))
                 .isEmpty();
     }
 
