@@ -38,12 +38,11 @@ esac
 # Succeeds if the distribution of this source tree exists and no source is newer. The build creates the archive last.
 # The jars in it have a fixed date, so that the same sources give the same archive.
 built() {
-    for archive in "$home"/target/balsa-*.tar.gz; do
-        lib=${archive%.tar.gz}/lib
-        [ -f "$archive" ] && [ -d "$lib" ] || return 1
-        [ -z "$(find "$home/pom.xml" "$home/src/bom" "$home/src/client" "$home/src/core" "$home/src/rocksdb" \
-            "$home/src/server" -newer "$archive" | head -n 1)" ] || return 1
-    done
+    lib=$home/target/balsa-$("$home/src/build/version.sh")/lib
+    archive=${lib%/lib}.tar.gz
+    [ -f "$archive" ] && [ -d "$lib" ] || return 1
+    [ -z "$(find "$home/pom.xml" "$home/src/bom" "$home/src/client" "$home/src/core" "$home/src/rocksdb" \
+        "$home/src/server" -newer "$archive" | head -n 1)" ]
 }
 
 # Prints each new step of Maven, and a line every ten seconds: on a new machine it downloads plugins and libraries

@@ -81,11 +81,11 @@ has 'runAsNonRoot: true' 'RuntimeDefault' 'runAsGroup: 7'
 [ "$(pods)" = "$(pods --set replicas=5)" ] || fail "scaling would replace the pods"
 [ "$(pods)" != "$(pods --set-file "config=$work/own.conf")" ] || fail "new settings would not replace the pods"
 
-for node in target/balsa-*/bin/node.sh; do
-    [ -x "$node" ] || continue
+node=target/balsa-$(src/build/version.sh)/bin/node.sh
+if [ -x "$node" ]; then
     render "${everything[@]}" | sed -n '/^  cluster.conf: |$/,/^---$/s/^    //p' >"$work/cluster.conf"
     POD_NAMESPACE=shop RAFT_NODE_ID=balsa-4 RAFT_TLS_KEY_STORE=k RAFT_TLS_TRUST_STORE=t RAFT_TLS_PASSWORD_FILE=p \
         "$node" "$work/cluster.conf" --print-config >"$work/all"
     has 'balsa-{n}.balsa.shop.svc.cluster.local:7051' 'priority = 7'
-done
+fi
 echo "chart: passed"

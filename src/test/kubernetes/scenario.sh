@@ -6,7 +6,7 @@
 # Without STEP all run, and the first failure ends the run. After install, each of the others can run by itself.
 # The last two need no install. They have a namespace each, and small clusters without TLS.
 #
-#   IMAGE           the image under test (balsa:0.2.0)
+#   IMAGE           the image under test (that of the chart's values)
 #   RELEASED_IMAGE  the image of the last release, with which install begins (balsa:released)
 #   STATE_MB        the size of the state (1000)
 #   MAX_PAUSE_MS    the longest time between two acknowledged writes while a majority can run (5000)
@@ -18,7 +18,8 @@
 set -euo pipefail
 cd "$(dirname "$0")/../../.."
 
-image=${IMAGE:-balsa:0.2.0} released=${RELEASED_IMAGE:-balsa:released} state_mb=${STATE_MB:-1000}
+default_image=$(sed -n 's/^image: //p' conf/deploy/chart/values.yaml)
+image=${IMAGE:-$default_image} released=${RELEASED_IMAGE:-balsa:released} state_mb=${STATE_MB:-1000}
 max_pause=${MAX_PAUSE_MS:-5000} ns=${NAMESPACE:-balsa-scenario}
 chart=conf/deploy/chart work=target/kubernetes/$ns limit=1800
 steps='install upgrade pod-down bad-image lost-volume scale certificates delete-all restore remove manifest single'
@@ -333,7 +334,7 @@ step_manifest() {
         sed "s/balsa\.default\.svc/balsa.$ns.svc/; s|balsa:0.2.0|$released|" | k apply -f - >/dev/null
     await "3 pods are ready" has_settled 3
     in_pod balsa-0 --endpoints http://127.0.0.1:8051 --timeout 60s put kept yes >/dev/null
-    sed "s|balsa:0.2.0|$image|" conf/deploy/statefulset.yml | k apply -f - >/dev/null
+    sed "s|$default_image|$image|" conf/deploy/statefulset.yml | k apply -f - >/dev/null
     settle 3
     has_kept
     k delete -f conf/deploy/statefulset.yml >/dev/null
