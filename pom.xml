@@ -202,6 +202,7 @@
           <version>3.12.0</version>
           <configuration>
             <doclint>all,-missing</doclint>
+            <locale>en</locale>
             <sourceFileIncludes>${javadoc.files}</sourceFileIncludes>
             <!--
               Internal classes come from the jar. Where javadoc 17 finds their sources, it fails with "unknown element"; and
@@ -467,7 +468,7 @@
       </properties>
     </profile>
     <!--
-      For bin/release.sh: attaches sources and Javadoc. The profile of this name in the BOM signs.
+      For bin/release.sh: attaches sources, Javadoc and a bill of materials. The profile of this name in the BOM signs.
       mvn package -Prelease -Dmaven.test.skip needs no key, and leaves the Javadoc in the folder of each module.
     -->
     <profile>
@@ -522,6 +523,23 @@
                 <goals>
                   <goal>jar</goal>
                 </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.cyclonedx</groupId>
+            <artifactId>cyclonedx-maven-plugin</artifactId>
+            <version>2.9.3</version>
+            <executions>
+              <execution>
+                <id>bill-of-materials</id>
+                <goals>
+                  <goal>makeBom</goal>
+                </goals>
+                <configuration>
+                  <outputFormat>json</outputFormat>
+                  <includeProvidedScope>false</includeProvidedScope>
+                </configuration>
               </execution>
             </executions>
           </plugin>

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Publishes the last commit as a release: the BOM, each artifact with its sources and Javadoc, and the distribution.
+# Publishes the last commit as a release: the BOM, the distribution, and each artifact with its sources, Javadoc and bill
+# of materials (CycloneDX). Each file gets checksums. With the same JDK and Maven, a commit always gives the same bytes.
 #
 #   bin/release.sh VERSION REPOSITORY [OPTION OF MAVEN]...
 #
@@ -16,12 +17,12 @@ fail() {
 
 [ $# -ge 2 ] && [[ $2 != -* ]] ||
     fail "usage: bin/release.sh VERSION FOLDER|ID::URL [OPTION OF MAVEN]..." \
-        "try it without a key: bin/release.sh 0.2.0 /tmp/repository -Dgpg.skip"
+        "try it without a key: bin/release.sh 1.2.3 /tmp/repository -Dgpg.skip"
 version=$1 repository=$2
 shift 2
 
 [[ $version =~ ^[0-9]+\.[0-9]+\.[0-9]+(-[0-9A-Za-z.-]+)?$ && $version != *SNAPSHOT ]] ||
-    fail "$version is not the version of a release" "write it like 0.2.0 or 0.2.0-RC1"
+    fail "$version is not the version of a release" "write it like 1.2.3 or 1.2.3-RC1"
 git -C "$home" rev-parse -q --verify HEAD >/dev/null || fail "$home has no commit" "run this in a clone of the project"
 [ -z "$(git -C "$home" status --porcelain)" ] ||
     fail "$home has changes that are not committed, and the release would lack them" "commit or stash them"
@@ -36,16 +37,13 @@ case $repository in
         ;;
 esac
 
-# The version is set in a copy, in the POMs and in the manual. So the clone and its target folder stay as they are.
+# The version is set in a copy, so the clone and its target folder stay as they are.
 copy=$(mktemp -d)
 trap 'rm -rf "$copy"' EXIT
 git -C "$home" archive HEAD | tar -x -C "$copy"
-snapshot=$(sed -n 's|^  <version>\(.*\)</version>$|\1|p' "$copy/src/bom/pom.xml")
-git -C "$home" grep -lF -e "$snapshot" -- '*pom.xml' '*.md' conf | while IFS= read -r file; do
-    sed "s/${snapshot//./\\.}/$version/g" "$home/$file" >"$copy/$file"
-done
+"$copy/src/build/version.sh" "$version"
 
 # Nothing is uploaded until everything is built and signed.
 (cd "$copy" && mvn -ntp -b singlethreaded -Prelease,distribution -Dmaven.test.skip -Dmaven.install.skip -DdeployAtEnd \
-    -DaltDeploymentRepository="$repository" "$@" deploy)
+    -Daether.checksums.algorithms=SHA-1,MD5,SHA-256,SHA-512 -DaltDeploymentRepository="$repository" "$@" deploy)
 echo "published commit $(git -C "$home" rev-parse --short HEAD) as $version in ${repository#*::}"

@@ -8,6 +8,7 @@ ARG JAVA_IMAGE=eclipse-temurin:17-jre
 FROM ${JAVA_IMAGE}
 
 COPY LICENSE /opt/balsa/
+COPY THIRD-PARTY.txt /opt/balsa/
 COPY bin /opt/balsa/bin/
 COPY conf /opt/balsa/conf/
 COPY lib /opt/balsa/lib/

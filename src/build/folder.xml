@@ -8,6 +8,13 @@
     <format>dir</format>
   </formats>
   <includeBaseDirectory>false</includeBaseDirectory>
+  <files>
+    <file>
+      <source>${maven.multiModuleProjectDirectory}/src/build/THIRD-PARTY.txt</source>
+      <outputDirectory/>
+      <fileMode>0644</fileMode>
+    </file>
+  </files>
   <fileSets>
     <fileSet>
       <directory>${maven.multiModuleProjectDirectory}/bin</directory>
