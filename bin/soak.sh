@@ -2,7 +2,8 @@
 # Runs the checks that are too long for .ci/run: bin/soak.sh [PART ...]. It takes hours, and needs an idle machine.
 # Parts: seeds (the simulator, and schedules of threads), bugs (all planted ones), tests (those with the tag soak), rounds
 # (long forms of other tests), fuzz, long-run (real processes under all faults, for LONG_RUN_MINUTES, by default 120, from
-# LONG_RUN_SEED), kubernetes (needs a cluster and two images: src/test/kubernetes/scenario.sh --help).
+# LONG_RUN_SEED), release (publishes the last commit into a folder, and installs it as users do), kubernetes (needs a
+# cluster and two images: src/test/kubernetes/scenario.sh --help).
 # Without PART all run except kubernetes, which uses the cluster that kubectl points at.
 # The output of each step is in target/soak, and a failure does not end the run.
 # The tests need root, and the programs that .ci/run installs. Exit codes: 0 all has passed, 1 a step has failed, 2 usage.
@@ -12,7 +13,7 @@ home=$(readlink -f "$0")
 home=${home%/bin/*}
 cd "$home"
 
-parts='seeds bugs tests rounds fuzz long-run kubernetes'
+parts='seeds bugs tests rounds fuzz long-run release kubernetes'
 for part; do
     case " $parts --help -h " in
         *" $part "*) ;;
@@ -22,7 +23,7 @@ for part; do
             exit 2
             ;;
     esac
-    case $part in -*) sed -n '2,8s/^# //p' bin/soak.sh && exit 0 ;; esac
+    case $part in -*) sed -n '2,9s/^# //p' bin/soak.sh && exit 0 ;; esac
 done
 # shellcheck disable=SC2086
 [ $# -gt 0 ] || set -- ${parts% kubernetes}
@@ -114,6 +115,10 @@ long_run() {
     longer LongRunIT "balsa.longrun.minutes=${LONG_RUN_MINUTES:-120}" "balsa.longrun.seed=${LONG_RUN_SEED:-$(date +%s)}"
     grep -E '^(the long run is in |FAILED|\| )' target/soak/LongRunIT.log || :
     step long-run-bug src/test/mutants/mutants.py --long-run never-synced
+}
+
+release() {
+    step release src/test/release/try.sh
 }
 
 kubernetes() {
