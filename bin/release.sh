@@ -40,7 +40,8 @@ esac
 # The version is set in a copy, so the clone and its target folder stay as they are.
 copy=$(mktemp -d)
 trap 'rm -rf "$copy"' EXIT
-git -C "$home" archive HEAD | tar -x -C "$copy"
+umask 022 # a jar has the modes of its files
+git -C "$home" -c tar.umask=022 archive HEAD | tar -x -C "$copy"
 "$copy/src/build/version.sh" "$version"
 
 # Nothing is uploaded until everything is built and signed.

@@ -2,7 +2,7 @@
 # Releases the last commit into a folder, and installs it as users do: src/test/release/try.sh [STEP ...]
 #
 #   publish  runs bin/release.sh with a key that is made for the trial, and checks what it has published
-#   again    releases a clone of the commit at another time, in another time zone and locale: the bytes must be equal
+#   again    releases a clone of the commit with another time zone, locale and umask: the bytes must be equal
 #   archive  unpacks the distribution, and runs a node, the client and the program of the README
 #   clone    does the same in a clone from a Git URL, and installs that into a local repository for a project
 #   maven    builds a fresh project of each kind against the release, in Java, Kotlin and Scala, and runs it

@@ -58,6 +58,6 @@ step_again() {
         TZ=Pacific/Kiritimati LC_ALL=C MAVEN_OPTS="$MAVEN_OPTS -Duser.language=ja -Duser.country=JP" \
             "$work/again/balsa/bin/release.sh" "$version" "$work/again/repository" -B -q -Dgpg.skip
     )
-    diff -rq -x '*.asc*' -x 'maven-metadata.xml*' "$work/repository" "$work/again/repository" ||
+    diff -rq -x '*.asc*' -x 'maven-metadata.xml*' -x '*.md5' -x '*.sha*' "$work/repository" "$work/again/repository" ||
         fail "the second release has other bytes"
 }
