@@ -48,7 +48,7 @@ public final class PekkoSettings {
             RequiredPekkoEntries.JACKSON_MODULES,
             RequiredPekkoEntries.MODULES,
             "pekko.scheduler.implementation",
-            "io.balsa.threads.SleepingScheduler",
+            "io.balsa.config.system.SleepingScheduler",
             "pekko.stream.materializer.io.tcp.coalesce-writes",
             0,
             "pekko.java-flight-recorder.enabled",

@@ -1,6 +1,6 @@
 /**
  * Balsa's own threads. {@code TimerThread} and {@code OwnThreads} stand in for those that the JDK shares with the
- * program (decision 31). {@code SleepingScheduler} has the timers of actors.
+ * program (decision 31).
  *
  * <p>The rest are thread pools that run each other's short tasks. A lone command passes a dozen actors on each node,
  * and waking a thread for each of them costs more than their work.

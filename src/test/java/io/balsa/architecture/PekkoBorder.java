@@ -15,7 +15,8 @@ final class PekkoBorder {
     /** Many internals have no annotation. Scala's {@code private[pekko]} is public in a class file. */
     private static final Pattern UNMARKED = Pattern.compile("org\\.apache\\.pekko\\.(.*\\b(impl|internal)\\..*"
             + "|remote\\.artery\\.(?!tcp\\.SSLEngineProvider$).*|remote\\.Remote(ActorRefProvider|Transport)"
-            + "|actor\\.(dungeon\\..*|\\w*Cell|\\w+Impl|LocalActorRef\\w*)|dispatch\\.Mailbox|util\\.Wildcard.*)\\$?");
+            + "|actor\\.(dungeon\\..*|\\w*Cell|\\w+Impl|LocalActorRef\\w*|SchedulerException)"
+            + "|dispatch\\.Mailbox|util\\.Wildcard.*)\\$?");
 
     /** The interfaces for lambdas that Pekko 2.0 removes, and with them every method that takes one. */
     private static final Pattern REMOVED = Pattern.compile(

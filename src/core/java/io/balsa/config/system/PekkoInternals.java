@@ -11,6 +11,7 @@ import org.apache.pekko.actor.ActorContext;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.actor.SchedulerException;
 import org.apache.pekko.remote.RemoteActorRefProvider;
 import org.apache.pekko.remote.UniqueAddress;
 import org.apache.pekko.remote.artery.ArteryTransport;
@@ -68,6 +69,17 @@ public final class PekkoInternals {
     /** Returns whether an actor of this process has stopped. */
     public static boolean hasStopped(ActorRef actor) {
         return actor.isTerminated();
+    }
+
+    /** Returns what a closed scheduler throws, in the form that Pekko's repeating timers take for their end. */
+    static IllegalStateException closedScheduler() {
+        SchedulerException closed = new SchedulerException("cannot enqueue after timer shutdown");
+        return new IllegalStateException(closed.getMessage(), closed);
+    }
+
+    /** Returns whether the task of a timer has failed because its scheduler or its receiver has stopped. */
+    static boolean endsTimer(RuntimeException failure) {
+        return failure instanceof SchedulerException || failure.getCause() instanceof SchedulerException;
     }
 
     /** Returns the message that tells the actor of a TLS stream that its network has failed. */

@@ -1,4 +1,4 @@
-package io.balsa.threads;
+package io.balsa.config.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;

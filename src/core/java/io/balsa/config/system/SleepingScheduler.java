@@ -1,6 +1,7 @@
-package io.balsa.threads;
+package io.balsa.config.system;
 
 import com.typesafe.config.Config;
+import io.balsa.InternalApi;
 import java.io.Closeable;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,7 +13,6 @@ import java.util.concurrent.locks.LockSupport;
 import org.apache.pekko.actor.AbstractScheduler;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.Scheduler;
-import org.apache.pekko.actor.SchedulerException;
 import org.apache.pekko.event.LoggingAdapter;
 import scala.concurrent.ExecutionContext;
 import scala.concurrent.duration.FiniteDuration;
@@ -24,6 +24,7 @@ import scala.concurrent.duration.FiniteDuration;
  * <p>A timer fires at the first tick after its time, so the thread wakes at most once for each tick. Pekko creates this
  * class by its name.
  */
+@InternalApi
 public final class SleepingScheduler extends AbstractScheduler implements Closeable {
     private static final long NEVER = Long.MAX_VALUE / 2;
 
@@ -94,8 +95,10 @@ public final class SleepingScheduler extends AbstractScheduler implements Closea
             try {
                 task.run();
                 continueAfter(interval);
-            } catch (SchedulerException ended) {
-                // The receiver of the messages has stopped, or this scheduler.
+            } catch (RuntimeException failure) {
+                if (!PekkoInternals.endsTimer(failure)) {
+                    throw failure;
+                }
             }
         }
 
@@ -123,15 +126,11 @@ public final class SleepingScheduler extends AbstractScheduler implements Closea
 
     @Override
     public Cancellable scheduleOnce(FiniteDuration delay, Runnable task, ExecutionContext executor) {
-        try {
-            Timer timer = add(now() + Math.min(delay.toNanos(), NEVER), task, executor);
-            if (delay.length() <= 0 && take(timer)) {
-                executor.execute(task);
-            }
-            return timer;
-        } catch (SchedulerException ended) {
-            throw new IllegalStateException(ended.getMessage(), ended);
+        Timer timer = add(now() + Math.min(delay.toNanos(), NEVER), task, executor);
+        if (delay.length() <= 0 && take(timer)) {
+            executor.execute(task);
         }
+        return timer;
     }
 
     /** Deprecated for callers only; every timer with a fixed rate comes here. */
@@ -141,12 +140,8 @@ public final class SleepingScheduler extends AbstractScheduler implements Closea
             FiniteDuration initial, FiniteDuration interval, Runnable task, ExecutionContext executor) {
         requirePositive(interval);
         Repeated repeated = new Repeated(interval.toNanos(), task, executor);
-        try {
-            repeated.continueAfter(initial.toNanos());
-            return repeated;
-        } catch (SchedulerException ended) {
-            throw new IllegalStateException(ended.getMessage(), ended);
-        }
+        repeated.continueAfter(initial.toNanos());
+        return repeated;
     }
 
     @Override
@@ -191,7 +186,7 @@ public final class SleepingScheduler extends AbstractScheduler implements Closea
 
     private synchronized Timer add(long time, Runnable task, ExecutionContext executor) {
         if (closed) {
-            throw new SchedulerException("cannot enqueue after timer shutdown");
+            throw PekkoInternals.closedScheduler();
         }
         Timer timer = new Timer(time + Math.floorMod(-time, tick), scheduled++, task, executor);
         timers.add(timer);
