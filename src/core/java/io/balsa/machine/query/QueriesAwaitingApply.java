@@ -108,9 +108,9 @@ public final class QueriesAwaitingApply {
         suspended = now;
     }
 
-    /** Returns whether no query waits, except for a change of a lock. Then {@link #serve} runs no user's code. */
+    /** Returns whether no query waits, except a few for locks. Then {@link #serve} is quick, without user's code. */
     public boolean waitOnlyForLocks() {
-        return waiting.isEmpty() && waitingForChange.areAllOfLocks();
+        return waiting.isEmpty() && waitingForChange.areFewOfLocks();
     }
 
     /** The timer has a fixed rate, because a delay of each tick would add up to seconds in a long wait. */

@@ -45,6 +45,9 @@ final class QueriesAwaitingChange {
 
     private static final String LOCKS = "balsa.locks";
 
+    /** So many queries of the lock machine are checked and answered in the time of a command or two. */
+    private static final int FEW = 64;
+
     private final UnansweredQueries open;
     private final ToLongFunction<ClientRequest.Query> answer;
     private final Function<Client, Address> processOf;
@@ -55,9 +58,6 @@ final class QueriesAwaitingChange {
     private long ticks;
     private int checksLeft = CHECKS_PER_TICK;
     private boolean changed;
-
-    /** How many of the waiting queries are not of the lock machine. */
-    private int others;
 
     /** A query that waits at most until a tick. */
     private record Waiting(
@@ -104,9 +104,11 @@ final class QueriesAwaitingChange {
         return waiting.isEmpty();
     }
 
-    /** Returns whether all that wait are queries of the lock machine. */
-    boolean areAllOfLocks() {
-        return others == 0;
+    /** Returns whether at most a few wait, and all of them are queries of the lock machine. */
+    boolean areFewOfLocks() {
+        return waiting.isEmpty()
+                || (waiting.size() <= FEW
+                        && waiting.stream().allMatch(one -> one.machine().equals(LOCKS)));
     }
 
     /** Returns the request numbers of the waiting queries of a client. */
@@ -121,14 +123,9 @@ final class QueriesAwaitingChange {
             var unused = answer.applyAsLong(query);
         } else {
             Address process = processOf.apply(query.client());
-            keep(new Waiting(query, machineOf(query), process, ready, ticks + wait / TICK.toMillis()));
+            waiting.add(new Waiting(query, machineOf(query), process, ready, ticks + wait / TICK.toMillis()));
             requests.computeIfAbsent(query.client(), first -> new HashSet<>()).add(query.request());
         }
-    }
-
-    private void keep(Waiting one) {
-        waiting.add(one);
-        others += one.machine().equals(LOCKS) ? 0 : 1;
     }
 
     private static String machineOf(ClientRequest.Query query) {
@@ -168,14 +165,13 @@ final class QueriesAwaitingChange {
         List<Waiting> before = waiting;
         checksLeft -= before.size();
         waiting = new ArrayList<>();
-        others = 0;
         boolean many = before.size() > open.largeAnswers();
         boolean deferred = false;
         for (Waiting one : before) {
             boolean ready = changed && isReady(one);
             boolean due = ready || ticks >= one.lastTick();
             if (!due || !answerWithin(new Budget(one.machine(), ready), one, many)) {
-                keep(one);
+                waiting.add(one);
                 deferred |= ready;
             }
         }

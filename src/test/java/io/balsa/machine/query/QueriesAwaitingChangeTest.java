@@ -137,15 +137,25 @@ final class QueriesAwaitingChangeTest {
     @Test
     void knowsWhetherAQueryOfAnotherMachineWaitsBesideThoseOfLocks() {
         queries.add(query(1, MachineAddress.put(CoordinationMachines.LOCKS, new byte[1]), 60_000), () -> false);
-        assertThat(queries.areAllOfLocks()).isTrue();
+        assertThat(queries.areFewOfLocks()).isTrue();
 
         queries.add(query(2, new byte[1], 60_000), () -> ready);
         queries.applied();
-        assertThat(queries.areAllOfLocks()).isFalse();
+        assertThat(queries.areFewOfLocks()).isFalse();
 
         ready = true;
         queries.applied();
-        assertThat(queries.areAllOfLocks()).isTrue();
+        assertThat(queries.areFewOfLocks()).isTrue();
+    }
+
+    @Test
+    void aCrowdThatWaitsForLocksIsNotFew() {
+        for (int number = 1; number <= 100; number++) {
+            queries.add(
+                    query(number, MachineAddress.put(CoordinationMachines.LOCKS, new byte[1]), 60_000), () -> false);
+        }
+
+        assertThat(queries.areFewOfLocks()).isFalse();
     }
 
     private static ClientRequest.Query query(int number, byte[] bytes, long waitMillis) {
