@@ -316,7 +316,7 @@ public final class Storage implements AutoCloseable {
                 return Optional.of(snapshots.verified(last));
             } catch (CorruptionException damage) {
                 if (!holds(last)) {
-                    throw damage;
+                    throw skipped.values().stream().findFirst().orElse(damage); // a newer one would have been enough
                 }
                 skipped.put(last, damage);
                 return Optional.empty();

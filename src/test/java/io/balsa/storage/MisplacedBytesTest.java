@@ -19,6 +19,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Truncated files and misdirected writes, in a folder with snapshots and reused segments. */
@@ -75,17 +76,39 @@ final class MisplacedBytesTest {
         }
     }
 
-    /** The limit that {@code guarantees.md} names, and the reason why {@link FileDamage} spares the newest mark. */
     @Test
-    void entriesThatAreLostTogetherWithTheirMarkLookLikeATornTail() throws IOException {
+    void ofTwoDamagedSnapshotsTheOneThatWouldHelpIsNamed() throws IOException {
+        try (Storage storage = TestFolder.open(disk)) {
+            storage.log().compact(350, 0);
+            while (storage.log().removeOneDropped()) {
+                assertThat(storage.log().base().index()).isGreaterThan(250);
+            }
+        }
+        List<String> snapshots = disk.names().stream()
+                .filter(name -> name.endsWith(".snapshot"))
+                .sorted()
+                .toList();
+        assertThat(snapshots).hasSize(2);
+        snapshots.forEach(name -> disk.damage(name, bytes -> Arrays.copyOf(bytes, bytes.length / 2)));
+
+        assertThatThrownBy(() -> TestFolder.open(disk))
+                .isInstanceOf(CorruptionException.class)
+                .hasMessageContaining(snapshots.get(1));
+    }
+
+    /** The limit that {@code guarantees.md} names, and the reason why {@link FileDamage} spares the newest mark. */
+    @ParameterizedTest
+    @CsvSource({"1, true", "0, false"})
+    void entriesThatAreLostTogetherWithTheirMarkLookLikeATornTailOrLikeNone(byte filling, boolean noticed)
+            throws IOException {
         List<String> segments = Segment.names(disk);
         disk.damage(segments.get(segments.size() - 1), bytes -> {
-            Arrays.fill(bytes, Segment.BODY, bytes.length, (byte) 1);
+            Arrays.fill(bytes, Segment.BODY, bytes.length, filling);
             return bytes;
         });
 
         try (Storage storage = TestFolder.open(disk)) {
-            assertThat(storage.tornTail()).isPresent();
+            assertThat(storage.tornTail().isPresent()).isEqualTo(noticed);
             assertThat(storage.log().last().index()).isLessThan(LAST);
         }
     }
