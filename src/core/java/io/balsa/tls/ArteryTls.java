@@ -1,5 +1,6 @@
 package io.balsa.tls;
 
+import io.balsa.config.system.PekkoVersions;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
@@ -30,6 +31,7 @@ public final class ArteryTls implements SSLEngineProvider {
     }
 
     ArteryTls(ActorSystem system, InstantSource clock) {
+        PekkoVersions.requireSupported(); // Pekko creates this class before it loads any extension
         TlsSettings settings = TlsSettings.of(system.settings().config());
         this.system = system;
         this.clock = clock;

@@ -79,6 +79,7 @@ final class InboundQueue implements MessageQueue {
         }
         if (connection == null) {
             connection = port.connection(socket);
+            port.firstBytes().complete(null);
         }
         if (connection == null) {
             return false; // it was closed before its first bytes arrived

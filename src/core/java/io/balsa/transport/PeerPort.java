@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.ToLongFunction;
@@ -52,8 +53,9 @@ final class PeerPort implements Extension {
     private final int largestLargeFrame;
     private final int maxConnections;
     private final long maxKept;
+    private final CompletableFuture<Void> firstBytes = new CompletableFuture<>();
     private volatile Optional<ActorRef> linkWatch = Optional.empty();
-    private volatile boolean open;
+    private volatile Optional<InetSocketAddress> address = Optional.empty();
     private volatile boolean decryptedBytesSeen;
 
     private static final class Id extends AbstractExtensionId<PeerPort> {
@@ -98,7 +100,7 @@ final class PeerPort implements Extension {
 
     /** Records that the port is open. */
     void open(InetSocketAddress at) {
-        open = true;
+        address = Optional.of(at);
         if (!encrypted && !at.getAddress().isLoopbackAddress()) {
             LOG.warn(
                     "port {} is open without TLS: every process that reaches it can read and change everything. Allow"
@@ -108,7 +110,17 @@ final class PeerPort implements Extension {
     }
 
     boolean isOpen() {
-        return open;
+        return address.isPresent();
+    }
+
+    /** Returns where the port is open. */
+    Optional<InetSocketAddress> address() {
+        return address;
+    }
+
+    /** Completes when a mailbox has recognized bytes of a socket. It is for the self-test. */
+    CompletableFuture<Void> firstBytes() {
+        return firstBytes;
     }
 
     /** Records for the self-test that a mailbox recognizes decrypted bytes. It writes once, to stay cheap. */

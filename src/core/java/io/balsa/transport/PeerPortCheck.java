@@ -6,6 +6,12 @@ import io.balsa.config.system.PekkoVersions;
 import io.balsa.config.system.SelfTest;
 import io.balsa.threads.Waits;
 import io.balsa.tls.ArteryTls;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.Socket;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.AbstractExtensionId;
@@ -100,12 +106,32 @@ public final class PeerPortCheck implements ExtensionIdProvider {
         }
     }
 
-    /** The news that the port is open comes the same way as the bytes of a socket, and Artery has waited for it. */
+    /**
+     * In the tested versions of Pekko, the news that the port is open comes the same way as the bytes of a socket, and
+     * Artery has waited for it.
+     */
     static void testMailbox(PeerPort port, ActorSystem system) {
-        SelfTest.require("check the data that arrives at its port", port::isOpen, WITHOUT_CHECK);
+        SelfTest.require(
+                "check the data that arrives at its port",
+                () -> port.isOpen() && (PekkoVersions.isTested() || seesBytesOfSockets(port, LIMIT)),
+                WITHOUT_CHECK);
         FrameReader.selfTest(FrameReader.KNOWN_LAYOUT);
         if (port.isEncrypted()) {
             SelfTest.require("check the data that TLS has decrypted", () -> seesDecryptedBytes(port, system));
+        }
+    }
+
+    /** Sends one byte to the port, which is too little to be taken for anything. */
+    static boolean seesBytesOfSockets(PeerPort port, Duration limit) {
+        InetSocketAddress bound = port.address().orElseThrow();
+        InetAddress host =
+                bound.getAddress().isAnyLocalAddress() ? InetAddress.getLoopbackAddress() : bound.getAddress();
+        try (Socket socket = new Socket(Proxy.NO_PROXY)) {
+            socket.connect(new InetSocketAddress(host, bound.getPort()), Math.toIntExact(limit.toMillis()));
+            socket.getOutputStream().write(0);
+            return Waits.uninterruptibly(port.firstBytes(), limit);
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
         }
     }
 

@@ -194,6 +194,19 @@ final class PeerPortTest {
         assertThat(PeerPort.of(system).hasSeenDecryptedBytes()).isTrue();
     }
 
+    @Test
+    void theSelfTestForAnUntestedPekkoTellsWhetherBytesOfSocketsAreSeen() {
+        ActorSystem system = start("");
+        PeerPort port = PeerPort.of(system);
+        PeerPort bypassed = new PeerPort(system.settings().config());
+        bypassed.open(port.address().orElseThrow());
+        assertThat(port.firstBytes()).isNotDone();
+
+        assertThat(PeerPortCheck.seesBytesOfSockets(port, PATIENCE)).isTrue();
+        assertThat(PeerPortCheck.seesBytesOfSockets(bypassed, Duration.ofSeconds(1)))
+                .isFalse();
+    }
+
     private static String path(ActorSystem system, TestKit actor) {
         return ((ExtendedActorSystem) system).provider().getDefaultAddress()
                 + actor.getRef().path().toStringWithoutAddress();

@@ -62,6 +62,11 @@ public final class PekkoVersions {
         return IS_TESTED || Untested.STREAMS_LINK;
     }
 
+    /** Returns whether Balsa is tested with the Pekko on the class path. */
+    public static boolean isTested() {
+        return IS_TESTED;
+    }
+
     static boolean isTested(String version) {
         return TESTED.matcher(version).matches();
     }

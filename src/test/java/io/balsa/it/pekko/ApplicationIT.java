@@ -93,7 +93,7 @@ final class ApplicationIT {
         ActorRef<RaftClient.Command> client = context.spawn(
                 RaftClient.create(RaftClient.Setup.remote(target, servers, node.client())), RaftClient.NAME);
         context.watch(client);
-        return Behaviors.receiveMessage(command -> {
+        return Behaviors.receive((same, command) -> {
             client.tell(command);
             return Behaviors.same();
         });
