@@ -8,9 +8,14 @@ import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import io.balsa.InternalApi;
+import io.balsa.released.Release;
 import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
@@ -29,6 +34,33 @@ final class PublicApiTest {
                 .extracting(JavaClass::getName)
                 .as("list a public class for programs in src/test/api/classes.txt, and mark any other @InternalApi")
                 .containsExactlyInAnyOrderElementsOf(documented);
+    }
+
+    /** Programs may implement what was open, and japicmp does not notice a seal. */
+    @ArchTest
+    static void nothingHasBeenSealedSinceTheLastRelease(JavaClasses balsa) throws IOException {
+        List<URL> jars = new ArrayList<>();
+        try (DirectoryStream<Path> files =
+                Files.newDirectoryStream(Release.last().folder(), "*.jar")) {
+            for (Path jar : files) {
+                jars.add(jar.toUri().toURL());
+            }
+        }
+        try (URLClassLoader released = new URLClassLoader(jars.toArray(URL[]::new), null)) {
+            assertThat(balsa.stream()
+                            .filter(type -> isPublic(type) && type.reflect().isSealed()))
+                    .isNotEmpty()
+                    .noneMatch(type -> wasOpen(type, released));
+        }
+    }
+
+    private static boolean wasOpen(JavaClass type, ClassLoader released) {
+        try {
+            Class<?> before = Class.forName(type.getName(), false, released);
+            return !before.isSealed() && !before.isEnum();
+        } catch (ClassNotFoundException added) {
+            return false;
+        }
     }
 
     @ArchTest

@@ -32,6 +32,15 @@ public record Release(Path folder) {
         }
     }
 
+    /** Returns the release that {@code last.release} of the POM names. */
+    public static Release last() throws IOException {
+        String pom = Files.readString(Path.of("pom.xml"));
+        return all().stream()
+                .filter(release -> pom.contains("/" + release + "</last.release>"))
+                .findFirst()
+                .orElseThrow();
+    }
+
     public Path file(String name) {
         return folder.resolve(name);
     }
