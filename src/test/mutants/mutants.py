@@ -12,7 +12,7 @@ by bin/schedules.sh, whose steps stand for the events. Ends with 1 when one surv
 bugs take hundreds of seeds, and all together take hours. With --quick, a test stands in for the simulator where
 mutants.txt names one. With --show, prints the report of the first failed seed. With --check, only checks that each bug
 can still be planted, and that its test exists. With --long-run, plants one into a copy of the built distribution, whose
-nodes must break a promise in LongRunIT. Needs what bin/sim.sh has compiled; runs that first.
+nodes must break a promise under the power cuts of LongRunIT. Needs what bin/sim.sh has compiled; runs that first.
 """
 import argparse
 import concurrent.futures
@@ -29,8 +29,10 @@ SCENARIOS = HOME / "src/test/java/io/balsa/schedule/Scenarios.java"
 WORK = HOME / "target/mutants"
 # Most bugs are caught within so many seeds, before the optimizing compiler would have earned what it costs.
 FEW_SEEDS = 15
-# The run ends at the first broken promise.
-LONG_RUN_MINUTES = 15
+# The run ends at the first broken promise. A mixed run has a power cut of all nodes only a few times an hour.
+LONG_RUN = ["-Dbalsa.longrun.minutes=10", "-Dbalsa.longrun.only=POWER_CUT"]
+# A schedule takes milliseconds, and some races need hundreds.
+LEAST_SCHEDULES = 500
 SHORT_RUN = ["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"]
 
 
@@ -173,13 +175,13 @@ def test(mutant):
 
 def long_run(mutant):
     """Returns the exit code. A run that fails for another reason, such as a stall, has not caught the bug."""
-    built = [lib.parent for lib in HOME.glob("target/balsa-*/lib")]
-    if len(built) != 1:
-        sys.exit("mutants: target must have one distribution; run mvn clean package -DskipTests")
+    built = HOME / f"target/balsa-{subprocess.check_output([HOME / 'src/build/version.sh'], text=True).strip()}"
+    if not built.exists():
+        sys.exit(f"mutants: {built} is missing; run mvn package -DskipTests")
     classes = build(mutant)
-    planted = shutil.copytree(built[0], classes.parent / "distribution", ignore=shutil.ignore_patterns("cds-*"))
+    planted = shutil.copytree(built, classes.parent / "distribution", ignore=shutil.ignore_patterns("cds-*"))
     subprocess.run(["jar", "uf", next(planted.glob("lib/balsa-core-*.jar")), "-C", classes, "."], check=True)
-    properties = [f"-Dbalsa.distribution={planted}", "-Dbalsa.machines=required", f"-Dbalsa.longrun.minutes={LONG_RUN_MINUTES}"]
+    properties = [f"-Dbalsa.distribution={planted}", "-Dbalsa.machines=required", *LONG_RUN]
     launcher = ["org.junit.platform.console.ConsoleLauncher", "execute", "--config=junit.jupiter.execution.timeout.mode=disabled"]
     path = f"{HOME}/target/tests/test-classes:{classpath()}"
     command = ["java", *SHORT_RUN, "-cp", path, *properties, *launcher, "--select-class", "io.balsa.it.longrun.LongRunIT"]
@@ -207,7 +209,7 @@ def explore(mutant, seeds):
 
 def hunt(mutant, seeds):
     if mutant.scenario:
-        return explore(mutant, seeds)
+        return explore(mutant, max(seeds, LEAST_SCHEDULES))
     if mutant.test:
         return test(mutant)
     few = min(seeds, FEW_SEEDS)

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.SplittableRandom;
 
 /**
@@ -21,22 +22,25 @@ final class LongRun {
 
     private final Duration duration;
     private final long seed;
+    private final Optional<Fault> only;
     private final Path folder = Path.of("").toAbsolutePath();
     private final Vigil vigil;
     private final Resources resources = new Resources(folder);
 
-    private LongRun(Duration duration, long seed, Duration patience) {
+    private LongRun(Duration duration, long seed, Duration patience, Optional<Fault> only) {
+        this.only = only;
         this.duration = duration;
         this.seed = seed;
         this.vigil = new Vigil(patience);
     }
 
-    /** @param args minutes, seed, seconds of patience, and the distribution of the last release */
+    /** @param args minutes, seed, seconds of patience, the last release's distribution, and the only fault or "" */
     public static void main(String... args) {
         LongRun run = new LongRun(
                 Duration.ofMinutes(Long.parseLong(args[0])),
                 Long.parseLong(args[1]),
-                Duration.ofSeconds(Long.parseLong(args[2])));
+                Duration.ofSeconds(Long.parseLong(args[2])),
+                Optional.of(args[4]).filter(name -> !name.isEmpty()).map(Fault::valueOf));
         try {
             String summary = run.run(new Version(Path.of(args[3])));
             System.out.println("PASSED\n" + summary);
@@ -75,6 +79,10 @@ final class LongRun {
         rounds.awaitProgress();
         long begin = System.nanoTime();
         for (double share = 0; share < 1; share = (double) (System.nanoTime() - begin) / duration.toNanos()) {
+            if (only.isPresent()) {
+                rounds.playOutageOfAll(only.get());
+                continue;
+            }
             rounds.play(share);
             if (share >= Rounds.STEADY_FROM) {
                 resources.sample(nodes);

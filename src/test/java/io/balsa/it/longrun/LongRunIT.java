@@ -11,7 +11,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
@@ -20,12 +19,14 @@ import org.junit.jupiter.api.Test;
 /**
  * Runs {@link LongRun} in a new folder below {@code target/long-run}. {@code -Dbalsa.longrun.minutes} is its duration,
  * {@code -Dbalsa.longrun.seed} chooses the faults, and {@code -Dbalsa.longrun.patience} gives the seconds within which
- * the cluster must make progress.
+ * the cluster must make progress. With {@code -Dbalsa.longrun.only=POWER_CUT}, or another outage, every round is that
+ * fault of all five nodes, and none runs the last release.
  */
 @Tag("soak")
 final class LongRunIT {
     private static final long MINUTES = Long.getLong("balsa.longrun.minutes", 5);
     private static final long SEED = Long.getLong("balsa.longrun.seed", 1);
+    private static final String ONLY = System.getProperty("balsa.longrun.only", "");
     private static final long PATIENCE = Long.getLong("balsa.longrun.patience", 120);
 
     /** For the start, the last round and the end, which are some waits each. */
@@ -40,7 +41,9 @@ final class LongRunIT {
         Path folder = Files.createTempDirectory(all, "seed-" + SEED + "-");
         System.out.println("the long run is in " + folder);
 
-        List<String> said = run(folder, Version.withStateOnDisk(lastRelease(), folder));
+        Version released = Version.withStateOnDisk(Release.last(), folder);
+
+        List<String> said = run(folder, ONLY.isEmpty() ? released : Version.TODAY);
 
         said.stream().dropWhile(line -> !line.matches("(PASSED|FAILED).*")).forEach(System.out::println);
         assertThat(said.stream().filter(line -> line.matches("(PASSED|FAILED).*")))
@@ -51,13 +54,7 @@ final class LongRunIT {
                 "-c",
                 "cd \"$0\" && rm -r disks \"$1\"",
                 folder.toString(),
-                lastRelease().toString());
-    }
-
-    private static Release lastRelease() {
-        return Release.all().stream()
-                .max(Comparator.comparingInt(Release::formatLevel))
-                .orElseThrow();
+                Release.last().toString());
     }
 
     private static List<String> run(Path folder, Version released) throws Exception {
@@ -70,7 +67,7 @@ final class LongRunIT {
         List<String> command =
                 new ArrayList<>(JavaPrograms.on(System.getProperty("java.class.path"), LongRun.class, options));
         command.addAll(
-                List.of(MINUTES + "", SEED + "", PATIENCE + "", released.home().toString()));
+                List.of(MINUTES + "", SEED + "", PATIENCE + "", released.home().toString(), ONLY));
         try (JavaPrograms programs = new JavaPrograms(folder)) {
             programs.start(NAME, NamespaceHosts.apart(command.toArray(String[]::new)));
             long end = System.nanoTime() + LIMIT.toNanos();

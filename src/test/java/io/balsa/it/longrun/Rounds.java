@@ -45,6 +45,7 @@ final class Rounds {
     private final Deck outages;
     private final Map<Fault, Integer> counts = new EnumMap<>(Fault.class);
     private int count;
+    private int outageCount;
     private int upgrades;
     private Duration longestStall = Duration.ZERO;
 
@@ -87,13 +88,25 @@ final class Rounds {
     /** @param share how much of the run is over, from 0 to 1 */
     void play(double share) throws Exception {
         Random random = new Random(seeds.nextLong());
-        boolean isOutage = ++count % ROUNDS_PER_OUTAGE == 0;
-        List<Injection.End> ends = isOutage ? beginOutage(share, random) : beginSingles(share, random);
-        if (!isOutage) {
-            Duration stall = awaitProgress();
-            longestStall = Collections.max(List.of(longestStall, stall));
-            history.note("all clients make progress after " + stall.toMillis() + " ms");
+        if (++count % ROUNDS_PER_OUTAGE == 0) {
+            end(beginOutage(share, random), random);
+            return;
         }
+        List<Injection.End> ends = beginSingles(share, random);
+        Duration stall = awaitProgress();
+        longestStall = Collections.max(List.of(longestStall, stall));
+        history.note("all clients make progress after " + stall.toMillis() + " ms");
+        end(ends, random);
+    }
+
+    void playOutageOfAll(Fault fault) throws Exception {
+        Random random = new Random(seeds.nextLong());
+        count++;
+        outageCount++;
+        end(List.of(begin(fault, FiveNodes.ALL, FiveNodes.ALL, random)), random);
+    }
+
+    private void end(List<Injection.End> ends, Random random) throws Exception {
         vigil.pause(Duration.ofMillis(random.nextInt(1_000, 15_000)));
         history.note("the faults end");
         for (Injection.End end : ends) {
@@ -110,6 +123,7 @@ final class Rounds {
     }
 
     private List<Injection.End> beginOutage(double share, Random random) throws Exception {
+        outageCount++;
         Fault fault = outages.next();
         List<String> victims = shuffled(candidates(fault, share), random);
         if (fault != Fault.HTTP_CUT_OFF && random.nextInt(3) == 0) {
@@ -177,7 +191,7 @@ final class Rounds {
     /** Returns its rows of the summary. */
     List<String> rows() {
         List<String> rows = new ArrayList<>();
-        rows.add("| rounds of faults | " + count + ", of them " + count / ROUNDS_PER_OUTAGE + " outages |");
+        rows.add("| rounds of faults | " + count + ", of them " + outageCount + " outages |");
         counts.forEach((fault, times) -> rows.add("| " + HistoryLine.word(fault) + " | " + times + " |"));
         rows.add(String.format(
                 Locale.ROOT,
