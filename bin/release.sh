@@ -27,7 +27,10 @@ git -C "$home" rev-parse -q --verify HEAD >/dev/null || fail "$home has no commi
 [ -z "$(git -C "$home" status --porcelain)" ] ||
     fail "$home has changes that are not committed, and the release would lack them" "commit or stash them"
 case $repository in
-    *::*) ;;
+    *::*)
+        ! grep -q 'https://balsa\.io' "$home/src/bom/pom.xml" ||
+            fail "src/bom/pom.xml has placeholders, and a release never changes" "set its url, developers and scm"
+        ;;
     *://*) fail "$repository has no id" "write ID::$repository, where ID names a server in Maven's settings.xml" ;;
     *)
         [ ! -e "$repository/io/balsa/balsa-bom/$version" ] ||
