@@ -12,6 +12,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 
 /** One line of CSV. A column is empty when it was not measured, or cannot be measured on this system. */
@@ -37,6 +38,8 @@ final class CsvRow {
             "syncs_per_s",
             "ops_per_sync",
             "note");
+
+    private static final AtomicBoolean HAS_PRINTED = new AtomicBoolean();
 
     private final Map<String, String> cells = new TreeMap<>();
 
@@ -73,9 +76,9 @@ final class CsvRow {
         return Double.parseDouble(cells.get(column));
     }
 
-    /** Adds the line to a file or to standard output. The names of the columns come first, unless the file exists. */
+    /** Adds the line to a file or to standard output. The names of the columns come before the first line. */
     void write(Optional<Path> file) throws IOException {
-        boolean hasHeader = file.filter(Files::exists).isPresent();
+        boolean hasHeader = file.isPresent() ? Files.exists(file.get()) : HAS_PRINTED.getAndSet(true);
         String text = (hasHeader ? "" : String.join(",", COLUMNS) + "\n") + this + "\n";
         if (file.isPresent()) {
             Files.writeString(file.get(), text, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
