@@ -48,12 +48,12 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.ReceiveBuilder;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.slf4j.LoggerFactory;
 
 /** The state of a {@link RaftClient}, and what it does with each message. */
 final class ClientActor {
     private static final String BULK = "bulk";
 
-    private final ActorContext<Command> context;
     private final TimerScheduler<Command> timers;
     private final RequestQueue requestQueue;
     private final RequestDispatcher dispatcher;
@@ -64,7 +64,6 @@ final class ClientActor {
     private boolean ticking;
 
     ClientActor(ActorContext<Command> context, TimerScheduler<Command> timers, Setup setup, RequestQueue requestQueue) {
-        this.context = context;
         this.timers = timers;
         this.requestQueue = requestQueue;
         ActorRef<Command> self = context.getSelf();
@@ -289,7 +288,8 @@ final class ClientActor {
             try {
                 answer.accept(outcome);
             } catch (RuntimeException | Error mistake) {
-                context.getLog().error("a callback has thrown an exception; the client continues", mistake);
+                LoggerFactory.getLogger(RaftClient.class)
+                        .error("a callback has thrown an exception; the client continues", mistake);
             }
         };
     }

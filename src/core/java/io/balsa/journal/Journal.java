@@ -23,6 +23,7 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.slf4j.Logger;
 
 /**
  * The actor that writes the log. Everything that queued up while it was busy becomes one write, one sync and one {@link
@@ -51,6 +52,7 @@ public final class Journal extends AbstractBehavior<Journal.Command> {
     private final ActorRef<? super Local> raft;
     private final Duration fullRetry;
     private final Stopwatch stopwatch;
+    private final Logger logger;
     private final TimerScheduler<Command> timers;
     private final ActorRef<SegmentMaintenance.Command> maintenance;
     private final List<Entries> buffer = new ArrayList<>();
@@ -118,6 +120,7 @@ public final class Journal extends AbstractBehavior<Journal.Command> {
 
     private Journal(ActorContext<Command> context, TimerScheduler<Command> timers, Setup setup) {
         super(context);
+        this.logger = ActorLog.unlessOff(context.getLog(), context);
         this.timers = timers;
         this.log = setup.log();
         this.raft = setup.raft();
@@ -283,7 +286,7 @@ public final class Journal extends AbstractBehavior<Journal.Command> {
         if (full == enough) {
             full = !enough;
             if (full) {
-                getContext().getLog().warn("no room for more of the log: {}", shortage);
+                logger.warn("no room for more of the log: {}", shortage);
             }
             stopwatch.measures().noteRoom(stopwatch.now(), enough);
             raft.tell(new Local.StorageFull(full));
@@ -346,8 +349,7 @@ public final class Journal extends AbstractBehavior<Journal.Command> {
             log.seal();
             log.sync();
         } catch (StorageException e) {
-            ActorLog.unlessOff(getContext().getLog(), getContext())
-                    .debug("the rest of the log could not be written", e);
+            logger.debug("the rest of the log could not be written", e);
         }
         return this;
     }

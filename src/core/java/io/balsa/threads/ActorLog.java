@@ -13,7 +13,8 @@ public final class ActorLog {
     /**
      * Without this, a warm-up or a simulation would appear in the application's log among the real events.
      *
-     * @param own the actor's logger. Pekko names it after the class that asks for it, so this class must not
+     * @param own the actor's logger. Pekko names it after the class that asks for it first, so this class must not. Ask
+     *     before any timer fires, or it is named after a class of Pekko
      */
     public static Logger unlessOff(Logger own, ActorContext<?> context) {
         String level = context.getSystem().settings().config().getString("pekko.loglevel");

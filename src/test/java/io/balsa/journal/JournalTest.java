@@ -22,6 +22,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.stream.LongStream;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.LogCapturingExtension;
+import org.apache.pekko.actor.testkit.typed.javadsl.LoggingTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.ManualTime;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -211,6 +212,19 @@ final class JournalTest {
 
         expectPersisted(110, 1);
         raft.expectMessage(new Local.StorageFull(false));
+    }
+
+    @Test
+    void aFullDiskIsLoggedUnderItsOwnNameAlsoAfterATimer() {
+        append(1, 10, 1);
+        expectPersisted(10, 1);
+        time.expectNoMessageFor(RETRY, raft); // the timer of the newest mark
+        disk.full(true);
+
+        LoggingTestKit.warn("no room").withLoggerName(Journal.class.getName()).expect(KIT.system(), () -> {
+            append(11, 110, 1);
+            return raft.expectMessage(new Local.StorageFull(true));
+        });
     }
 
     @Test

@@ -59,6 +59,7 @@ public final class AdmissionCheck extends AbstractBehavior<AdmissionCheck.Comman
             ActorRef<RaftMessage> server,
             Consumer<Optional<String>> publish) {
         super(context);
+        context.setLoggerName(AdmissionCheck.class);
         this.settings = settings;
         this.server = server;
         this.publish = publish;
