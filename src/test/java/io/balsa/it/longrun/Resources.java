@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 
 /**
  * Samples the resources of the processes that live through the second half of the run: two nodes, and this one with its
- * clients. The folder gets all samples, and the first and the last histogram of each heap.
+ * clients. The folder gets all samples, and the first and the last histogram and threads of each.
  */
 final class Resources {
     private static final String JCMD =
@@ -63,11 +63,16 @@ final class Resources {
         Shell.Result histogram = jcmd(process, "GC.class_histogram");
         Matcher total = TOTAL.matcher(histogram.text());
         assertThat(total.find()).as("the heap of %s: %s", name, histogram.err()).isTrue();
-        Path first = folder.resolve("heap-" + name + "-first.txt");
-        Files.write(Files.exists(first) ? folder.resolve("heap-" + name + "-last.txt") : first, histogram.out());
+        Files.write(firstOrLast("heap-" + name), histogram.out());
+        dumpThreads(process, firstOrLast("threads-" + name));
         add(name + ": heap in KiB", SLACK_KIB, Long.parseLong(total.group(1)) >> 10);
         add(name + ": threads", SLACK_OF_COUNTS, count(process, "task"));
         add(name + ": files and sockets", SLACK_OF_COUNTS, count(process, "fd"));
+    }
+
+    private Path firstOrLast(String name) {
+        Path first = folder.resolve(name + "-first.txt");
+        return Files.exists(first) ? folder.resolve(name + "-last.txt") : first;
     }
 
     private static long count(ProcessHandle process, String what) throws IOException {
