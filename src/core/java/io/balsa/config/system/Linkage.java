@@ -43,10 +43,6 @@ final class Linkage {
                     .filter(seen::add)
                     .forEach(unread::add);
         }
-        if (reached.isEmpty()) {
-            throw new IncompatibleLibrariesException(
-                    "Balsa cannot read its class files, to check an untested Pekko. Use " + PekkoVersions.RANGE);
-        }
     }
 
     /** Returns the classes of Balsa that were read. */

@@ -33,7 +33,7 @@ public final class PekkoVersions {
         /** Only a protection that can be turned off needs this class, and it has a self-test. */
         private static final String STREAMS = PekkoInternals.Streams.class.getName();
 
-        private static final List<String> MISSING = new Linkage(FRONT_DOOR, name -> !name.equals(STREAMS)).missing();
+        private static final List<String> MISSING = missing(new Linkage(FRONT_DOOR, name -> !name.equals(STREAMS)));
         private static final boolean STREAMS_LINK =
                 new Linkage(STREAMS, name -> false).missing().isEmpty();
 
@@ -69,6 +69,13 @@ public final class PekkoVersions {
 
     static boolean isTested(String version) {
         return TESTED.matcher(version).matches();
+    }
+
+    /** A check that could read no class of Balsa has shown nothing. */
+    static List<String> missing(Linkage linkage) {
+        return linkage.reached().isEmpty()
+                ? List.of("what Balsa cannot tell, because it cannot read its own class files")
+                : linkage.missing();
     }
 
     private static void requireNotOlder(String version) {

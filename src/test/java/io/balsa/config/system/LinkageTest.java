@@ -22,6 +22,14 @@ final class LinkageTest {
     }
 
     @Test
+    void aCheckThatCanReadNothingDoesNotPass() {
+        assertThat(PekkoVersions.missing(new Linkage("io.balsa.Absent", name -> true)))
+                .singleElement()
+                .asString()
+                .contains("cannot read its own class files");
+    }
+
+    @Test
     void itReadsEveryClassOfTheCoreThatUsesPekko() throws IOException {
         try (Stream<Path> files = Files.walk(CORE)) {
             assertThat(files.filter(LinkageTest::usesPekko).map(LinkageTest::name))
