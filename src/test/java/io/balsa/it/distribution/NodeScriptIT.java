@@ -125,6 +125,9 @@ final class NodeScriptIT {
         assertThat(used.err()).isEmpty();
         assertThat(loaded).content().containsPattern("io\\.balsa\\.launcher\\.Main source: shared objects file");
 
+        Shell.Result wrong = Shell.run(SCRIPT.toString(), "node-1.conf", "--chek");
+        assertThat(wrong.code()).as(wrong.text()).isEqualTo(2);
+
         Shell.Result refused = Shell.run(Shell.archiveOf("client"), SCRIPT.toString(), "--version");
         assertThat(refused.text()).isEqualTo(used.text());
         assertThat(refused.err().lines()).singleElement().asString().contains("cannot use", "client.jsa");
