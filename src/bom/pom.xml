@@ -7,7 +7,7 @@
 
   <groupId>io.balsa</groupId>
   <artifactId>balsa-bom</artifactId>
-  <version>0.2.0-SNAPSHOT</version>
+  <version>1.0.0</version>
   <packaging>pom</packaging>
 
   <name>Balsa BOM</name>

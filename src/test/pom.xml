@@ -7,7 +7,7 @@
   <parent>
     <groupId>io.balsa</groupId>
     <artifactId>balsa-parent</artifactId>
-    <version>0.2.0-SNAPSHOT</version>
+    <version>1.0.0</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>balsa-tests</artifactId>

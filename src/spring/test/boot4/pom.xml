@@ -7,7 +7,7 @@
   <parent>
     <groupId>io.balsa</groupId>
     <artifactId>balsa-spring-tests</artifactId>
-    <version>0.2.0-SNAPSHOT</version>
+    <version>1.0.0</version>
   </parent>
   <artifactId>balsa-spring-tests-boot4</artifactId>
 
