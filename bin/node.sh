@@ -10,11 +10,6 @@ home=${home%/bin/*}
 archive node
 [ -n "$archive" ] || stale_archive node
 node_paths
-# With this archive, Java 17 crashes when picocli refuses a command line. So only lines that it accepts use the archive.
-case $#:${1:-}:${2:-} in
-    1:--dev: | 1:--help: | 1:--version: | 1:[!@-]*: | 2:[!@-]*:--check | 2:[!@-]*:--print-config) ;;
-    *) archive= ;;
-esac
 # An agent would leave the classes of the boot class path alone. The archive fits only that path.
 case "${JAVA_OPTS:-} ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-}" in
     *-javaagent:*) [ -z "$boot" ] || boot= classpath="$lib/*" archive= ;;

@@ -1,88 +1,21 @@
 package io.balsa.launcher;
 
-import io.balsa.cli.UnknownOption;
-import io.balsa.config.NodeConfig;
-import io.balsa.config.Settings;
 import io.balsa.config.host.NameCache;
 import io.balsa.config.host.Preloading;
-import io.balsa.measure.ProgramInfo;
-import io.balsa.show.EffectiveConfig;
-import io.balsa.store.Engine;
 import java.nio.file.Path;
-import java.util.Locale;
-import java.util.ServiceLoader;
-import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
-import picocli.CommandLine;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
-/** {@code bin/node.sh}: runs one node in the foreground until it is asked to stop. */
-@Command(
-        name = "node.sh",
-        mixinStandardHelpOptions = true,
-        versionProvider = Main.Version.class,
-        sortOptions = false,
-        description = "Runs one node of a cluster in the foreground. SIGTERM stops it in order.",
-        footer = {
-            "",
-            "Exit codes: 0 stopped when asked, 2 usage, 5 data damaged, 6 configuration",
-            "bad or address in use, 7 data folder of another node or a newer version, or no",
-            "engine or too little heap for its state, 8 disk failed, 70 internal, 75 this",
-            "machine does not have the node's address yet: start it again later; and 3 from",
-            "the JVM itself when it is out of memory.",
-        })
-public final class Main implements Callable<Integer> {
+/**
+ * {@code bin/node.sh}: runs one node in the foreground until it is asked to stop.
+ *
+ * <p>This class must name no class of picocli, or that would get into the archive of {@code bin/cds.sh}. They are Java
+ * 5 class files, and Java 17 crashes when it takes such a class of the boot class path from an archive.
+ */
+public final class Main {
     /** A file name in printable ASCII that is neither an option nor an {@code @file} argument of picocli. */
     private static final Pattern PLAIN_FILE_NAME = Pattern.compile("[!-~&&[^-@]][ -~]*");
 
-    private static final int LAST_PORT = 65_535;
-
-    @Spec
-    private CommandSpec spec;
-
-    @Parameters(
-            arity = "0..1",
-            paramLabel = "CONF",
-            description =
-                    "The node's configuration file. If it does not exist, the file of this name in conf/ is used.")
-    private Path conf;
-
-    @Option(
-            names = "--dev",
-            description = "Runs a single node for development, without CONF. It keeps its data in data/dev.")
-    private boolean development;
-
-    @Option(
-            names = "--port",
-            paramLabel = "PORT",
-            description = "With --dev: another port than 7051. Each port has its own data; HTTP is at PORT + 1000.")
-    private Integer port;
-
-    @Option(names = "--temporary", description = "With --dev: deletes the data when the node stops.")
-    private boolean temporary;
-
-    @Option(names = "--check", description = "Only read the configuration and print what is wrong with it.")
-    private boolean check;
-
-    @Option(
-            names = "--print-config",
-            description = "Only print the effective configuration: each key, and where it is set.")
-    private boolean print;
-
     private Main() {}
-
-    /** The version in the manifest of the jar. */
-    static final class Version implements CommandLine.IVersionProvider {
-        @Override
-        public String[] getVersion() {
-            return new String[] {"balsa " + ProgramInfo.version()};
-        }
-    }
 
     public static void main(String... args) {
         Preloading.start();
@@ -90,88 +23,13 @@ public final class Main implements Callable<Integer> {
         NameCache.keepShort();
         int code = isSingleFileName(args)
                 ? new NodeStarter(System.err::println).node(Path.of(args[0]))
-                : commandLine().execute(args);
+                : NodeCommand.run(args);
         // Has no effect when a shutdown hook runs already: the hook in NodeRuntime then sets the exit code.
         System.exit(code);
     }
 
-    /**
-     * Returns true if the only argument is a plain file name. Then there is nothing to parse, and picocli is not
-     * loaded. It has Java 5 class files, which no CDS archive accepts, so loading it takes a twentieth of a node's
-     * start.
-     */
+    /** With only a file name there is nothing to parse. To load picocli would take a twentieth of a node's start. */
     private static boolean isSingleFileName(String... args) {
         return args.length == 1 && PLAIN_FILE_NAME.matcher(args[0]).matches();
-    }
-
-    static CommandLine commandLine() {
-        CommandLine line = new CommandLine(new Main());
-        CommandLine.IParameterExceptionHandler defaultHandler = line.getParameterExceptionHandler();
-        return line.setParameterExceptionHandler(
-                (wrong, args) -> defaultHandler.handleParseException(UnknownOption.orElse(wrong, args), args));
-    }
-
-    @Override
-    public Integer call() {
-        requireOneNode();
-        NodeStarter nodeStarter = new NodeStarter(spec.commandLine().getErr()::println);
-        if (print || check) {
-            return nodeStarter.runReporting(this::checkOrPrint);
-        }
-        return development
-                ? nodeStarter.developmentNode(
-                        this::developmentNode, spec.commandLine().getOut()::println)
-                : nodeStarter.node(conf);
-    }
-
-    /**
-     * Checks that the command line names exactly one node.
-     *
-     * @throws ParameterException with the next step, when it does not
-     */
-    private void requireOneNode() {
-        if (conf == null && !development) {
-            throw usage("CONF is missing: name a configuration file, or start a single node with --dev");
-        }
-        if (conf != null && development) {
-            throw usage("--dev does not read " + conf + ": leave out one of them");
-        }
-        if (!development && (port != null || temporary)) {
-            throw usage("--port and --temporary need --dev: for " + conf + ", change raft.peers and raft.data-dir");
-        }
-        if (port != null && (port < 1 || port > LAST_PORT)) {
-            throw usage("--port " + port + " is not from 1 to " + LAST_PORT);
-        }
-    }
-
-    private ParameterException usage(String message) {
-        return new ParameterException(spec.commandLine(), message);
-    }
-
-    private DevelopmentNode developmentNode() {
-        return new DevelopmentNode(port == null ? DevelopmentNode.DEFAULT_PORT : port, temporary, System.getenv());
-    }
-
-    private NodeExitCode checkOrPrint() {
-        NodeConfig config = development ? developmentNode().config() : NodeConfig.load(NodeStarter.file(conf));
-        if (print) {
-            spec.commandLine().getOut().println(EffectiveConfig.lines(config.actorSystemConfig()));
-            return NodeExitCode.OK;
-        }
-        config.requirePeers();
-        config.requireKeys();
-        Settings settings = config.settings();
-        if (settings.store().keyValuesOnDisk()
-                && ServiceLoader.load(Engine.Provider.class).findFirst().isEmpty()) {
-            spec.commandLine()
-                    .getErr()
-                    .println("raft.store.key-values = disk needs the jars balsa-rocksdb and rocksdbjni in"
-                            + " lib/: unpack the whole distribution");
-            return NodeExitCode.BAD_CONFIG;
-        }
-        spec.commandLine()
-                .getOut()
-                .printf(Locale.ROOT, "%s of %s/%s: ok%n", settings.nodeId(), settings.clusterId(), settings.group());
-        return NodeExitCode.OK;
     }
 }

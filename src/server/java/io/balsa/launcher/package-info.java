@@ -1,7 +1,7 @@
 /**
  * A node as a process of its own: what {@code bin/node.sh} runs.
  *
- * <p>Begin with {@link io.balsa.launcher.Main}, which parses the command line. The start goes through four classes:
+ * <p>Begin with {@link io.balsa.launcher.Main}; {@code NodeCommand} has the options. A start has four steps:
  *
  * <ol>
  *   <li>{@code NodeStarter} loads the configuration, checks the data folder and builds the raft actor's dependencies.

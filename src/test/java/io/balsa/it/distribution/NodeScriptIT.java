@@ -127,6 +127,12 @@ final class NodeScriptIT {
 
         Shell.Result wrong = Shell.run(SCRIPT.toString(), "node-1.conf", "--chek");
         assertThat(wrong.code()).as(wrong.text()).isEqualTo(2);
+        Shell.Result archived =
+                Shell.run(Map.of("JAVA_OPTS", "-XX:+PrintSharedArchiveAndExit"), SCRIPT.toString(), "--version");
+        assertThat(archived.text().lines())
+                .as("Main says why picocli must not be in the archive")
+                .anyMatch(line -> line.contains(": io.balsa.launcher.Main "))
+                .noneMatch(line -> line.contains(": picocli."));
 
         Shell.Result refused = Shell.run(Shell.archiveOf("client"), SCRIPT.toString(), "--version");
         assertThat(refused.text()).isEqualTo(used.text());

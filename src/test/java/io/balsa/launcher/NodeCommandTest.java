@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 
 /** The output of {@code bin/node.sh} when it does not start a node. */
-final class MainTest {
+final class NodeCommandTest {
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();
 
@@ -28,7 +28,7 @@ final class MainTest {
 
     @Test
     void optionsAndVerbsOfScriptsAreKept() throws IOException {
-        ApiList.compare("node.txt", CommandLineWords.of(Main.commandLine()));
+        ApiList.compare("node.txt", CommandLineWords.of(NodeCommand.commandLine()));
     }
 
     @Test
@@ -149,7 +149,7 @@ final class MainTest {
     }
 
     private int run(String... arguments) {
-        CommandLine line = Main.commandLine();
+        CommandLine line = NodeCommand.commandLine();
         line.setOut(new PrintWriter(out, true));
         line.setErr(new PrintWriter(err, true));
         return line.execute(arguments);

@@ -1,0 +1,156 @@
+package io.balsa.launcher;
+
+import io.balsa.cli.UnknownOption;
+import io.balsa.config.NodeConfig;
+import io.balsa.config.Settings;
+import io.balsa.measure.ProgramInfo;
+import io.balsa.show.EffectiveConfig;
+import io.balsa.store.Engine;
+import java.nio.file.Path;
+import java.util.Locale;
+import java.util.ServiceLoader;
+import java.util.concurrent.Callable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** The options of {@code bin/node.sh}, and what each does. */
+@Command(
+        name = "node.sh",
+        mixinStandardHelpOptions = true,
+        versionProvider = NodeCommand.Version.class,
+        sortOptions = false,
+        description = "Runs one node of a cluster in the foreground. SIGTERM stops it in order.",
+        footer = {
+            "",
+            "Exit codes: 0 stopped when asked, 2 usage, 5 data damaged, 6 configuration",
+            "bad or address in use, 7 data folder of another node or a newer version, or no",
+            "engine or too little heap for its state, 8 disk failed, 70 internal, 75 this",
+            "machine does not have the node's address yet: start it again later; and 3 from",
+            "the JVM itself when it is out of memory.",
+        })
+final class NodeCommand implements Callable<Integer> {
+    private static final int LAST_PORT = 65_535;
+
+    @Spec
+    private CommandSpec spec;
+
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "CONF",
+            description =
+                    "The node's configuration file. If it does not exist, the file of this name in conf/ is used.")
+    private Path conf;
+
+    @Option(
+            names = "--dev",
+            description = "Runs a single node for development, without CONF. It keeps its data in data/dev.")
+    private boolean development;
+
+    @Option(
+            names = "--port",
+            paramLabel = "PORT",
+            description = "With --dev: another port than 7051. Each port has its own data; HTTP is at PORT + 1000.")
+    private Integer port;
+
+    @Option(names = "--temporary", description = "With --dev: deletes the data when the node stops.")
+    private boolean temporary;
+
+    @Option(names = "--check", description = "Only read the configuration and print what is wrong with it.")
+    private boolean check;
+
+    @Option(
+            names = "--print-config",
+            description = "Only print the effective configuration: each key, and where it is set.")
+    private boolean print;
+
+    private NodeCommand() {}
+
+    /** The version in the manifest of the jar. */
+    static final class Version implements CommandLine.IVersionProvider {
+        @Override
+        public String[] getVersion() {
+            return new String[] {"balsa " + ProgramInfo.version()};
+        }
+    }
+
+    /** Returns the exit code. */
+    static int run(String... args) {
+        return commandLine().execute(args);
+    }
+
+    static CommandLine commandLine() {
+        CommandLine line = new CommandLine(new NodeCommand());
+        CommandLine.IParameterExceptionHandler defaultHandler = line.getParameterExceptionHandler();
+        return line.setParameterExceptionHandler(
+                (wrong, args) -> defaultHandler.handleParseException(UnknownOption.orElse(wrong, args), args));
+    }
+
+    @Override
+    public Integer call() {
+        requireOneNode();
+        NodeStarter nodeStarter = new NodeStarter(spec.commandLine().getErr()::println);
+        if (print || check) {
+            return nodeStarter.runReporting(this::checkOrPrint);
+        }
+        return development
+                ? nodeStarter.developmentNode(
+                        this::developmentNode, spec.commandLine().getOut()::println)
+                : nodeStarter.node(conf);
+    }
+
+    /**
+     * Checks that the command line names exactly one node.
+     *
+     * @throws ParameterException with the next step, when it does not
+     */
+    private void requireOneNode() {
+        if (conf == null && !development) {
+            throw usage("CONF is missing: name a configuration file, or start a single node with --dev");
+        }
+        if (conf != null && development) {
+            throw usage("--dev does not read " + conf + ": leave out one of them");
+        }
+        if (!development && (port != null || temporary)) {
+            throw usage("--port and --temporary need --dev: for " + conf + ", change raft.peers and raft.data-dir");
+        }
+        if (port != null && (port < 1 || port > LAST_PORT)) {
+            throw usage("--port " + port + " is not from 1 to " + LAST_PORT);
+        }
+    }
+
+    private ParameterException usage(String message) {
+        return new ParameterException(spec.commandLine(), message);
+    }
+
+    private DevelopmentNode developmentNode() {
+        return new DevelopmentNode(port == null ? DevelopmentNode.DEFAULT_PORT : port, temporary, System.getenv());
+    }
+
+    private NodeExitCode checkOrPrint() {
+        NodeConfig config = development ? developmentNode().config() : NodeConfig.load(NodeStarter.file(conf));
+        if (print) {
+            spec.commandLine().getOut().println(EffectiveConfig.lines(config.actorSystemConfig()));
+            return NodeExitCode.OK;
+        }
+        config.requirePeers();
+        config.requireKeys();
+        Settings settings = config.settings();
+        if (settings.store().keyValuesOnDisk()
+                && ServiceLoader.load(Engine.Provider.class).findFirst().isEmpty()) {
+            spec.commandLine()
+                    .getErr()
+                    .println("raft.store.key-values = disk needs the jars balsa-rocksdb and rocksdbjni in"
+                            + " lib/: unpack the whole distribution");
+            return NodeExitCode.BAD_CONFIG;
+        }
+        spec.commandLine()
+                .getOut()
+                .printf(Locale.ROOT, "%s of %s/%s: ok%n", settings.nodeId(), settings.clusterId(), settings.group());
+        return NodeExitCode.OK;
+    }
+}
