@@ -74,12 +74,16 @@ final class CurrentSession {
             return;
         }
         onLost.forEach(listener -> listeners.start("a listener of Coordination.onLost", () -> listener.accept(reason)));
+        String next = connection.isClosed()
+                ? "To release them in order, close the Coordination before its client"
+                : "The next request opens another session";
         listeners.start(
                 "the log",
                 () -> LOG.warn(
                         "the session is lost: {}. The locks, permits and leaderships that it held have ended, and its"
-                                + " values of putWhileAlive are removed. The next request opens another session",
-                        reason));
+                                + " values of putWhileAlive are removed. {}",
+                        reason,
+                        next));
     }
 
     private static boolean hasEnded(CompletableFuture<KeptSession> session) {

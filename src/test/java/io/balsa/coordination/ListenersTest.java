@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.client.UnavailableException;
+import io.balsa.it.fixture.LogLines;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
@@ -152,5 +153,15 @@ final class ListenersTest extends TwoPrograms {
 
         assertThat(held.isHeld()).isFalse();
         assertThat(told).succeedsWithin(LONG).isEqualTo("the client is closed");
+    }
+
+    @Test
+    void theLogPromisesNoOtherSessionWhenTheClientIsClosed() throws Exception {
+        one.lock("a").acquire(LONG);
+        try (LogLines log = new LogLines(Coordination.class)) {
+            client.close();
+
+            log.await("close the Coordination before its client");
+        }
     }
 }
