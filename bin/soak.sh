@@ -28,6 +28,7 @@ done
 # shellcheck disable=SC2086
 [ $# -gt 0 ] || set -- ${parts% kubernetes}
 
+PATH=$PATH:$home/target/nginx/usr/sbin:$home/target/helm/bin
 mkdir -p target/soak
 failed=
 
@@ -44,7 +45,8 @@ verify() {
     name=$1
     shift
     step "$name" mvn -B -ntp -Psoak -pl src/test -am -Dspotless.check.skip -Dcheckstyle.skip -DfailIfNoTests=false \
-        -Dsurefire.failIfNoSpecifiedTests=false -Dbalsa.browser=required -Dbalsa.machines=required "$@" verify
+        -Dsurefire.failIfNoSpecifiedTests=false -Dbalsa.browser=required -Dbalsa.machines=required \
+        -Dbalsa.pekko-versions=required "$@" verify
 }
 
 # longer CLASSES PROPERTY...: runs classes with these system properties; their Javadoc explains them.
@@ -74,6 +76,7 @@ bugs() {
 }
 
 tests() {
+    step pekko-versions src/test/pekko-versions/fetch.sh
     verify tests -Dgroups=soak
 }
 
@@ -93,18 +96,20 @@ rounds() {
     longer SplitBrainIT balsa.splits.rounds=20
     longer SplitHistoryIT balsa.histories.rounds=10
     longer SingletonLeaseIT balsa.singleton.rounds=50
-    longer CrowdIT balsa.crowd.sessions=10000 balsa.crowd.watchers=5000
+    longer CrowdIT balsa.crowd.sessions=10000 balsa.crowd.watchers=5000 balsa.crowd.seconds=30
     longer HttpCrowdIT balsa.http.waiting=10000
     longer PekkoClusterIT balsa.cluster.rounds=50
     longer ShardingLeaseIT balsa.shards=1000
     longer SecurityIT security.blobs=10000 security.connections=2000
-    longer PeerPortIT security.frames=10000
-    longer DiscoverySeedsTest,DivergenceTest,PoisonCommandTest,QuotaSeedsTest,RestoreSeedsTest sim.incidents=100
+    longer PeerPortIT security.frames=100000
+    longer DiscoverySeedsTest,DivergenceTest,PoisonCommandTest,QuotaSeedsTest,RestoreSeedsTest,VersionSeedsTest \
+        sim.incidents=100
     longer PlantedBugsTest,SoundMachinesTest simulation.runs=100 simulation.seeds=1000
     longer RocksEngineTest,SimEngineContractTest balsa.engine.flips=300
     longer CodecPropertiesTest balsa.types.seeds=10000
-    step ScheduledJobIT mvn -B -ntp -Pall -pl src/spring/test/boot3,src/spring/test/boot4 -am -Dtest=none \
-        -Dit.test=ScheduledJobIT -Dfailsafe.failIfNoSpecifiedTests=false -Dbalsa.spring.rounds=20 verify
+    step ScheduledJobIT mvn -B -ntp -b singlethreaded -Pall -pl src/spring/test/boot3,src/spring/test/boot4 -am \
+        -Dspotless.check.skip -Dcheckstyle.skip -Djacoco.skip -Dtest=none -Dit.test=ScheduledJobIT \
+        -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false -Dbalsa.spring.rounds=20 verify
 }
 
 fuzz() {

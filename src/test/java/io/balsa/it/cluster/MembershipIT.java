@@ -2,11 +2,13 @@ package io.balsa.it.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.Consistency;
 import io.balsa.client.Connection;
 import io.balsa.it.fixture.KeyValueClient;
 import io.balsa.it.fixture.NodeProcesses;
 import io.balsa.it.fixture.NodesInTestJvm;
 import io.balsa.it.fixture.Shell;
+import io.balsa.kv.KvCommand;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -14,6 +16,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
@@ -27,6 +30,13 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 final class MembershipIT {
     private static final int ROUNDS = Integer.getInteger("balsa.member.rounds", 1);
+    private static final int AT_A_TIME = 100;
+
+    /** New nodes begin with a snapshot. Otherwise each round would take longer than the one before. */
+    private static final String SHORT_LOG = """
+            snapshot { max-log-entries = 20000, retain-entries = 1000, retain-size = 64 KiB }
+            storage.segment-size = 256 KiB
+            """;
 
     @TempDir
     private Path folder;
@@ -39,7 +49,7 @@ final class MembershipIT {
             here.startAll();
             nodes.awaitNewestFormats();
             done(nodes, "put", "k", "v");
-            String fresh = join(nodes);
+            String fresh = join(nodes, "");
             nodes.awaitEqualLogs();
             String first = here.awaitLeaderAnywhere();
             done(nodes, "member", "promote", fresh);
@@ -64,11 +74,7 @@ final class MembershipIT {
     @Tag("soak")
     void everyNodeIsReplacedUnderLoadWhileLeadersAreKilled() throws Exception {
         SplittableRandom random = new SplittableRandom(1);
-        // New nodes begin with a snapshot. Otherwise each round would take longer than the one before.
-        try (NodeProcesses nodes = new NodeProcesses(
-                folder,
-                "snapshot { max-log-entries = 20000, retain-entries = 1000, retain-size = 64 KiB }",
-                "storage.segment-size = 256 KiB")) {
+        try (NodeProcesses nodes = new NodeProcesses(folder, SHORT_LOG)) {
             nodes.startAll();
             nodes.awaitLeader();
             for (int round = 0; round < ROUNDS; round++) {
@@ -90,8 +96,8 @@ final class MembershipIT {
     private static void replaceAll(NodeProcesses nodes, SplittableRandom random) throws Exception {
         List<String> old = nodes.ids();
         for (int size = 5; size <= 7; size += 2) {
-            String one = join(nodes);
-            String two = join(nodes);
+            String one = join(nodes, SHORT_LOG);
+            String two = join(nodes, SHORT_LOG);
             nodes.awaitCaughtUp(one, nodes.awaitLeader());
             nodes.awaitCaughtUp(two, nodes.awaitLeader());
             whileKillingTheLeader(nodes, random, () -> untilDone(nodes, "member", "promote", one, two));
@@ -168,20 +174,36 @@ final class MembershipIT {
     private static void verify(NodeProcesses nodes, List<String> acknowledged) throws Exception {
         try (Connection connection = nodes.connect()) {
             KeyValueClient client = new KeyValueClient(connection);
-            for (String key : acknowledged) {
-                assertThat(client.get(key)).as(key).contains("1");
+            for (int from = 0; from < acknowledged.size(); from += AT_A_TIME) {
+                verifyAndDelete(client, acknowledged.subList(from, Math.min(from + AT_A_TIME, acknowledged.size())));
             }
         }
     }
 
-    private static String join(NodeProcesses nodes) throws Exception {
+    /** The keys of all rounds together would exceed the quota. */
+    private static void verifyAndDelete(KeyValueClient client, List<String> keys) throws Exception {
+        List<CompletionStage<byte[]>> reads = keys.stream()
+                .map(key -> client.startGet(key, Consistency.LINEARIZABLE))
+                .toList();
+        for (int i = 0; i < keys.size(); i++) {
+            assertThat(KeyValueClient.value(KeyValueClient.join(reads.get(i))))
+                    .as(keys.get(i))
+                    .contains("1");
+        }
+        keys.stream()
+                .map(key -> client.connection().submit(new KvCommand.Delete(KeyValueClient.bytes(key)).encode()))
+                .toList()
+                .forEach(KeyValueClient::join);
+    }
+
+    private static String join(NodeProcesses nodes, String settings) throws Exception {
         String id = nodes.newcomer();
         String file = "";
         for (int tries = 0; file.isEmpty() && tries < 20; tries++) {
             Shell.Result added = ask(nodes, "member", "add", id, nodes.address(id));
             file = added.code() == 0 ? added.text() : "";
         }
-        nodes.configure(id, file);
+        nodes.configure(id, file + "\nraft {\n" + settings + "}\n");
         nodes.start(id);
         return id;
     }
