@@ -6,6 +6,6 @@ package io.balsa.client;
  */
 public class OutcomeUnknownException extends RuntimeException {
     public OutcomeUnknownException(String message) {
-        super(message, null, false, false);
+        super(message);
     }
 }

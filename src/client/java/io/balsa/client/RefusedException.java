@@ -11,7 +11,7 @@ public final class RefusedException extends RuntimeException {
     private final Outcome.Refusal refusal;
 
     public RefusedException(Outcome.Refusal refusal, String message) {
-        super(message, null, false, false);
+        super(message);
         this.refusal = refusal;
     }
 

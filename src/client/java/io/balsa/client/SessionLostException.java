@@ -9,6 +9,6 @@ import io.balsa.LowLevel;
 @LowLevel
 public final class SessionLostException extends RuntimeException {
     public SessionLostException(String message) {
-        super(message, null, false, false);
+        super(message);
     }
 }

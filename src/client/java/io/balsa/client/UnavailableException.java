@@ -6,6 +6,6 @@ package io.balsa.client;
  */
 public final class UnavailableException extends RuntimeException {
     public UnavailableException(String message) {
-        super(message, null, false, false);
+        super(message);
     }
 }

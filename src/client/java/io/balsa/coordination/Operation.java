@@ -3,6 +3,7 @@ package io.balsa.coordination;
 import io.balsa.client.Connection;
 import io.balsa.client.OutcomeUnknownException;
 import io.balsa.client.RefusedException;
+import io.balsa.client.SessionLostException;
 import io.balsa.client.UnavailableException;
 import io.balsa.threads.Log;
 import java.util.concurrent.CompletableFuture;
@@ -102,7 +103,7 @@ final class Operation<T> {
         try {
             return begun.result().toCompletableFuture().get();
         } catch (ExecutionException failed) {
-            throw unchecked(failed.getCause());
+            throw forCaller(unchecked(failed.getCause()));
         } catch (InterruptedException interrupted) {
             begun.revoke().run();
             throw interrupted;
@@ -115,8 +116,29 @@ final class Operation<T> {
         try {
             return begin.get().result().toCompletableFuture().join();
         } catch (CompletionException failed) {
-            throw unchecked(failed);
+            throw forCaller(unchecked(failed));
         }
+    }
+
+    /**
+     * Returns a copy of an outcome, whose stack shows the call that has waited for it. The original is from one of
+     * Balsa's threads, and other callers may have it too. Any other exception keeps the stack of its cause.
+     */
+    private static RuntimeException forCaller(RuntimeException failure) {
+        String message = failure.getMessage();
+        if (failure instanceof UnavailableException) {
+            return new UnavailableException(message);
+        }
+        if (failure instanceof RefusedException refused) {
+            return new RefusedException(refused.refusal(), message);
+        }
+        if (failure instanceof TakenException) {
+            return new TakenException(message);
+        }
+        if (failure instanceof SessionLostException) {
+            return new SessionLostException(message);
+        }
+        return failure.getClass() == OutcomeUnknownException.class ? new OutcomeUnknownException(message) : failure;
     }
 
     /** Logs the mistake too, because programs rarely look at the stage that a callback fails. */
