@@ -16,6 +16,10 @@ import java.util.function.Consumer;
 /** The session of a {@link Coordination}. Reports its loss, and opens another one when it is asked for one. */
 final class CurrentSession {
     private static final Log LOG = new Log(Coordination.class);
+    private static final String AFTER_LOSS = "The locks, permits and leaderships that it held have ended, and its"
+            + " values of putWhileAlive are removed. The next request opens another session";
+    private static final String AFTER_CLOSE = "Others get what it held when its time to live is over. To release it at"
+            + " once, close the Coordination before its client";
 
     private final Connection connection;
     private final Duration timeToLive;
@@ -74,16 +78,8 @@ final class CurrentSession {
             return;
         }
         onLost.forEach(listener -> listeners.start("a listener of Coordination.onLost", () -> listener.accept(reason)));
-        String next = connection.isClosed()
-                ? "To release them in order, close the Coordination before its client"
-                : "The next request opens another session";
-        listeners.start(
-                "the log",
-                () -> LOG.warn(
-                        "the session is lost: {}. The locks, permits and leaderships that it held have ended, and its"
-                                + " values of putWhileAlive are removed. {}",
-                        reason,
-                        next));
+        String result = connection.isClosed() ? AFTER_CLOSE : AFTER_LOSS;
+        listeners.start("the log", () -> LOG.warn("the session is lost: {}. {}", reason, result));
     }
 
     private static boolean hasEnded(CompletableFuture<KeptSession> session) {
