@@ -113,6 +113,8 @@ if [ "${lib:-}" = none ]; then
     lib=
 elif [ -d "$home/lib" ]; then
     lib=$home/lib new=true
+    [ "$(printf '%.0s.' "$lib"/balsa-core-*.jar)" = . ] ||
+        fail "$lib has the jars of two versions of Balsa" "unpack the distribution into an empty folder"
 else
     built || build
 fi

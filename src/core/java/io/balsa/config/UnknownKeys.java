@@ -12,12 +12,16 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Reports unknown keys under {@code raft}, and environment variables with a name similar to that of a setting. Suggests
- * the right name.
+ * Reports unknown keys under {@code raft}, and environment variables and system properties with a name similar to that
+ * of a setting. Suggests the right name.
  */
 final class UnknownKeys {
+    private static final Logger LOG = LoggerFactory.getLogger(UnknownKeys.class);
+
     /** A variable of the command line, which has no key. */
     private static final String ENDPOINTS = "RAFT_ENDPOINTS";
 
@@ -50,6 +54,26 @@ final class UnknownKeys {
                                 "environment variable " + name + "  is not read. Did you mean " + meant + "?"));
             }
         }
+    }
+
+    /**
+     * Warns of system properties that are not read, but have a name similar to one that is. They are no error, because
+     * another library in the JVM may read them.
+     */
+    static void warnOfProperties(Set<String> properties) {
+        Set<String> known = new TreeSet<>(
+                RenamedSettings.KNOWN.with(names(ClassPath.unresolvedDefaults().getObject("raft"))));
+        for (String name : new TreeSet<>(properties)) {
+            if (name.startsWith("raft.") && !known.contains(name) && !isInOpenSection(name)) {
+                Spelling.closest(name, known)
+                        .ifPresent(
+                                meant -> LOG.warn("the system property {} is not read. Did you mean {}?", name, meant));
+            }
+        }
+    }
+
+    private static boolean isInOpenSection(String name) {
+        return name.contains(".") && (isOpen(section(name)) || isInOpenSection(section(name)));
     }
 
     /** Returns all keys below {@code raft}, including sections. */

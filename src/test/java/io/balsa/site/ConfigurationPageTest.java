@@ -37,8 +37,8 @@ final class ConfigurationPageTest {
 
             For `bin/node.sh` and `bin/client.sh` an environment variable has priority over the file, such as
             `RAFT_NODE_ID` for `raft.node-id`. Durations are in `ms`, `s`, `m`, `h` or `d`, and sizes in `B`, `KiB`,
-            `MiB` or `GiB`. An unknown key under `raft` is an error. `bin/node.sh CONF --check` names all errors, and
-            `--print-config` prints each key and where it is set.
+            `MiB` or `GiB`. An unknown key under `raft` is an error, and a misspelt system property gets a warning.
+            `bin/node.sh CONF --check` names all errors, and `--print-config` prints each key and where it is set.
 
             """;
 

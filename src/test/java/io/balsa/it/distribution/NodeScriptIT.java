@@ -205,6 +205,31 @@ final class NodeScriptIT {
         assertThat(missing.err()).contains("started with []");
     }
 
+    @Test
+    void aVersionThatIsUnpackedOverAnotherIsRefused() throws Exception {
+        Path home = install(Files.createDirectory(folder.resolve("mixed")));
+        Files.createFile(home.resolve("lib/balsa-core-0.2.0-SNAPSHOT.jar"));
+
+        Shell.Result refused = Shell.run(home.resolve("bin/node.sh").toString(), "--version");
+
+        assertThat(refused.code()).isEqualTo(2);
+        assertThat(refused.err()).contains("two versions of Balsa", "into an empty folder");
+    }
+
+    @Test
+    void aMisspeltSystemPropertyGetsAWarning() throws Exception {
+        String properties =
+                "-Draft.datadir=x -Draft.server.of.others=1 -Draft.rehearsal=off" + " -Draft.peers.n=127.0.0.1:1";
+
+        Shell.Result checked = Shell.run(Map.of("JAVA_OPTS", properties), SCRIPT.toString(), "node-1.conf", "--check");
+
+        assertThat(checked.code()).as(checked.err()).isZero();
+        assertThat(checked.err().lines().filter(line -> line.contains("system property")))
+                .singleElement()
+                .asString()
+                .endsWith("raft.datadir is not read. Did you mean raft.data-dir?");
+    }
+
     private static Path install(Path place) throws Exception {
         Path name = Shell.HOME.getFileName();
         Shell.Result copied = Shell.run("cp", "-Rp", unpacked.resolve(name).toString(), place.toString());
