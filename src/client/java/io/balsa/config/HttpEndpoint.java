@@ -60,7 +60,8 @@ public record HttpEndpoint(boolean secure, String host, int port, String prefix)
     private static IllegalArgumentException malformed(String address) {
         return new IllegalArgumentException("\"" + address.replaceFirst("//.*@", "//***@")
                 + "\" is not an address of the form http://HOST:PORT or https://HOST:PORT"
-                + (address.contains("@") ? "; a token belongs in raft.client.token" : ""));
+                + (address.contains("@") ? "; a token belongs in raft.client.token" : "")
+                + (address.contains(",") ? "; give each address as a text of its own" : ""));
     }
 
     /** Returns {@code host:port}. */

@@ -76,6 +76,7 @@ final class HttpClientSettingsTest {
             value = {
                 "raft.client.endpoints = [\"db:7051\"] | is not an address of the form http://",
                 "raft.client.endpoints = \"http://a,https://b\" | use one of them for all",
+                "raft.client.endpoints = [\"http://a:1,http://b:2\"] | give each address as a text of its own",
                 "raft.client.tokn = x | unknown key. Known here: endpoints",
                 "raft.client.timeout = soon | must be a duration",
                 "raft.client.token = \"Bearer secret\" | must be the token alone",
