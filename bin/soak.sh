@@ -46,7 +46,7 @@ verify() {
     shift
     step "$name" mvn -B -ntp -Psoak -pl src/test -am -Dspotless.check.skip -Dcheckstyle.skip -DfailIfNoTests=false \
         -Dsurefire.failIfNoSpecifiedTests=false -Dbalsa.browser=required -Dbalsa.machines=required \
-        -Dbalsa.pekko-versions=required "$@" verify
+        -Dbalsa.pekko-versions=required -Dbalsa.loop-devices=required "$@" verify
 }
 
 # longer CLASSES PROPERTY...: runs classes with these system properties; their Javadoc explains them.
