@@ -18,8 +18,8 @@ final class CurrentSession {
     private static final Log LOG = new Log(Coordination.class);
     private static final String AFTER_LOSS = "The locks, permits and leaderships that it held have ended, and its"
             + " values of putWhileAlive are removed. The next request opens another session";
-    private static final String AFTER_CLOSE = "Others get what it held when its time to live is over. To release it at"
-            + " once, close the Coordination before its client";
+    private static final String AFTER_CLOSE = "The locks, permits and leaderships that it held have ended. Others get"
+            + " them when its time to live is over, because the Coordination was not closed before its client";
 
     private final Connection connection;
     private final Duration timeToLive;

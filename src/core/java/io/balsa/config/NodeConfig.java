@@ -87,7 +87,6 @@ public record NodeConfig(
                 ConfigFiles.reader(PekkoSettings.complete(ConfigFiles.withDefaults(config)), source);
         UnknownKeys.report(configReader);
         UnknownKeys.report(configReader, environment);
-        UnknownKeys.warnOfProperties(System.getProperties().stringPropertyNames());
         SettingsReader reader = new SettingsReader(configReader);
         Settings settings = reader.server(host);
         ClientSettings client = reader.client();

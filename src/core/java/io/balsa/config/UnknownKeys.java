@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,6 +22,9 @@ import org.slf4j.LoggerFactory;
  */
 final class UnknownKeys {
     private static final Logger LOG = LoggerFactory.getLogger(UnknownKeys.class);
+
+    /** The system properties that have been looked at, because the warm-up reads further configurations. */
+    private static final Set<String> SEEN = ConcurrentHashMap.newKeySet();
 
     /** A variable of the command line, which has no key. */
     private static final String ENDPOINTS = "RAFT_ENDPOINTS";
@@ -39,8 +43,13 @@ final class UnknownKeys {
                 .compare("raft", configReader.config().getObject("raft"), known);
     }
 
-    /** Reports environment variables that are not read, but have a name similar to one that is. */
+    /** Reports environment variables and system properties that are not read, but are similar to one that is. */
     static void report(ConfigReader configReader, Map<String, String> environment) {
+        for (String name : new TreeSet<>(System.getProperties().stringPropertyNames())) {
+            if (name.startsWith("raft.") && SEEN.add(name)) {
+                warnOfProperty(name);
+            }
+        }
         Set<String> variables = new TreeSet<>(Set.of(ENDPOINTS));
         RenamedSettings.KNOWN
                 .with(names(configReader.known()))
@@ -57,18 +66,15 @@ final class UnknownKeys {
     }
 
     /**
-     * Warns of system properties that are not read, but have a name similar to one that is. They are no error, because
-     * another library in the JVM may read them.
+     * Warns of a system property that is not read, but has a name similar to one that is. It is no error, because
+     * another library in the JVM may read it.
      */
-    static void warnOfProperties(Set<String> properties) {
+    private static void warnOfProperty(String name) {
         Set<String> known = new TreeSet<>(
                 RenamedSettings.KNOWN.with(names(ClassPath.unresolvedDefaults().getObject("raft"))));
-        for (String name : new TreeSet<>(properties)) {
-            if (name.startsWith("raft.") && !known.contains(name) && !isInOpenSection(name)) {
-                Spelling.closest(name, known)
-                        .ifPresent(
-                                meant -> LOG.warn("the system property {} is not read. Did you mean {}?", name, meant));
-            }
+        if (!known.contains(name) && !isInOpenSection(name)) {
+            Spelling.closest(name, known)
+                    .ifPresent(meant -> LOG.warn("the system property {} is not read. Did you mean {}?", name, meant));
         }
     }
 

@@ -161,7 +161,7 @@ final class ListenersTest extends TwoPrograms {
         try (LogLines log = new LogLines(Coordination.class)) {
             client.close();
 
-            log.await("close the Coordination before its client");
+            log.await("Others get them when its time to live is over");
         }
     }
 }
