@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaMethod;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
@@ -34,6 +35,23 @@ final class PublicApiTest {
                 .extracting(JavaClass::getName)
                 .as("list a public class for programs in src/test/api/classes.txt, and mark any other @InternalApi")
                 .containsExactlyInAnyOrderElementsOf(documented);
+    }
+
+    /** japicmp would excuse a method whose result has become an internal class. Records of settings have such. */
+    @ArchTest
+    static void aMethodThatReturnsAnInternalClassIsMarkedAsInternal(JavaClasses balsa) {
+        assertThat(balsa.stream()
+                        .filter(type -> isPublic(type) && !type.isRecord())
+                        .flatMap(type -> type.getMethods().stream())
+                        .filter(method -> isOpen(method.getModifiers()) && !method.isAnnotatedWith(InternalApi.class))
+                        .filter(method -> isInternal(method.getRawReturnType().getBaseComponentType()))
+                        .map(JavaMethod::getFullName))
+                .as("all but one that is released")
+                .containsExactly("io.balsa.role.NodeView.measures()");
+    }
+
+    private static boolean isInternal(JavaClass type) {
+        return type.getPackageName().startsWith("io.balsa") && !isPublic(type);
     }
 
     /** Programs may implement what was open, and japicmp does not notice a seal. */
