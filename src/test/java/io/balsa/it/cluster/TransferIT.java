@@ -2,6 +2,8 @@ package io.balsa.it.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import io.balsa.client.Connection;
 import io.balsa.it.fixture.ContendingClient;
 import io.balsa.it.fixture.ContendingClients;
@@ -42,6 +44,10 @@ final class TransferIT {
     private static final int MOST_ELECTION_TIMEOUT = 1000;
     private static final int MOST_LAG_MILLIS = 1500;
 
+    /** A refusal takes an election timeout, and the frozen nodes of this test stretch that to several seconds. */
+    private static final Config PATIENT =
+            ConfigFactory.parseString("raft.client.timeout = 1 m").withFallback(ConfigFactory.load());
+
     @TempDir
     private Path folder;
 
@@ -49,6 +55,7 @@ final class TransferIT {
     private final Map<Target, List<Long>> gaps = new EnumMap<>(Target.class);
     private NodeProcesses nodes;
     private Connection operator;
+    private Connection pulse;
     private CounterClient counterClient;
     private int missed;
 
@@ -73,8 +80,9 @@ final class TransferIT {
 
     private List<ContendingClient.Note> offerUnderLoad() throws Exception {
         List<Connection> connections = List.of(nodes.connect(), nodes.connect());
-        try (Connection asking = nodes.connect();
-                CounterClient beat = CounterClient.start(nodes.connect(), "pulse");
+        pulse = nodes.connect();
+        try (Connection asking = nodes.connect(PATIENT);
+                CounterClient beat = CounterClient.start(pulse, "pulse");
                 ContendingClients contendingClients = new ContendingClients(connections, CLIENTS)) {
             operator = asking;
             counterClient = beat;
@@ -117,7 +125,9 @@ final class TransferIT {
         return Optional.of(gap);
     }
 
+    /** The client's link to the target is open. To open one to a restarted node is measured with lagging targets. */
     private long offerToHealthy(String leader, String nextLeader) throws Exception {
+        KeyValueClient.join(pulse.admin().nodes().status(nodes.address(nextLeader)));
         long begin = System.nanoTime();
         assertThat(transfer(leader, nextLeader))
                 .as("%s to %s", leader, nextLeader)

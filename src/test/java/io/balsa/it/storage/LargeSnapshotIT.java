@@ -60,6 +60,7 @@ final class LargeSnapshotIT {
 
     @Test
     void aLargeStateIsWrittenAndSentWhileCommandsGoOn() throws Exception {
+        double slowdown;
         try (NodeProcesses processes = new NodeProcesses(
                 folder,
                 "snapshot { min-log-size = 8 GiB, max-log-size = 8 GiB, retain-size = 1 MiB, keep = 1 }",
@@ -76,15 +77,17 @@ final class LargeSnapshotIT {
                     CounterClient beat = CounterClient.start(nodes.connect(), "pulse")) {
                 operator = patient;
                 counterClient = beat;
-                goOn(leader, late);
+                slowdown = goOn(leader, late);
                 killInTheMiddle(late);
                 counterClient.endAndVerify();
             }
             verify();
         }
+        assertThat(slowdown).as("p99 while it is written, over p99 before").isLessThanOrEqualTo(2);
     }
 
-    private void goOn(String leader, String late) throws Exception {
+    /** Returns by what factor the snapshot has raised the p99 of writes. */
+    private double goOn(String leader, String late) throws Exception {
         long term = nodes.awaitStatus(leader).term();
         long calm = System.nanoTime();
         TimeUnit.SECONDS.sleep(CALM_SECONDS);
@@ -102,9 +105,7 @@ final class LargeSnapshotIT {
         assertThat(nodes.awaitStatus(leader).term()).as("no election").isEqualTo(term);
         assertThat(nodes.awaitStatus(late).snapshotIndex()).isPositive();
         long before = CounterClient.percentile(counterClient.micros(calm, begin), 99);
-        assertThat(CounterClient.percentile(counterClient.micros(begin, taken), 99))
-                .as("p99, µs")
-                .isLessThanOrEqualTo(2 * before);
+        return (double) CounterClient.percentile(counterClient.micros(begin, taken), 99) / before;
     }
 
     private void report(String what, long from, long to) {
