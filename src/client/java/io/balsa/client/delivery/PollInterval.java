@@ -32,10 +32,11 @@ public final class PollInterval {
         return longInterval ? Duration.ofNanos(untilThen) : SHORTEST;
     }
 
-    Duration withoutLeader() {
+    /** Returns the interval while no leader is known. In {@code untilThen} nanoseconds a request must be ended. */
+    Duration withoutLeader(long untilThen) {
         checksWithoutLeader++;
         longInterval = false;
-        return SHORTEST.multipliedBy(
-                1L << Math.min(Math.max(checksWithoutLeader - SHORT_INTERVALS, 0), MOST_DOUBLINGS));
+        int doublings = Math.min(Math.max(checksWithoutLeader - SHORT_INTERVALS, 0), MOST_DOUBLINGS);
+        return Duration.ofNanos(Math.max(SHORTEST.toNanos(), Math.min(SHORTEST.toNanos() << doublings, untilThen)));
     }
 }

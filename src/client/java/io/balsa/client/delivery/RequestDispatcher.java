@@ -165,10 +165,18 @@ public final class RequestDispatcher {
                 || sender.hasMoreToSend()
                 || settings.timeout().compareTo(SHORT_TIMEOUT) < 0;
         Duration interval = endpoints.leader(context.nanos()).isEmpty()
-                ? pollInterval.withoutLeader()
+                ? pollInterval.withoutLeader(untilRelayedDeadline(context.nanos()))
                 : pollInterval.withLeader(soon ? 0 : silenceCheck.untilDue(context.nanos()));
         nextTick = context.nanos() + interval.toNanos();
         return interval;
+    }
+
+    /** A client on HTTP waits only a moment longer than its node, and without the answer the outcome is unknown. */
+    private long untilRelayedDeadline(long now) {
+        return inFlight.select(pending -> pending instanceof RelayedRequest && pending.deadline() > now).stream()
+                .mapToLong(pending -> pending.deadline() - now)
+                .min()
+                .orElse(Long.MAX_VALUE);
     }
 
     /** Returns whether the next {@link #tick} must come sooner than {@link #pollInterval} has said. */

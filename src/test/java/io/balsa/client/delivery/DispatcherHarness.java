@@ -188,11 +188,14 @@ final class DispatcherHarness implements RequestDispatcher.Context {
     }
 
     /** Passes on a command of a client on HTTP. */
-    void relays(long session, long sequence) {
+    List<Outcome<ClientReply>> relays(long session, long sequence) {
+        List<Outcome<ClientReply>> outcomes = new ArrayList<>();
         Request request = new Request.Submit(session, sequence, 1, new byte[1][1]);
         long deadline = nanos + TIMEOUT.toNanos();
-        dispatcher.accept(new RelayedRequest(request, 1, deadline, deadline, () -> true, (outcome, doubt) -> {}));
+        dispatcher.accept(new RelayedRequest(
+                request, 1, deadline, deadline, () -> true, (outcome, doubt) -> outcomes.add(outcome)));
         dispatcher.sendPending(this);
+        return outcomes;
     }
 
     /** Advances the time in steps of a tick. */

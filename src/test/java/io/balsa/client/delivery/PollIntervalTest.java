@@ -2,6 +2,7 @@ package io.balsa.client.delivery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.protocol.reply.ClientReply;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
@@ -27,8 +28,26 @@ final class PollIntervalTest {
         assertThat(pollInterval.isLong()).isFalse();
     }
 
+    /** If the answer came after the client's own deadline, it would call the outcome of an unsent command unknown. */
+    @Test
+    void withoutALeaderANodeAnswersAClientOnHttpAtTheDeadline() {
+        DispatcherHarness node = DispatcherHarness.withRoom();
+        List<Outcome<ClientReply>> outcomes = node.relays(1, 1);
+        Duration waited = Duration.ZERO;
+        int checks = 0;
+        for (; outcomes.isEmpty() && checks < 1000; checks++) {
+            Duration interval = Duration.ofMillis(node.pace());
+            node.pauses(interval);
+            waited = waited.plus(interval);
+        }
+
+        assertThat(outcomes).singleElement().isInstanceOf(Outcome.Unavailable.class);
+        assertThat(waited.minus(DispatcherHarness.TIMEOUT)).isBetween(Duration.ZERO, PollInterval.SHORTEST);
+        assertThat(checks).isLessThan(50);
+    }
+
     private List<Long> withoutLeader(int times) {
-        return Stream.generate(() -> pollInterval.withoutLeader().toMillis())
+        return Stream.generate(() -> pollInterval.withoutLeader(Long.MAX_VALUE).toMillis())
                 .limit(times)
                 .toList();
     }

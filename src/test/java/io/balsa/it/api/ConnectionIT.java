@@ -273,23 +273,27 @@ final class ConnectionIT {
                         .isEqualTo(Refusal.FOREIGN));
     }
 
-    /** The first command may still reach the leader. The second one comes when no node leads. */
+    /**
+     * The first command may still reach the leader. The second one comes when the client has heard that no node knows
+     * a leader. Until then a follower may pass it on to the old one, and cannot know whether it has arrived.
+     */
     @EachClientKind
     void withoutAMajorityACommandThatIsCalledUnavailableIsNeverApplied(ClientKind kind) {
         Connection quick = open(kind, TARGET, QUICK);
         cluster.await("a command is applied", () -> failure(quick.submit(new byte[] {1})) == null);
-        TestNode leader = cluster.leader();
         List<TestNode> followers = cluster.followers();
         long before = count(cluster.client());
         cluster.partition(followers.get(0));
         cluster.partition(followers.get(1));
 
         Throwable first = failure(quick.submit(new byte[] {1}));
-        cluster.await("the leader steps down", () -> !leader.raft().isLeader());
+        cluster.await("no node knows a leader", () -> cluster.nodes().stream().noneMatch(this::knowsLeader));
+        Throwable read = failure(quick.read(new byte[0]));
         Throwable second = failure(quick.submit(new byte[] {1}));
         cluster.heal();
 
         assertThat(first).isInstanceOfAny(OutcomeUnknownException.class, UnavailableException.class);
+        assertThat(read).isInstanceOf(UnavailableException.class);
         assertThat(second).isInstanceOf(UnavailableException.class);
         cluster.awaitApplied();
         assertThat(count(cluster.client())).isBetween(before, before + (first instanceof UnavailableException ? 0 : 1));
@@ -312,6 +316,12 @@ final class ConnectionIT {
         Connection connection = Connection.open(endpoints, target, settings.withFallback(cluster.config()));
         opened.add(connection);
         return connection;
+    }
+
+    private boolean knowsLeader(TestNode node) {
+        return join(cluster.client().admin().nodes().status(node.address()))
+                .leader()
+                .isPresent();
     }
 
     private static long count(Connection connection) {
