@@ -173,7 +173,10 @@ public final class RequestDispatcher {
 
     /** A client on HTTP waits only a moment longer than its node, and without the answer the outcome is unknown. */
     private long untilRelayedDeadline(long now) {
-        return inFlight.select(pending -> pending instanceof RelayedRequest && pending.deadline() > now).stream()
+        return inFlight
+                .select(pending ->
+                        pending instanceof RelayedRequest && (pending.deadline() > now || pending.isOver(now)))
+                .stream()
                 .mapToLong(pending -> pending.deadline() - now)
                 .min()
                 .orElse(Long.MAX_VALUE);
