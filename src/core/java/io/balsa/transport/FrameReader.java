@@ -59,7 +59,7 @@ final class FrameReader {
             ByteBuffer.allocate(LENGTH + HEADER).order(ByteOrder.LITTLE_ENDIAN).limit(GREETING);
 
     private boolean greeted;
-    private volatile boolean control;
+    private volatile int stream;
     private volatile OptionalLong origin = OptionalLong.empty();
     private volatile int requestsInARow;
 
@@ -113,7 +113,12 @@ final class FrameReader {
 
     /** Returns whether the connection carries handshakes. Any thread may call it. */
     boolean isControl() {
-        return control;
+        return stream == CONTROL;
+    }
+
+    /** Returns the number of the stream; 0 before the greeting. Any thread may call it. */
+    int stream() {
+        return stream;
     }
 
     /** Returns how many handshake requests a control connection has had in a row. Any thread may call it. */
@@ -161,9 +166,9 @@ final class FrameReader {
 
     private void findLetter() {
         int tag = head.getInt(LENGTH + MANIFEST);
-        boolean own = control && head.getInt(LENGTH + SERIALIZER) == OF_ARTERY && tag >= HEADER;
+        boolean own = isControl() && head.getInt(LENGTH + SERIALIZER) == OF_ARTERY && tag >= HEADER;
         letterAt = own ? tag + Short.BYTES : -1;
-        if (control && !own) {
+        if (isControl() && !own) {
             countRequest(false);
         }
     }
@@ -173,9 +178,9 @@ final class FrameReader {
         requestsInARow = isRequest ? before + 1 : 0;
     }
 
-    private void greet(int stream) {
+    private void greet(int announced) {
         greeted = true;
-        control = stream == CONTROL;
+        stream = announced;
         most = stream <= LAST_ORDINARY ? ordinary : large;
         if (stream == 0 || stream > LAST_ORDINARY + 1) {
             fault = Optional.of("stream " + stream + ", which Artery does not have");

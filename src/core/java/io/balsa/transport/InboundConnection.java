@@ -43,6 +43,10 @@ final class InboundConnection {
         return frames.origin();
     }
 
+    int stream() {
+        return frames.stream();
+    }
+
     boolean isControl() {
         return frames.isControl();
     }

@@ -24,8 +24,8 @@ import org.apache.pekko.io.TcpMessage;
 /**
  * Looks after the links of an actor system once a second. It replaces connections that get no answers, because TCP
  * itself retries ever more rarely after a partition, and those to an address that their name has lost. It removes what
- * Artery keeps for a process that has died. And it lifts a quarantine, which would otherwise last until one of the two
- * processes is restarted.
+ * Artery keeps for a process that has died, and the connections that others have abandoned. And it lifts a quarantine,
+ * which would otherwise last until one of the two processes is restarted.
  *
  * <p>It runs on the threads of the transport, so it is late whenever the reading of answers is.
  */
@@ -35,6 +35,9 @@ final class LinkWatch extends UntypedAbstractActorWithTimers {
     /** Host names are checked once in this many ticks. */
     private static final int CHECK_NAMES_EVERY = 3;
 
+    /** Abandoned connections are closed once in this many ticks, if they were silent since the last time. */
+    private static final int SWEEP_EVERY = 60;
+
     private final PeerPort port;
     private final Associations associations;
     private final Map<ActorRef, InetSocketAddress> sockets = new HashMap<>();
@@ -42,6 +45,7 @@ final class LinkWatch extends UntypedAbstractActorWithTimers {
     private final NameCheck names = new NameCheck(getContext().getSystem(), getSelf());
     private Map<Peer, Link> links = new HashMap<>();
     private long ticks;
+    private long sweptAt = System.nanoTime();
 
     enum Timer {
         TICK
@@ -130,6 +134,16 @@ final class LinkWatch extends UntypedAbstractActorWithTimers {
         if (++ticks % CHECK_NAMES_EVERY == 0) {
             checkNames(controls);
         }
+        if (ticks % SWEEP_EVERY == 0) {
+            sweep();
+        }
+    }
+
+    private void sweep() {
+        Set<Long> known = new HashSet<>();
+        links.keySet().forEach(association -> association.uid().ifPresent(known::add));
+        port.closeAbandoned(known, sweptAt);
+        sweptAt = System.nanoTime();
     }
 
     /** A process that exchanges system messages with this one, or heartbeats of a cluster, also talks unasked. */

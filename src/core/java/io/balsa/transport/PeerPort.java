@@ -7,9 +7,11 @@ import java.lang.management.ManagementFactory;
 import java.net.InetSocketAddress;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -170,7 +172,7 @@ final class PeerPort implements Extension {
         Map<Long, InboundConnection> controls = new HashMap<>();
         connections.values().stream().filter(InboundConnection::isControl).forEach(connection -> connection
                 .origin()
-                .ifPresent(uid -> controls.merge(uid, connection, (a, b) -> a.heard() - b.heard() > 0 ? a : b)));
+                .ifPresent(uid -> controls.merge(uid, connection, PeerPort::heardLast)));
         return controls;
     }
 
@@ -178,10 +180,34 @@ final class PeerPort implements Extension {
     void closeAllOf(long uid) {
         connections.values().stream()
                 .filter(connection -> connection.origin().equals(OptionalLong.of(uid)))
-                .forEach(connection -> {
-                    forget(connection.socket());
-                    connection.abort();
-                });
+                .forEach(this::close);
+    }
+
+    /**
+     * Closes the connections whose end was lost in a partition or a power cut. Nothing is written to them, so TCP never
+     * notices. They are silent, and their process has a newer one for the same stream, or is unknown.
+     *
+     * @param known the ids of the processes that Artery has an association with
+     * @param silentSince a connection that was opened or heard after this time stays, ns
+     */
+    void closeAbandoned(Set<Long> known, long silentSince) {
+        record Source(OptionalLong uid, int stream) {}
+        Map<Source, InboundConnection> latest = new HashMap<>();
+        List<InboundConnection> open = List.copyOf(connections.values());
+        for (InboundConnection connection : open) {
+            OptionalLong uid = connection.origin();
+            if (uid.isPresent() && known.contains(uid.getAsLong())) {
+                latest.merge(new Source(uid, connection.stream()), connection, PeerPort::heardLast);
+            }
+        }
+        Set<InboundConnection> current = Set.copyOf(latest.values());
+        open.stream()
+                .filter(connection -> !current.contains(connection) && connection.heard() - silentSince < 0)
+                .forEach(this::close);
+    }
+
+    private static InboundConnection heardLast(InboundConnection one, InboundConnection other) {
+        return one.heard() - other.heard() > 0 ? one : other;
     }
 
     /** Names the {@link LinkWatch} of the actor system. */
@@ -204,9 +230,13 @@ final class PeerPort implements Extension {
 
     /** Closes a connection and logs the reason. */
     void refuse(InboundConnection connection, String reason) {
+        close(connection);
+        refusals.warn(reason + "; closed " + connection);
+    }
+
+    private void close(InboundConnection connection) {
         forget(connection.socket());
         connection.abort();
-        refusals.warn(reason + "; closed " + connection);
     }
 
     /**

@@ -3,13 +3,16 @@ package io.balsa.transport;
 import io.balsa.it.fixture.Ports;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** A relay before the port of an actor system. Artery uses a connection in one direction only. */
@@ -19,6 +22,8 @@ final class FaultyPort implements AutoCloseable {
     private final int behind = Ports.free();
     private final AtomicInteger outages = new AtomicInteger();
     private final AtomicInteger misdirected = new AtomicInteger();
+    private final AtomicInteger abandoned = new AtomicInteger();
+    private final AtomicInteger cutOff = new AtomicInteger();
     private final Duration firstRead;
     private volatile boolean misdirects;
 
@@ -33,9 +38,19 @@ final class FaultyPort implements AutoCloseable {
         return "pekko.remote.artery { canonical.port = " + relay.getLocalPort() + ", bind.port = " + behind + " }";
     }
 
-    /** The open connections stay open and deliver nothing any more, as after a partition. New ones work. */
+    /** The open connections deliver nothing any more, not even their end, as after a partition. New ones work. */
     void strandConnections() {
         outages.incrementAndGet();
+    }
+
+    /** Returns how many stranded connections the sender has closed, and the actor system behind has not. */
+    int abandoned() {
+        return abandoned.get();
+    }
+
+    /** Returns how many working connections the actor system behind has closed. */
+    int cutOff() {
+        return cutOff.get();
     }
 
     /** Decides whether connections that are opened from now on deliver nothing, as if another process had them. */
@@ -63,13 +78,36 @@ final class FaultyPort implements AutoCloseable {
         int before = misdirects ? -misdirected.incrementAndGet() : outages.get();
         try (from;
                 Socket to = new Socket(InetAddress.getLoopbackAddress(), behind)) {
+            CompletableFuture<Void> ended = CompletableFuture.runAsync(() -> awaitEnd(to, before), threads);
+            copy(from, to, before);
+            if (before >= 0 && outages.get() != before) {
+                abandoned.incrementAndGet();
+                ended.join();
+                abandoned.decrementAndGet();
+            }
+        } catch (IOException | RejectedExecutionException ended) {
+            // The sender connects again if it still runs.
+        }
+    }
+
+    private void awaitEnd(Socket to, int before) {
+        try {
+            to.getInputStream().transferTo(OutputStream.nullOutputStream());
+        } catch (IOException reset) {
+            // That is an end too.
+        }
+        cutOff.addAndGet(!to.isClosed() && outages.get() == before ? 1 : 0);
+    }
+
+    private void copy(Socket from, Socket to, int before) {
+        try {
             to.getOutputStream().write(firstBytes(from));
             byte[] bytes = new byte[8192];
             for (int count = 0; count >= 0; count = from.getInputStream().read(bytes)) {
                 to.getOutputStream().write(bytes, 0, outages.get() == before ? count : 0);
             }
-        } catch (IOException ended) {
-            // The sender connects again if it still runs.
+        } catch (IOException reset) {
+            // One of the two has ended.
         }
     }
 

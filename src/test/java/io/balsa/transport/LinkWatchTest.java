@@ -95,6 +95,53 @@ final class LinkWatchTest {
         }
     }
 
+    /** The one for large messages stays, because the sender opens another only for such a message. */
+    @Test
+    void connectionsThatTheOtherSideHasReplacedAreClosed() throws IOException {
+        try (FaultyPort port = new FaultyPort(Duration.ZERO)) {
+            ActorSystem sender = start("");
+            ActorSystem system = start(port.settings());
+            Way way = Way.between(sender, system);
+            way.awaitDelivery();
+            tick(sender);
+
+            port.strandConnections();
+            way.awaitDelivery();
+
+            awaitAbandoned(1, port, system, way);
+        }
+    }
+
+    @Test
+    void connectionsOfAProcessThatAnotherHasReplacedAreClosed() throws IOException {
+        try (FaultyPort port = new FaultyPort(Duration.ZERO)) {
+            String address = "pekko.remote.artery.canonical.port = " + Ports.free();
+            ActorSystem system = start(port.settings());
+            ActorSystem earlier = start(address);
+            Way.between(earlier, system).awaitDelivery();
+
+            port.strandConnections();
+            TestKit.shutdownActorSystem(earlier);
+            Way way = Way.between(start(address), system);
+            way.awaitDelivery();
+
+            awaitAbandoned(0, port, system, way);
+        }
+    }
+
+    /** Waits until at most so many abandoned connections are open. No other may be closed, even if it is idle. */
+    private static void awaitAbandoned(int most, FaultyPort port, ActorSystem system, Way way) {
+        way.receiver().awaitAssert(PATIENCE, () -> assertThat(port.abandoned()).isGreaterThan(1));
+
+        way.receiver().awaitAssert(PATIENCE, Duration.ofMillis(20), () -> {
+            way.awaitDelivery();
+            tick(system);
+            return assertThat(port.abandoned()).isLessThanOrEqualTo(most);
+        });
+
+        assertThat(port.cutOff()).isZero();
+    }
+
     /** The other process keeps asking for a handshake, because the responses do not reach it. */
     @Test
     void misdirectedConnectionsAreReplacedAlthoughTheProcessIsHeard() throws IOException {

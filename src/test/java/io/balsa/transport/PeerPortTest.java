@@ -24,6 +24,7 @@ import java.net.SocketException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.ExtendedActorSystem;
@@ -107,6 +108,25 @@ final class PeerPortTest {
 
         second.expectMsg(PATIENCE, TcpMessage.abort());
         assertThat(List.of(first, third)).allMatch(open -> port.connection(open.getRef()) != null);
+    }
+
+    @Test
+    void aSilentConnectionIsClosedUnlessItIsTheLatestOfAKnownProcessForItsStream() {
+        ActorSystem system = start("");
+        PeerPort port = new PeerPort(system.settings().config());
+        TestKit mute = accept(port, system);
+        TestKit replaced = opened(port, system, 1, ORDINARY);
+        TestKit idle = opened(port, system, 1, LARGE);
+        TestKit ofAnother = opened(port, system, 2, ORDINARY);
+        TestKit ofTheDead = opened(port, system, 3, ORDINARY);
+        TestKit latest = opened(port, system, 1, ORDINARY);
+        long since = System.nanoTime();
+        TestKit fresh = opened(port, system, 4, CONTROL);
+
+        port.closeAbandoned(Set.of(1L, 2L), since);
+
+        List.of(mute, replaced, ofTheDead).forEach(closed -> closed.expectMsg(PATIENCE, TcpMessage.abort()));
+        assertThat(List.of(idle, ofAnother, latest, fresh)).allMatch(open -> port.connection(open.getRef()) != null);
     }
 
     /** The bytes may already be on their way when the connection is closed. */
@@ -236,6 +256,14 @@ final class PeerPortTest {
     private static TestKit accept(PeerPort port, ActorSystem system) {
         TestKit socket = new TestKit(system);
         port.accept(socket.getRef(), new InetSocketAddress(InetAddress.getLoopbackAddress(), 1));
+        return socket;
+    }
+
+    /** Adds a connection that has had one frame of this process. */
+    private static TestKit opened(PeerPort port, ActorSystem system, long uid, int stream) {
+        TestKit socket = accept(port, system);
+        assertThat(receive(port, socket, join(greeting(stream), ArteryFrames.nothing(uid, "/user/raft"))))
+                .isTrue();
         return socket;
     }
 

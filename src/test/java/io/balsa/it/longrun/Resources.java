@@ -66,8 +66,16 @@ final class Resources {
         Files.write(firstOrLast("heap-" + name), histogram.out());
         dumpThreads(process, firstOrLast("threads-" + name));
         add(name + ": heap in KiB", SLACK_KIB, Long.parseLong(total.group(1)) >> 10);
-        add(name + ": threads", SLACK_OF_COUNTS, count(process, "task"));
-        add(name + ": files and sockets", SLACK_OF_COUNTS, count(process, "fd"));
+        add(name + ": threads", SLACK_OF_COUNTS, threads(process));
+        List<String> open = Shell.run("ls", "-l", "/proc/" + process.pid() + "/fd")
+                .text()
+                .lines()
+                .filter(line -> line.contains(" -> "))
+                .toList();
+        long sockets = open.stream().filter(line -> line.contains("-> socket:")).count();
+        assertThat(sockets).as("the sockets of %s", name).isPositive();
+        add(name + ": sockets", SLACK_OF_COUNTS, sockets);
+        add(name + ": files", SLACK_OF_COUNTS, open.size() - sockets);
     }
 
     private Path firstOrLast(String name) {
@@ -75,8 +83,8 @@ final class Resources {
         return Files.exists(first) ? folder.resolve(name + "-last.txt") : first;
     }
 
-    private static long count(ProcessHandle process, String what) throws IOException {
-        try (Stream<Path> entries = Files.list(Path.of("/proc", Long.toString(process.pid()), what))) {
+    private static long threads(ProcessHandle process) throws IOException {
+        try (Stream<Path> entries = Files.list(Path.of("/proc", Long.toString(process.pid()), "task"))) {
             return entries.count();
         }
     }
