@@ -1,5 +1,6 @@
 package io.balsa.journal;
 
+import io.balsa.model.EntryId;
 import io.balsa.protocol.InstallSnapshot;
 import io.balsa.protocol.Local;
 import io.balsa.storage.CorruptionException;
@@ -28,6 +29,7 @@ public final class SnapshotReceiver extends AbstractBehavior<SnapshotReceiver.Ta
     private final int keep;
     private Optional<IncomingSnapshot> incoming = Optional.empty();
     private long term;
+    private EntryId reportedTooLarge = EntryId.NONE;
 
     private SnapshotReceiver(ActorContext<Take> context, SnapshotStore store, Setup setup) {
         super(context);
@@ -97,7 +99,14 @@ public final class SnapshotReceiver extends AbstractBehavior<SnapshotReceiver.Ta
             incoming.orElseThrow().add(chunk.offset(), chunk.data());
             return true;
         } catch (StorageFullException full) {
-            getContext().getLog().warn("no room for the leader's snapshot up to {}", chunk.snapshot());
+            if (!chunk.snapshot().equals(reportedTooLarge)) {
+                reportedTooLarge = chunk.snapshot();
+                getContext()
+                        .getLog()
+                        .warn(
+                                "no room for the leader's snapshot up to {}; free space in raft.data-dir",
+                                chunk.snapshot());
+            }
             return false;
         } catch (CorruptionException damaged) {
             getContext().getLog().warn("a part of the leader's snapshot is needed again: {}", damaged.getMessage());

@@ -2,11 +2,13 @@ package io.balsa.journal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.it.fixture.LogLines;
 import io.balsa.model.EntryId;
 import io.balsa.model.NodeId;
 import io.balsa.model.Sender;
 import io.balsa.protocol.InstallSnapshot;
 import io.balsa.protocol.Local;
+import io.balsa.sim.disk.SimDisk;
 import io.balsa.storage.SnapshotFolder;
 import io.balsa.storage.SnapshotStore;
 import java.io.IOException;
@@ -25,7 +27,8 @@ final class SnapshotReceiverTest {
     private static final Sender LEADER = new Sender("demo", "main", NodeId.of("a"), NodeId.of("b"), 1, 0);
 
     private final SnapshotFolder leader = new SnapshotFolder();
-    private final SnapshotFolder follower = new SnapshotFolder();
+    private final SimDisk disk = new SimDisk();
+    private final SnapshotFolder follower = new SnapshotFolder(disk);
     private final TestProbe<Local> raft = KIT.createTestProbe();
     private final ActorRef<SnapshotReceiver.Take> receiver =
             KIT.spawn(SnapshotReceiver.create(follower.store, raft.ref(), 2));
@@ -62,6 +65,21 @@ final class SnapshotReceiverTest {
         assertThat(refused.taken()).isFalse();
         assertThat(refused.offset()).isEqualTo(275);
         finish(1, 275);
+    }
+
+    /** The leader sends the chunk again with each heartbeat. */
+    @Test
+    void aFullDiskIsReportedOnceForASnapshot() throws IOException {
+        disk.full(true);
+        try (LogLines lines = new LogLines(SnapshotReceiver.class)) {
+            for (int i = 0; i < 3; i++) {
+                assertThat(send(1, 375, data -> {}).taken()).isFalse();
+            }
+            assertThat(lines.all()).singleElement().asString().contains("no room", "free space");
+        }
+
+        disk.full(false);
+        finish(1, send(1, 375, data -> {}).offset());
     }
 
     private void finish(long term, long from) throws IOException {
