@@ -37,8 +37,9 @@ public interface Codecs {
      *
      * <p>A helper {@code isX()} or {@code getX()} of a class with a {@code JsonCreator} counts as a field. A {@code
      * JsonNode} is judged by its JSON text, so 19.90 comes back as the double 19.9. A null in place of an {@code
-     * Optional} comes back as an empty one. No class is loaded by a name in the bytes. A request may nest 100 levels,
-     * and its numbers may have 1,000 digits and an exponent of 1,000.
+     * Optional} comes back as an empty one. An empty {@code Optional} in a collection is written as a null, so a
+     * request that has one is refused. No class is loaded by a name in the bytes. A request may nest 100 levels, and
+     * its numbers may have 1,000 digits and an exponent of 1,000.
      *
      * <p>These must be wrapped in a record: an {@code Optional} in an {@code Optional}, a sealed interface as a key,
      * and a generic sealed interface that is a whole reply or an element of a set, if its arguments hold maps or sealed

@@ -14,6 +14,7 @@ import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import io.balsa.example.Bank;
 import io.balsa.typed.Codecs.Use;
+import io.balsa.typed.json.ValueComparison;
 import io.balsa.typed.json.Verdict;
 import java.sql.Timestamp;
 import java.time.Instant;
@@ -174,8 +175,11 @@ final class TypeTrialTest {
 
     record Sundry(Date at, Locale locale, SortedSet<String> names, HashMap<String, Long> sums) {}
 
+    /** Its samples end at the depth of the {@code Optional}. */
+    record Deep(List<List<List<Map<String, Optional<Long>>>>> sums) {}
+
     @ParameterizedTest
-    @ValueSource(classes = {Email.class, Tree.class, Chain.class, Sundry.class})
+    @ValueSource(classes = {Email.class, Tree.class, Chain.class, Sundry.class, Deep.class})
     void aTypeThatWorksHasNoFlaw(Class<?> type) {
         for (Use use : Use.values()) {
             assertThat(verdict(type, use).flaws()).isEmpty();
@@ -312,6 +316,12 @@ final class TypeTrialTest {
 
         assertThat(loss(Blobs.class, new Blobs(Map.of(new byte[] {1}, 1L, new byte[] {2}, 2L), notes.get("absent"))))
                 .isEmpty();
+    }
+
+    @Test
+    void anEmptyOptionalThatGetsAnotherInsideIsALoss() {
+        assertThat(ValueComparison.change(Optional.empty(), Optional.of(Optional.empty())))
+                .contains("Optional comes back as another value");
     }
 
     @Test

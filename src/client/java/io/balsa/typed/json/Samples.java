@@ -160,6 +160,9 @@ final class Samples {
         for (int left = empty ? 0 : 2; left > 0; left--) {
             contents.add(of(type.getContentType(), depth + 1));
         }
+        if (!isOdd()) {
+            contents.removeIf(Optional.empty()::equals); // it would be a null, for which a request is refused
+        }
         if (raw == Optional.class) {
             return contents.stream().findFirst();
         } else if (raw.isArray()) {

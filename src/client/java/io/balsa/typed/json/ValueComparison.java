@@ -102,7 +102,8 @@ public final class ValueComparison {
 
     private Optional<String> ofJdk(Object one, Object other, Parts parts) {
         if (one instanceof Optional<?> wrapper && other instanceof Optional<?> back) {
-            return compare(wrapper.orElse(null), back.orElse(null));
+            boolean filled = wrapper.isEmpty() && back.filter(EMPTY::contains).isPresent();
+            return filled ? CHANGED : compare(wrapper.orElse(null), back.orElse(null));
         } else if (one instanceof AtomicReference<?> wrapper && other instanceof AtomicReference<?> back) {
             return compare(wrapper.get(), back.get());
         } else if (one instanceof Date date && other instanceof Date back) {
