@@ -58,6 +58,8 @@ final class PeerPortIT {
 
     private static final long HEAP_KIB = 20 << 10;
 
+    private static final int KINDS_OF_LINES = 10;
+
     @TempDir
     private Path folder;
 
@@ -151,6 +153,7 @@ final class PeerPortIT {
      */
     private static void send(NodeProcesses nodes, Caller caller, int connections, int halfMessages) throws Exception {
         long before = heap(nodes);
+        long since = System.nanoTime();
         List<Socket> open = new ArrayList<>();
         try {
             StrangeFrames frames = new StrangeFrames(1);
@@ -172,10 +175,10 @@ final class PeerPortIT {
             }
         }
         TimeUnit.SECONDS.sleep(1);
-        assertAsBefore(nodes, before);
+        assertAsBefore(nodes, before, since);
     }
 
-    private static void assertAsBefore(NodeProcesses nodes, long heap) throws Exception {
+    private static void assertAsBefore(NodeProcesses nodes, long heap, long since) throws Exception {
         int lines = lines(nodes).size();
         long begin = System.nanoTime();
         long cpu = cpu(nodes);
@@ -186,9 +189,13 @@ final class PeerPortIT {
         assertThat(lines(nodes)).as("says no more").hasSize(lines);
         assertThat(heap(nodes)).as("KiB in use").isLessThan(heap + HEAP_KIB);
         assertThat(lines(nodes).stream().filter(line -> line.contains(" WARN ") || line.contains(" ERROR ")))
-                .as("a line for each kind")
-                .hasSizeBetween(1, 10);
+                .as("a line for each kind and minute")
+                .hasSizeBetween(1, KINDS_OF_LINES * minutesBegun(since));
         put(nodes);
+    }
+
+    private static int minutesBegun(long since) {
+        return 1 + (int) TimeUnit.NANOSECONDS.toMinutes(System.nanoTime() - since);
     }
 
     private static void send(NodeProcesses nodes, Caller caller, byte... bytes) throws IOException {
