@@ -65,8 +65,16 @@ final class LongRun {
             } catch (Exception | AssertionError failure) {
                 history.note("fails: " + failure);
                 keepEvidence(nodes, operator);
+                preferBrokenPromise(failure, history);
                 throw failure;
             }
+        }
+    }
+
+    /** The other clients have gone on after the failure, and may have seen its cause. */
+    private static void preferBrokenPromise(Throwable failure, History history) {
+        if (!(failure instanceof BrokenPromise)) {
+            history.check();
         }
     }
 
