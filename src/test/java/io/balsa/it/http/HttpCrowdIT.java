@@ -71,6 +71,8 @@ final class HttpCrowdIT {
         }
         leader = nodes.awaitLeader();
         follower = nodes.others(leader).get(0);
+        // A follower is ready only after a probe has made it compare itself with the leader.
+        nodes.await(follower + " is ready", () -> ask("GET /health").startsWith("HTTP/1.1 200"));
     }
 
     @AfterEach
