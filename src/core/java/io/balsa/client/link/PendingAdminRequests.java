@@ -2,6 +2,7 @@ package io.balsa.client.link;
 
 import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.reply.AdminReply;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -17,6 +18,12 @@ import java.util.function.LongFunction;
  * the client repeats a request until it is answered or its time is up.
  */
 public final class PendingAdminRequests {
+    /**
+     * The longest pause before a probe is repeated. One late answer, as of a server that was starting, makes the client
+     * more patient than the callers that wait for a leader.
+     */
+    private static final long LONGEST_PAUSE = Duration.ofMillis(1500).toNanos();
+
     private final Map<Long, Open> open = new LinkedHashMap<>();
     private final Map<Long, Attempt> attempts = new HashMap<>();
     private long requests;
@@ -34,11 +41,13 @@ public final class PendingAdminRequests {
             Consumer<Optional<AdminReply>> answer) {}
 
     /**
-     * A request and the time of its last attempt.
+     * A request and the times of its attempts.
      *
+     * @param askedAt the attempt from which the silence of the server counts
+     * @param sentAt the last attempt
      * @param isProbe whether each attempt has a number of its own, so that the client learns how long an answer takes
      */
-    private record Open(Inquiry inquiry, long askedAt, boolean isProbe) {}
+    private record Open(Inquiry inquiry, long askedAt, long sentAt, boolean isProbe) {}
 
     /** An attempt of the probe with this first number. */
     private record Attempt(long probe, long sentAt) {}
@@ -56,12 +65,12 @@ public final class PendingAdminRequests {
 
     /** Sends a request at once if the server answers or may be probed; otherwise {@link #tick} sends it later. */
     public void ask(Inquiry inquiry, long now) {
-        begin(new Open(inquiry, now, false), now);
+        begin(new Open(inquiry, now, now, false), now);
     }
 
     /** Does the same for a question that a server answers at once, and may answer many times. */
     public void probe(Inquiry inquiry, long now) {
-        begin(new Open(inquiry, now, true), now);
+        begin(new Open(inquiry, now, now, true), now);
     }
 
     private void begin(Open asked, long now) {
@@ -117,10 +126,11 @@ public final class PendingAdminRequests {
             endpoint.fellSilent();
         }
         boolean again = endpoint.answers(now) ? overdue : endpoint.mayBeProbed(now);
-        if (!again) {
+        boolean maybeLost = asked.isProbe() && endpoint.answers(now) && now - asked.sentAt() >= LONGEST_PAUSE;
+        if (!again && !maybeLost) {
             return asked;
         }
         send(request, asked.isProbe() ? ++requests : request, asked, now);
-        return new Open(asked.inquiry(), now, asked.isProbe());
+        return new Open(asked.inquiry(), again ? now : asked.askedAt(), now, asked.isProbe());
     }
 }
