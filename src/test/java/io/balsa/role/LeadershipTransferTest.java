@@ -86,6 +86,22 @@ final class LeadershipTransferTest {
         operator.expectNoMessage();
     }
 
+    @Test
+    void theCopyOfARefusedRequestIsRefusedToo() {
+        transfer(1, "n3");
+        transfer(2, "n2");
+        Transferred refused = answer();
+        keepLeading();
+        Transferred inVain = answer();
+        transfer(2, "n2");
+        transfer(1, "n3");
+
+        assertThat(refused.refusal()).contains(Refusal.UNDER_WAY);
+        assertThat(answer()).isEqualTo(refused);
+        assertThat(answer()).isEqualTo(inVain);
+        assertThat(server.received(N2)).noneMatch(TimeoutNow.class::isInstance);
+    }
+
     /** The answer may have been lost. The operator's client then asks again with the same number. */
     @Test
     void aRequestThatIsRepeatedAfterItsEndGetsTheSameAnswer() {

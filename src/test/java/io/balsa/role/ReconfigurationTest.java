@@ -63,6 +63,18 @@ final class ReconfigurationTest {
         assertThat(server.status().last().index()).isEqualTo(3);
     }
 
+    /** The client has sent the copy before the refusal reached it, and tells its caller that nothing has changed. */
+    @Test
+    void theCopyOfARefusedChangeIsRefusedToo() {
+        tell(remove(1, "n3"));
+        MembersChanged refused = answer();
+        follow(N2, 2);
+        tell(remove(1, "n3"));
+
+        assertThat(server.status().last().index()).isEqualTo(2);
+        assertThat(answer()).isEqualTo(refused);
+    }
+
     @Test
     void oneChangeAtATimeAndTheSameOneOnce() {
         follow(N2, 2);

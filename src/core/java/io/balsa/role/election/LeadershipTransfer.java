@@ -104,12 +104,12 @@ public final class LeadershipTransfer {
         boolean leadsAlready = request.to().equals(Optional.of(node.id().name())) && !targetAsked && pending.isEmpty();
         Optional<Refusal> refusal = leadsAlready ? Optional.empty() : refusal(request);
         if (leadsAlready || refusal.isPresent()) {
-            request.replyTo().tell(answer(request, refusal));
+            node.completedAdminRequests().refuse(request, answer(request, refusal));
         } else if (pending.isEmpty()
                 && target(request)
                         .filter(next -> !node.replica().eligibility(next).mayLead())
                         .isPresent()) {
-            request.replyTo().tell(ineligible(request));
+            node.completedAdminRequests().refuse(request, ineligible(request));
         } else if (pending.isEmpty()) {
             targetSyncs =
                     target(request).or(followers::successor).map(this::syncsOf).orElse(Duration.ZERO);

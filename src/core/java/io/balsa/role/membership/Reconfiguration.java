@@ -68,7 +68,7 @@ public final class Reconfiguration {
         if (before.isPresent()) {
             request.replyTo().tell(before.get());
         } else if (refusal.isPresent()) {
-            request.replyTo().tell(answer(request, refusal));
+            node.completedAdminRequests().refuse(request, answer(request, refusal));
         } else {
             pending = change.map(accepted -> new PendingChange(request, accepted, new TreeMap<>()));
         }

@@ -5,14 +5,17 @@ import io.balsa.protocol.reply.AdminReply;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The answers to the last transfer and the last membership change that an operator asked this server for while it was
  * leader. They are kept after it has stepped down: an answer may be lost, and the operator's client then sends the same
- * request again, with the same number.
+ * request again, with the same number. The last refusals are kept too, because a copy that is still on its way must not
+ * be carried out after the operator was told that nothing has happened.
  */
 public final class CompletedAdminRequests {
     private final Map<Class<? extends AdminRequest>, Completed> last = new HashMap<>();
+    private final Map<Class<? extends AdminRequest>, Completed> lastRefused = new HashMap<>();
 
     private record Completed(AdminRequest request, AdminReply answer) {}
 
@@ -27,10 +30,18 @@ public final class CompletedAdminRequests {
         last.put(request.getClass(), new Completed(request, answer));
     }
 
-    /** The earlier answer, if this repeats the last request of its kind. */
+    /** Does the same for a request that was never begun. */
+    public void refuse(AdminRequest request, AdminReply answer) {
+        request.replyTo().tell(answer);
+        lastRefused.put(request.getClass(), new Completed(request, answer));
+    }
+
+    /** The earlier answer, if this repeats the last completed or refused request of its kind. */
     public Optional<AdminReply> repeatedAnswer(AdminRequest request) {
-        return Optional.ofNullable(last.get(request.getClass()))
+        return Stream.of(last, lastRefused)
+                .flatMap(answers -> Stream.ofNullable(answers.get(request.getClass())))
                 .filter(completed -> isSame(completed.request(), request))
-                .map(Completed::answer);
+                .map(Completed::answer)
+                .findFirst();
     }
 }
