@@ -36,7 +36,7 @@
     <balsa.costs/>
     <failIfNoTests>true</failIfNoTests>
     <coverage.minimum>0.945</coverage.minimum>
-    <test.jvm>-Xmx1g -XX:+UseSerialGC -Djava.net.preferIPv4Stack=true</test.jvm>
+    <test.jvm>-Xmx1g -XX:+UseSerialGC -XX:-OmitStackTraceInFastThrow -Djava.net.preferIPv4Stack=true</test.jvm>
     <!-- Without the better compiler, on which short tests would spend half of their time. -->
     <surefire.compiler>-XX:TieredStopAtLevel=1</surefire.compiler>
     <maven.install.skip>true</maven.install.skip>

@@ -12,13 +12,16 @@ public final class StackText {
     private static final int MOST_FRAMES = 16;
     private static final int MOST_CAUSES = 6;
 
+    /** A JVM leaves out the stack of its own exceptions where compiled code throws them often, as shrinking does. */
+    private static final String NO_STACK = "\n  (no stack; the JVM option -XX:-OmitStackTraceInFastThrow keeps it)";
+
     private StackText() {}
 
     /** Returns an exception and its causes, each with its frames. */
     public static String of(Throwable failure) {
         return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
                 .limit(MOST_CAUSES)
-                .map(cause -> cause + of(cause.getStackTrace()))
+                .map(cause -> cause + (cause.getStackTrace().length == 0 ? NO_STACK : of(cause.getStackTrace())))
                 .collect(Collectors.joining("\ncaused by "));
     }
 
