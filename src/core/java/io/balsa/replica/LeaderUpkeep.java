@@ -165,7 +165,7 @@ final class LeaderUpkeep implements Replica.Upkeep {
         if (objection.isPresent()) {
             return Answers.refused(request, objection.get());
         }
-        node.recorder().adminRequested(request.replyTo(), "skip " + request.index());
+        node.recorder().adminRequested(request, "skip " + request.index());
         leader.reconfigure(now.with(now.decisions().skipping(request.index())));
         return Answers.begun(request, node.log().configurationIndex());
     }

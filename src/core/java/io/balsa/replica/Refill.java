@@ -41,7 +41,7 @@ final class Refill {
 
     /** Stops applying entries. The next greeting asks the leader for a newer snapshot. */
     Begun request(AdminRequest request, NodeId leader) {
-        node.recorder().adminRequested(request.replyTo(), "refill");
+        node.recorder().adminRequested(request, "refill");
         Hello.Replica source = others.ofMembers().get(leader);
         if (source == null || node.committedConfiguration().formatLevel() < FormatLevel.FOURTH) {
             return Answers.refused(request, Answers.OLD_FORMATS);

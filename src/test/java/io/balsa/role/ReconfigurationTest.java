@@ -7,6 +7,8 @@ import static io.balsa.role.ServerHarness.N4;
 import static io.balsa.role.ServerHarness.voiceOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
+import io.balsa.it.fixture.LogLines;
 import io.balsa.model.Configuration;
 import io.balsa.model.EntryId;
 import io.balsa.model.NodeId;
@@ -73,6 +75,21 @@ final class ReconfigurationTest {
 
         assertThat(server.status().last().index()).isEqualTo(2);
         assertThat(answer()).isEqualTo(refused);
+    }
+
+    /** A client repeats a request about once a second until it has the answer, which may take minutes. */
+    @Test
+    void theAuditLogHasEachRequestOnce() {
+        try (LogLines log = new LogLines(Level.INFO)) {
+            tell(remove(1, "audited"));
+            tell(remove(1, "audited"));
+            tell(remove(2, "audited"));
+            tell(remove(2, "audited-too"));
+
+            assertThat(log.all())
+                    .filteredOn(line -> line.contains("is asked by") && line.contains("audited"))
+                    .hasSize(3);
+        }
     }
 
     @Test

@@ -90,8 +90,7 @@ public final class LeadershipTransfer {
 
     /** An operator asks for another leader, a certain one or any. Repeating a request is idempotent. */
     public void request(AdminRequest.Transfer request) {
-        node.recorder()
-                .adminRequested(request.replyTo(), "transfer to " + request.to().orElse("any voter"));
+        node.recorder().adminRequested(request, "transfer to " + request.to().orElse("any voter"));
         Optional<AdminReply> before = node.completedAdminRequests().repeatedAnswer(request);
         if (before.isPresent()) {
             request.replyTo().tell(before.get());

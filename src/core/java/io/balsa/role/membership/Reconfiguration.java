@@ -56,7 +56,7 @@ public final class Reconfiguration {
 
     /** An operator asks for other members. Repeating a request is idempotent. */
     public void request(ChangeMembers request) {
-        node.recorder().adminRequested(request.replyTo(), request.members().toString());
+        node.recorder().adminRequested(request, request.members().toString());
         if (pending.filter(pendingChange -> CompletedAdminRequests.isSame(pendingChange.request(), request))
                 .isPresent()) {
             return;

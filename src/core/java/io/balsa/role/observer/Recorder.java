@@ -5,6 +5,7 @@ import io.balsa.model.Configuration;
 import io.balsa.model.Entries;
 import io.balsa.model.EntryId;
 import io.balsa.model.NodeId;
+import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.Hello;
 import io.balsa.protocol.RaftMessage;
 import io.balsa.protocol.Rpc;
@@ -19,7 +20,6 @@ import io.balsa.trace.TraceEvent;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
-import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.BehaviorInterceptor;
 import org.apache.pekko.actor.typed.Signal;
@@ -45,6 +45,7 @@ public final class Recorder {
     private long publishedCommitIndex;
     private Optional<NodeId> publishedLeader = Optional.empty();
     private Configuration publishedConfiguration;
+    private Optional<AdminRequest> audited = Optional.empty();
 
     /**
      * @param applications receives the events for applications; must return at once
@@ -193,12 +194,17 @@ public final class Recorder {
     }
 
     /**
-     * Writes an operator's request to the audit log. The operator is identified by the address that the answer goes to.
+     * Writes an operator's request to the audit log, unless it is a copy of the last one. The operator is identified by
+     * the address that the answer goes to.
      */
-    public void adminRequested(ActorRef<?> administrator, String what) {
+    public void adminRequested(AdminRequest request, String what) {
+        if (audited.equals(Optional.of(request))) {
+            return;
+        }
+        audited = Optional.of(request);
         String line =
                 what.substring(0, Math.min(what.length(), MAX_AUDIT_LENGTH)).replaceAll("\\p{Cntrl}+", " ");
-        AUDIT.info("{} is asked by {}: {}", id(), administrator.path().address(), line);
+        AUDIT.info("{} is asked by {}: {}", id(), request.replyTo().path().address(), line);
     }
 
     /** Returns a link that counts the messages sent on it and, if there is a trace, records them. */

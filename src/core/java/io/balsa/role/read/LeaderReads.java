@@ -75,7 +75,7 @@ public final class LeaderReads {
     }
 
     public void onBackup(AdminRequest.GetBackup request) {
-        node.recorder().adminRequested(request.replyTo(), "backup");
+        node.recorder().adminRequested(request, "backup");
         add(new BackupAwaitingIndex(node, request));
     }
 

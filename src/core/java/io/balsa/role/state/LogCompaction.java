@@ -49,7 +49,7 @@ public final class LogCompaction {
 
     /** Takes a snapshot now. The operator is answered when it is valid, or with the reason why there is none. */
     public void trigger(AdminRequest.TriggerSnapshot request) {
-        node.recorder().adminRequested(request.replyTo(), "snapshot");
+        node.recorder().adminRequested(request, "snapshot");
         if (waiting.size() >= MAX_WAITING) {
             answer(request, Optional.of("too many requests are waiting"));
             return;
