@@ -144,14 +144,17 @@ final class ReleasedClusterIT {
         here.put(id, NodesInTestJvm.start(folder, id, "raft { http.embedded = on, quota = " + quota + " }"));
     }
 
-    /** Starts a subscriber, and a watcher if the release has one, and waits until they follow the log. */
+    /**
+     * Starts a subscriber, and a watcher if the release has one, and waits until they follow the log. On a fifth of a
+     * core the client of the first release needs more than its default timeout for its own start.
+     */
     private List<String> startClients(Version old) throws Exception {
         String script = old.home().resolve("bin/client.sh").toString();
         String from = release.expected().getString("entry.index");
         List<String> verbs =
                 release.formatLevel() < FormatLevel.THIRD ? List.of("subscribe") : List.of("subscribe", "watch");
         for (String verb : verbs) {
-            programs.start(verb, List.of(script, "--config", conf(), verb, "--from", from));
+            programs.start(verb, List.of(script, "--config", conf(), "--timeout", "60s", verb, "--from", from));
         }
         for (String verb : verbs) {
             programs.await(verb, ".*" + PADDING + ".*");
