@@ -86,7 +86,7 @@ abstract class Role extends AbstractBehavior<RaftMessage> {
         Target own = new Target(node.settings().clusterId(), node.settings().group());
         AdminAnswers admin = new AdminAnswers(node, server.admission());
         ReceiveBuilder<RaftMessage> table = newReceiveBuilder()
-                .onMessage(Rpc.class, server.admission()::isForeign, this::ignore) // PeerAdmission has logged why
+                .onMessage(Rpc.class, server.admission()::isForeign, this::ignore) // PeerAdmission reports why
                 .onMessage(RequestVote.Request.class, this::disturbs, this::ignore) // §6, disruptive servers
                 .onMessage(Rpc.Request.class, server.founding()::forbids, this::ignore) // one cluster, never two
                 .onMessage(Rpc.class, this::speaksOfNewerTerm, this::adoptTerm) // §5.1

@@ -2,26 +2,31 @@ package io.balsa.role;
 
 import static io.balsa.role.ServerHarness.N1;
 import static io.balsa.role.ServerHarness.N2;
+import static io.balsa.role.ServerHarness.N3;
 import static io.balsa.role.ServerHarness.voiceOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.measure.Measures;
+import io.balsa.model.EntryId;
 import io.balsa.model.Sender;
 import io.balsa.protocol.AdminRequest;
+import io.balsa.protocol.AppendEntries;
 import io.balsa.protocol.Hello;
 import io.balsa.protocol.Hellos;
+import io.balsa.protocol.InstallSnapshot;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.AdminReply;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A process uses the name of n2, but has another data folder. Tests whether n2 still counts as present. */
 final class OtherFolderTest {
     private static final Sender OTHER = new Sender("test", "main", N2, N1, 4711, 0);
+    private static final EntryId FIRST = new EntryId(1, 1);
     private static final int LONG_MS = 15_000;
 
-    private final ServerHarness server = new ServerHarness(1000, N1, N2, ServerHarness.N3);
+    private final ServerHarness server = new ServerHarness(3, N2, N3);
 
     @AfterEach
     void close() {
@@ -36,7 +41,6 @@ final class OtherFolderTest {
         assertThat(refused()).contains("another process runs under its name").contains("stop that one");
     }
 
-    @Tag("long")
     @Test
     void whenItHasFallenSilentItWasWiped() {
         server.tell(hello(voiceOf(N2)));
@@ -44,6 +48,61 @@ final class OtherFolderTest {
         server.tell(hello(OTHER));
 
         assertThat(refused()).contains("its data folder is not the one it had before");
+    }
+
+    /** The entries that it lacks may give n2 the other folder, as those after the snapshot of a restored backup do. */
+    @Test
+    void aServerAccusesNobodyUntilItHasCaughtUp() {
+        server.tell(hello(voiceOf(N2)));
+        server.tell(oneOfTwoCommitted(EntryId.NONE));
+        server.tell(heartbeat(FIRST));
+        server.tell(hello(OTHER));
+        assertThat(refused()).isEqualTo("[]");
+        assertThat(server.measures().refused().of(Measures.NOT_ADMITTED)).isOne();
+
+        server.tell(oneOfTwoCommitted(FIRST));
+        server.tell(hello(OTHER));
+        assertThat(refused()).contains("node=n2").contains("data folder");
+    }
+
+    @Test
+    void aServerThatReceivesASnapshotAccusesNobody() {
+        byte[] chunk = {1};
+        server.tell(hello(voiceOf(N2)));
+        server.tell(new InstallSnapshot.Request(
+                voiceOf(N3), 1, new EntryId(9, 1), 0, chunk, InstallSnapshot.checksum(chunk), false));
+        server.tell(heartbeat(EntryId.NONE));
+        server.tell(hello(OTHER));
+
+        assertThat(refused()).isEqualTo("[]");
+    }
+
+    @Test
+    void aServerThatCatchesUpStillReportsAnotherCluster() {
+        server.tell(oneOfTwoCommitted(EntryId.NONE));
+        server.tell(hello(new Sender("other", "main", N2, N1, 4711, 0)));
+
+        assertThat(refused()).contains("it belongs to cluster");
+    }
+
+    @Test
+    void aServerThatHasLostItsLeaderGoesByWhatItKnows() {
+        server.tell(hello(voiceOf(N2)));
+        server.tell(oneOfTwoCommitted(EntryId.NONE));
+        server.pass(LONG_MS);
+        server.tell(hello(OTHER));
+
+        assertThat(refused()).contains("its data folder is not the one it had before");
+    }
+
+    private static AppendEntries.Request oneOfTwoCommitted(EntryId previous) {
+        byte[] entry = ServerHarness.append(N3, 1, previous, 1).block();
+        return new AppendEntries.Request(voiceOf(N3), 1, previous, entry, 2, 1);
+    }
+
+    /** As a leader sends it: its commit index is never above the entry that it names. */
+    private static AppendEntries.Request heartbeat(EntryId previous) {
+        return new AppendEntries.Request(voiceOf(N3), 1, previous, new byte[0], previous.index(), 1);
     }
 
     private static Hello hello(Sender sender) {

@@ -51,6 +51,7 @@ public final class PeerAdmission {
     private final Set<String> reported = new TreeSet<>();
     private final Set<NodeId> misconfigured = new TreeSet<>();
     private final RejectedPeers rejected;
+    private final CatchUp catchUp;
 
     public PeerAdmission(Node node, Greetings greetings, Founding founding, Joining joining) {
         this.node = node;
@@ -61,6 +62,7 @@ public final class PeerAdmission {
         this.startedAt = node.clock().now();
         this.impostorReportedAt = startedAt;
         this.rejected = new RejectedPeers(node.settings().membership().maxUnknownNodes());
+        this.catchUp = new CatchUp(node);
     }
 
     /** The peers whose messages were refused in the last minute. */
@@ -81,7 +83,12 @@ public final class PeerAdmission {
         boolean reportsMissingEntries =
                 (rpc instanceof AppendEntries.Response || rpc instanceof InstallSnapshot.Response)
                         && node.configuration().isSetBack(rpc.from());
-        return !(isGenuine(rpc.sender(), !reportsMissingEntries && reliesOnMemory(rpc)) && noteHeard(rpc.from()));
+        boolean accepted =
+                isGenuine(rpc.sender(), !reportsMissingEntries && reliesOnMemory(rpc)) && noteHeard(rpc.from());
+        if (accepted) {
+            catchUp.note(rpc);
+        }
+        return !accepted;
     }
 
     private static boolean reliesOnMemory(Rpc rpc) {
@@ -189,11 +196,14 @@ public final class PeerAdmission {
 
     /**
      * Whether the sender belongs to this cluster, means this server, and has the data folder that it is known by.
-     * Reports the reason if not.
+     * Reports the reason if not, except a wrong folder while this server catches up.
      */
     private boolean admits(Sender sender, Optional<Long> knownStorage, boolean member) {
         Optional<String> reason = rejectionReason(sender, knownStorage, member);
-        reason.ifPresent(text -> report(sender.from(), text));
+        if (reason.isPresent()) {
+            rejectionReason(sender, catchUp.isUnderWay() ? Optional.empty() : knownStorage, member)
+                    .ifPresentOrElse(text -> report(sender.from(), text), this::countRefusal);
+        }
         return reason.isEmpty();
     }
 
