@@ -51,7 +51,7 @@ public final class PeerAdmission {
     private final Set<String> reported = new TreeSet<>();
     private final Set<NodeId> misconfigured = new TreeSet<>();
     private final RejectedPeers rejected;
-    private final CatchUp catchUp;
+    private final OwnCatchUp catchUp;
 
     public PeerAdmission(Node node, Greetings greetings, Founding founding, Joining joining) {
         this.node = node;
@@ -62,7 +62,7 @@ public final class PeerAdmission {
         this.startedAt = node.clock().now();
         this.impostorReportedAt = startedAt;
         this.rejected = new RejectedPeers(node.settings().membership().maxUnknownNodes());
-        this.catchUp = new CatchUp(node);
+        this.catchUp = new OwnCatchUp(node);
     }
 
     /** The peers whose messages were refused in the last minute. */

@@ -10,7 +10,7 @@ import java.time.Duration;
  * Whether this server is being sent committed entries that it lacks. Until it has them, its configuration may be an old
  * one, and name data folders that were replaced long ago.
  */
-final class CatchUp {
+final class OwnCatchUp {
     /** After so long without entries or a chunk, no newer configuration is on its way. */
     private static final Duration ABANDONED_AFTER = Duration.ofSeconds(10);
 
@@ -18,7 +18,7 @@ final class CatchUp {
     private long leaderCommit;
     private long heardAt;
 
-    CatchUp(Node node) {
+    OwnCatchUp(Node node) {
         this.node = node;
     }
 
