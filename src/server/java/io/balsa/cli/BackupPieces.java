@@ -17,8 +17,8 @@ record BackupPieces(BackupDownload download) implements Iterator<byte[]> {
      *
      * @throws Failure when the backup cannot be completed
      */
-    static <T> T of(Cluster cluster, Function<Iterator<byte[]>, T> receiver) {
-        BackupDownload download = prepare(cluster);
+    static <T> T of(ClientMain client, Function<Iterator<byte[]>, T> receiver) {
+        BackupDownload download = prepare(client);
         AtomicReference<T> result = new AtomicReference<>();
         CleanupAtExit.run(() -> {
             try {
@@ -30,13 +30,13 @@ record BackupPieces(BackupDownload download) implements Iterator<byte[]> {
         return result.get();
     }
 
-    private static BackupDownload prepare(Cluster cluster) {
-        ClusterView view = cluster.view();
+    private static BackupDownload prepare(ClientMain client) {
+        ClusterView view = LeaderWait.forAny(client);
         Supplier<Failure> noLeader = () ->
                 Failure.unavailable(view.whyNoLeader()).alsoHinting("without a leader, stop a node and add --data DIR");
         try {
             return new BackupDownload(
-                    cluster.nodes(),
+                    client.cluster().nodes(),
                     view.leading().orElseThrow(noLeader),
                     view.leaderAddress().orElseThrow(noLeader));
         } catch (RefusedException | UnavailableException refused) {

@@ -194,7 +194,7 @@ public final class ClientMain implements Callable<Integer>, Console, BackupSourc
     @Override
     public <T> T downloadBackup(Function<Iterator<byte[]>, T> receiver) {
         requireSameCluster();
-        return BackupPieces.of(cluster(), receiver);
+        return BackupPieces.of(this, receiver);
     }
 
     @Override

@@ -39,9 +39,6 @@ final class ClusterVerbs {
             Leader.class,
             Replication.class);
 
-    /** Pause between two questions for the new leader, ns. */
-    private static final long PAUSE = Duration.ofMillis(50).toNanos();
-
     private ClusterVerbs() {}
 
     @Command(name = "status", description = "Shows the state of every member, including those that do not answer.")
@@ -185,7 +182,7 @@ final class ClusterVerbs {
         }
 
         static void show(ClientMain client, ClusterView view) {
-            client.print(view.leaderAnswer().orElseThrow(() -> noLeader(view)));
+            client.print(view.leaderAnswer().orElseThrow(() -> noLeaderNow(view)));
         }
     }
 
@@ -194,7 +191,7 @@ final class ClusterVerbs {
         @Override
         void run(ClientMain client) {
             ClusterView view = client.cluster().view();
-            Status leader = view.leading().orElseThrow(() -> noLeader(view));
+            Status leader = view.leading().orElseThrow(() -> noLeaderNow(view));
             client.print(Followers.of(leader));
         }
     }
@@ -216,11 +213,14 @@ final class ClusterVerbs {
     }
 
     static void transfer(ClientMain client, Optional<String> target) {
-        ClusterView view = client.cluster().view();
+        // Without a target the operator means the present leader. One that is elected meanwhile must not be deposed.
+        ClusterView view = target.isPresent()
+                ? LeaderWait.forAny(client)
+                : client.cluster().view();
         target.filter(id -> !view.nodes().containsKey(id)).ifPresent(id -> {
             throw Failure.notAMember(id);
         });
-        Status leader = view.leading().orElseThrow(() -> noLeader(view));
+        Status leader = view.leading().orElseThrow(() -> target.isPresent() ? noLeader(view) : noLeaderNow(view));
         String address = view.leaderAddress().orElseThrow(() -> noLeader(view));
         Failure unknown = unseenEnd(leader.node());
         Transferred answer =
@@ -236,7 +236,7 @@ final class ClusterVerbs {
         boolean leadsAlready = target.equals(Optional.of(leader.node()));
         ClusterView after = leadsAlready
                 ? view
-                : Verb.duringChange(() -> awaitNextLeader(client, leader.term()), unknown)
+                : Verb.duringChange(() -> LeaderWait.forOneAfter(leader.term(), client), unknown)
                         .orElseThrow(() -> unknown);
         LeaderShow.show(client, after);
         target.filter(id -> !after.leader().equals(target)).ifPresent(id -> {
@@ -250,23 +250,6 @@ final class ClusterVerbs {
                 ClientExitCode.OUTCOME_UNKNOWN,
                 "no member has taken over from " + leader + " in time; one may still do so",
                 "client.sh leader shows which member leads; repeating this is safe");
-    }
-
-    /**
-     * Returns the view with a leader in a newer term; empty if there is none within the timeout of the command line.
-     */
-    private static Optional<ClusterView> awaitNextLeader(ClientMain client, long term) {
-        long end = System.nanoTime()
-                + client.addresses().config().settings().timeout().toNanos();
-        ClusterView view = client.cluster().view();
-        while (view.term() <= term || view.leading().isEmpty()) {
-            if (System.nanoTime() > end) {
-                return Optional.empty();
-            }
-            LockSupport.parkNanos(PAUSE);
-            view = client.cluster().view();
-        }
-        return Optional.of(view);
     }
 
     private static Failure failure(Refusal refusal, String leader, String target) {
@@ -291,5 +274,12 @@ final class ClusterVerbs {
 
     private static Failure noLeader(ClusterView view) {
         return Failure.unavailable(view.whyNoLeader());
+    }
+
+    /** For verbs about the present leader, which wait for no election. */
+    private static Failure noLeaderNow(ClusterView view) {
+        return noLeader(view)
+                .withHint("ask again after the election; client.sh status shows which nodes answer; bin/node.sh"
+                        + " starts a node");
     }
 }

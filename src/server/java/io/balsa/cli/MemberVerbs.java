@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.TreeMap;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -61,18 +62,31 @@ final class MemberVerbs {
 
         /** Asks the leader for this change. Returns its answer after the change is committed. */
         final MembersChanged commit(ClientMain client, Members members) {
-            ClusterView view = client.cluster().view();
+            Attempt last = LeaderWait.until(client, () -> attempt(client, members), Attempt::foundReadyLeader);
+            MembersChanged answer = last.answer();
+            answer.refusal().ifPresent(why -> {
+                throw answer.reason()
+                        .map(reason -> new Failure(ClientExitCode.UNSAFE, reason, VERSIONS))
+                        .orElseGet(() -> new RefusedChange(last.before(), members).failure(why));
+            });
+            return answer;
+        }
+
+        private Attempt attempt(ClientMain client, Members members) {
+            ClusterView view = LeaderWait.forAny(client);
             String address = view.leaderAddress().orElseThrow(() -> noLeader(view));
             Members wanted = withoutQuorum ? members.forced() : members;
             MembersChanged answer = duringChange(
                     () -> await(client.cluster().nodes().changeMembers(address, wanted)),
                     RefusedChange.unanswered(members));
-            answer.refusal().ifPresent(why -> {
-                throw answer.reason()
-                        .map(reason -> new Failure(ClientExitCode.UNSAFE, reason, VERSIONS))
-                        .orElseGet(() -> new RefusedChange(view, members).failure(why));
-            });
-            return answer;
+            return new Attempt(view, answer);
+        }
+
+        private record Attempt(ClusterView before, MembersChanged answer) {
+            /** A leader that was just elected is ready as soon as it has committed an entry. */
+            boolean foundReadyLeader() {
+                return !answer.refusal().equals(Optional.of(MembersChanged.Refusal.NOT_READY));
+            }
         }
 
         static ClusterView viewAfterChange(ClientMain client) {
@@ -158,7 +172,7 @@ final class MemberVerbs {
 
         @Override
         void run(ClientMain client) {
-            ClusterView before = client.cluster().view();
+            ClusterView before = LeaderWait.forAny(client);
             ClusterView.Node member = before.nodes().get(old);
             if (member == null) {
                 throw Failure.notAMember(old);

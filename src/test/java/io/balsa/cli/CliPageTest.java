@@ -52,7 +52,8 @@ final class CliPageTest {
 
             ## Time limits
 
-            `--timeout` limits each request. These limits are fixed:
+            `--timeout` limits each request. It also limits the wait for a leader before a backup, a change of members,
+            or a transfer to a named member. These limits are fixed:
 
             | what | limit |
             | --- | --- |

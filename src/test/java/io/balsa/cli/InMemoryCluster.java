@@ -71,6 +71,8 @@ final class InMemoryCluster implements Cluster, NodeAdmin {
     private RuntimeException failure;
     private Optional<String> obstacle = Optional.empty();
     private boolean led = true;
+    private long viewsUntilElected = Long.MAX_VALUE;
+    private int unreadyRequests;
     private boolean unheard;
     private String leader = "n1";
     private long term = 1;
@@ -159,6 +161,12 @@ final class InMemoryCluster implements Cluster, NodeAdmin {
         this.led = false;
     }
 
+    /** Loses the leader, and elects it again when so many views have shown none. */
+    void electAfter(int views) {
+        loseLeader();
+        this.viewsUntilElected = views;
+    }
+
     boolean isClosed() {
         return closed;
     }
@@ -234,6 +242,7 @@ final class InMemoryCluster implements Cluster, NodeAdmin {
         if (failure != null) {
             throw Failure.of(failure);
         }
+        led |= viewsUntilElected-- == 0;
         return ClusterView.of(MEMBERS, Map.of(MEMBERS.get(leader), status()));
     }
 
@@ -325,6 +334,11 @@ final class InMemoryCluster implements Cluster, NodeAdmin {
         this.changeRefusal = Optional.of(why);
     }
 
+    /** Makes the leader refuse so many changes of members, as one does that has committed nothing yet. */
+    void becomeReadyAfter(int requests) {
+        this.unreadyRequests = requests;
+    }
+
     /** Makes every further change of members or of the leader take longer than the client waits. */
     void delayChanges() {
         this.slow = true;
@@ -347,7 +361,9 @@ final class InMemoryCluster implements Cluster, NodeAdmin {
     @Override
     public CompletionStage<MembersChanged> changeMembers(String address, Members members) {
         changes.add(address + " " + members);
-        return answerChange(address, new MembersChanged(1, 7, changeRefusal, Optional.empty(), discovery));
+        Optional<MembersChanged.Refusal> why =
+                changes.size() <= unreadyRequests ? Optional.of(MembersChanged.Refusal.NOT_READY) : changeRefusal;
+        return answerChange(address, new MembersChanged(1, 7, why, Optional.empty(), discovery));
     }
 
     @Override

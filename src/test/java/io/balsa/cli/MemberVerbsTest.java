@@ -131,7 +131,7 @@ final class MemberVerbsTest {
     void aRefusalHasAReasonAndAHint(Refusal refusal, int code) {
         cluster.refuseChanges(refusal);
 
-        Result result = clientProcess.run("member", "remove", "n2");
+        Result result = clientProcess.run("--timeout=100ms", "member", "remove", "n2");
 
         assertThat(result.code()).isEqualTo(code);
         assertThat(result.err()).matches("error: [^\n]+\nhint: [^\n]+\n");
