@@ -37,7 +37,7 @@ final class StoreBackupIT {
             old.startInJvm();
             old.addBulk(BULK);
             long acknowledged = old.load().newestIndex();
-            Shell.Result saved = old.nodes().verb("-o", "json", "backup", "save", file);
+            Shell.Result saved = old.nodes().verb("--timeout", "60s", "-o", "json", "backup", "save", file);
             assertThat(saved.code()).as(saved.err()).isZero();
             long last = lastIndexIn(saved.text());
             assertThat(last).isGreaterThanOrEqualTo(acknowledged);
