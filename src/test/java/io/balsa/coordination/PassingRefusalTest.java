@@ -162,8 +162,8 @@ final class PassingRefusalTest extends TwoPrograms {
     @Test
     void aRefusalThatLastsIsNamedInTheLossOfTheSession() {
         CompletableFuture<String> lost = new CompletableFuture<>();
-        try (Coordination brief = Coordination.of(client, Duration.ofSeconds(2)).onLost(lost::complete)) {
-            brief.lock("l").acquire(LONG);
+        try (Coordination brief = Coordination.of(client, Duration.ofSeconds(2))) {
+            brief.lock("l").acquire(LONG).onLost(lost::complete);
 
             cluster.refuse(Refusal.DENIED);
 

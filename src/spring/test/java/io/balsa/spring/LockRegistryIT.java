@@ -179,10 +179,11 @@ final class LockRegistryIT {
     @Test
     void unlockReportsALossAndTheLockCanBeTakenAgain() throws Exception {
         CompletableFuture<String> lost = new CompletableFuture<>();
-        try (Coordination brief =
-                Coordination.of(cluster.client(), Duration.ofSeconds(2)).onLost(lost::complete)) {
+        try (Coordination brief = Coordination.of(cluster.client(), Duration.ofSeconds(2))) {
             Lock lock = new BalsaLockRegistry(brief).obtain(key);
             lock.lock();
+            // Coordination.onLost would also report a session that was lost before the lock was granted.
+            brief.lock(key + " witness").acquire(Apps.LIMIT).onLost(lost::complete);
             TestNode node = cluster.nodes().get(0);
             node.crash();
             lost.get();

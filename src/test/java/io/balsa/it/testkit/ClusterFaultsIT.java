@@ -75,7 +75,7 @@ final class ClusterFaultsIT {
         AtomicBoolean lost = new AtomicBoolean();
         try (Coordination inside = Coordination.of(host.raft(), Duration.ofSeconds(2));
                 Coordination outside = Coordination.of(cluster.client())) {
-            inside.onLost(why -> lost.set(true)).lock("cut").acquire(Duration.ofMinutes(1));
+            inside.lock("cut").acquire(Duration.ofMinutes(1)).onLost(why -> lost.set(true));
 
             host.isolate();
 
