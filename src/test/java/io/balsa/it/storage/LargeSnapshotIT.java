@@ -7,6 +7,7 @@ import com.typesafe.config.ConfigFactory;
 import io.balsa.Applied;
 import io.balsa.cli.InProcessClient;
 import io.balsa.client.Connection;
+import io.balsa.client.NodeAdmin;
 import io.balsa.it.fixture.CounterClient;
 import io.balsa.it.fixture.KeyValueClient;
 import io.balsa.it.fixture.NodeProcesses;
@@ -128,9 +129,7 @@ final class LargeSnapshotIT {
         long takes = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begin);
         for (int i = 0; i < KILLS; i++) {
             counterClient.awaitMore(10);
-            snapshot(late);
-            TimeUnit.MILLISECONDS.sleep(1 + takes * (2 * i + 1) / (2L * KILLS) + random.nextInt(10));
-            nodes.kill(late);
+            killWhileItWrites(late, 1 + takes * (2 * i + 1) / (2L * KILLS) + random.nextInt(10));
             bringBack(late);
         }
         for (int i = 0; i < KILLS; i++) {
@@ -141,6 +140,17 @@ final class LargeSnapshotIT {
             TimeUnit.MILLISECONDS.sleep(random.nextLong(1 + takes));
             nodes.kill(late);
             bringBack(late);
+        }
+    }
+
+    /** Closes the connection, which would repeat the request to the restarted node and so cause a new draft. */
+    private void killWhileItWrites(String id, long afterMillis) throws Exception {
+        try (Connection connection = nodes.connect(FOR_SNAPSHOTS, id)) {
+            NodeAdmin admin = connection.admin().nodes();
+            KeyValueClient.join(admin.status(nodes.address(id))); // connects, so that the time counts from the request
+            admin.snapshot(nodes.address(id));
+            TimeUnit.MILLISECONDS.sleep(afterMillis);
+            nodes.kill(id);
         }
     }
 
