@@ -245,7 +245,12 @@ final class NatAndProxyIT {
             before.put(program, numbers(programs.said(program), "counted ").size());
         }
         for (String program : PROGRAMS) {
-            programs.await(program, "watched " + (before.get(program) + PROGRESS));
+            String progress = "watched " + (before.get(program) + PROGRESS);
+            try {
+                programs.await(program, progress);
+            } catch (AssertionError failed) {
+                throw new AssertionError(program + " does not go on" + nodes.said(), failed);
+            }
             assertThat(programs.said(program))
                     .filteredOn(line -> line.startsWith("lost"))
                     .as("what %s has lost%s", program, nodes.said())
