@@ -120,7 +120,7 @@ spec:
                   matchLabels: {app: balsa}
       containers:
         - name: balsa
-          image: "balsa:1.0.0"
+          image: "balsa:1.1.0"
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true

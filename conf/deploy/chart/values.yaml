@@ -2,7 +2,7 @@
 # Their addresses end in svc.cluster.local; the chart supports no other cluster domain.
 
 # ../Dockerfile builds it.
-image: balsa:1.0.0
+image: balsa:1.1.0
 
 # raft.cluster-id. Change it only for a restore.
 clusterId: example
