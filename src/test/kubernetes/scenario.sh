@@ -330,8 +330,8 @@ has_kept() { [ "$(in_pod balsa-2 -o text --timeout 60s get kept)" = yes ] || fai
 step_manifest() {
     local ns=$ns-manifest ask='in_pod balsa-0'
     kubectl create namespace "$ns" >/dev/null
-    git show 2c3d26f:conf/deploy/statefulset.yml |
-        sed "s/balsa\.default\.svc/balsa.$ns.svc/; s|balsa:0.2.0|$released|" | k apply -f - >/dev/null
+    git show 819ab8e:conf/deploy/statefulset.yml |
+        sed "s/balsa\.default\.svc/balsa.$ns.svc/; s|balsa:1.0.0|$released|" | k apply -f - >/dev/null
     await "3 pods are ready" has_settled 3
     in_pod balsa-0 --endpoints http://127.0.0.1:8051 --timeout 60s put kept yes >/dev/null
     sed "s|$default_image|$image|" conf/deploy/statefulset.yml | k apply -f - >/dev/null
