@@ -84,6 +84,18 @@ groups:
         annotations:
           summary: "Too many sessions hold something in group {{ $labels.group }} of cluster {{ $labels.cluster }}"
           description: "No other session can take a lock. Run: client.sh diagnose."
+      - alert: BalsaOtherHistory
+        expr: raft_alarm{alarm="other-history"} == 1
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} refuses a node whose log belongs to another history"
+          description: "Two clusters may be serving. Delete no data folder. Run: client.sh diagnose."
+      - alert: BalsaEmptyFolder
+        expr: raft_alarm{alarm="empty-folder"} == 1
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has started without its data"
+          description: "Check that its volume is mounted. Run: client.sh diagnose."
       - alert: BalsaReplicasDiffer
         expr: max by (job, cluster, group) (raft_alarm{alarm="replicas-differ"}) == 1
         labels: {severity: critical}

@@ -149,6 +149,29 @@ tests:
               description: 'It applies nothing until the code is fixed or the command is skipped. Run: client.sh diagnose.'
       - {eval_time: 68m, alertname: BalsaPoisonCommand, exp_alerts: []}
 
+  - name: a node of another history, and one without its data
+    interval: 1m
+    input_series:
+      - {series: 'raft_alarm{job="balsa",instance="a1",cluster="a",group="main",alarm="other-history"}', values: '0x4 1x4 0x9'}
+      - {series: 'raft_alarm{job="balsa",instance="a2",cluster="a",group="main",alarm="empty-folder"}', values: '0x4 1x4 0x9'}
+    alert_rule_test:
+      - eval_time: 6m
+        alertname: BalsaOtherHistory
+        exp_alerts:
+          - exp_labels: {severity: critical, job: balsa, cluster: a, group: main, instance: a1, alarm: other-history}
+            exp_annotations:
+              summary: 'a1 refuses a node whose log belongs to another history'
+              description: 'Two clusters may be serving. Delete no data folder. Run: client.sh diagnose.'
+      - eval_time: 6m
+        alertname: BalsaEmptyFolder
+        exp_alerts:
+          - exp_labels: {severity: critical, job: balsa, cluster: a, group: main, instance: a2, alarm: empty-folder}
+            exp_annotations:
+              summary: 'a2 has started without its data'
+              description: 'Check that its volume is mounted. Run: client.sh diagnose.'
+      - {eval_time: 12m, alertname: BalsaOtherHistory, exp_alerts: []}
+      - {eval_time: 12m, alertname: BalsaEmptyFolder, exp_alerts: []}
+
   - name: state on disk that is short of room, damaged, or far behind with its compactions
     interval: 1m
     input_series:

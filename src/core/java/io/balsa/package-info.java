@@ -82,6 +82,8 @@
  *                                               role.election.StallDetector (slow disk)
  *   which entries a follower gets next          role.replication.Replication, with a role.replication.Progress for each
  *                                               follower
+ *   a peer has another history                  role.history has the overview; role.admission.HistoryAdmission
+ *   an empty node founds no second cluster      discovery.Founding
  *   a peer falls silent                         role.peer.PeerLink; transport.LinkWatch replaces its connections
  *   timeouts grow on a slow machine             role.peer.LinkDelay measures, role.time.ElectionTimeout follows
  *   a program changes members or the leader     client.Admin

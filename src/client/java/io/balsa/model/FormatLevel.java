@@ -29,8 +29,11 @@ public final class FormatLevel {
      */
     public static final int FOURTH = 4;
 
+    /** Every log has a {@link History} with an id, which each member keeps in its data folder. */
+    public static final int FIFTH = 5;
+
     /** The newest level that this version can read. */
-    public static final int NEWEST = FOURTH;
+    public static final int NEWEST = FIFTH;
 
     private FormatLevel() {}
 }

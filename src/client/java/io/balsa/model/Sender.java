@@ -1,6 +1,7 @@
 package io.balsa.model;
 
 import io.balsa.InternalApi;
+import java.util.Optional;
 
 /**
  * The sender and the receiver of a message between servers. A server refuses messages that are not meant for it.
@@ -13,9 +14,11 @@ import io.balsa.InternalApi;
  *     that the server has lost its votes and acknowledgements
  * @param pass a random token that the receiver gave to the sender alone, over a link on which it had seen the sender's
  *     certificate; 0 for none
+ * @param history of the sender's log; versions below format level 5 do not send it
  */
 @InternalApi
-public record Sender(String cluster, String group, NodeId from, NodeId to, long storage, long pass) {
+public record Sender(
+        String cluster, String group, NodeId from, NodeId to, long storage, long pass, Optional<HistoryTag> history) {
     /** The longest id of a cluster or a group, in characters. */
     public static final int LONGEST_ID = 256;
 
@@ -25,6 +28,11 @@ public record Sender(String cluster, String group, NodeId from, NodeId to, long 
     public Sender {
         requireId(cluster);
         requireId(group);
+    }
+
+    /** A sender that says nothing of its history. */
+    public Sender(String cluster, String group, NodeId from, NodeId to, long storage, long pass) {
+        this(cluster, group, from, to, storage, pass, Optional.empty());
     }
 
     /**
@@ -42,7 +50,12 @@ public record Sender(String cluster, String group, NodeId from, NodeId to, long 
 
     /** The same with another pass. */
     public Sender withPass(long newPass) {
-        return new Sender(cluster, group, from, to, storage, newPass);
+        return new Sender(cluster, group, from, to, storage, newPass, history);
+    }
+
+    /** The same with a tag. */
+    public Sender with(HistoryTag tag) {
+        return new Sender(cluster, group, from, to, storage, pass, Optional.of(tag));
     }
 
     /** Leaves out the pass, which must stay secret. */

@@ -199,6 +199,8 @@ public record Settings(
      * @param maxUnknownNodes {@code raft.membership.max-unknown-nodes}: links to servers that are not members
      * @param formatLevel {@code raft.format-level}: the newest format level that the server accepts
      * @param discovery {@code raft.discovery}, if it names the members
+     * @param listenBeforeFounding {@code raft.membership.listen-before-founding}: whether a server with an empty log
+     *     waits for the greetings of an existing cluster before it founds one
      */
     @InternalApi
     public record Membership(
@@ -208,7 +210,8 @@ public record Settings(
             Duration catchUpTimeout,
             int maxUnknownNodes,
             int formatLevel,
-            Optional<Discovery> discovery) {}
+            Optional<Discovery> discovery,
+            boolean listenBeforeFounding) {}
 
     /**
      * @param file {@code raft.trace.file}: the file for this server's events, if they are recorded

@@ -336,7 +336,8 @@ final class SettingsReader {
                 millis("raft.membership.catch-up-timeout", 100),
                 configReader.count("raft.membership.max-unknown-nodes", 1000),
                 configReader.count("raft.format-level", FormatLevel.NEWEST),
-                members.discovery());
+                members.discovery(),
+                configReader.read("raft.membership.listen-before-founding", ValueType.SWITCH));
     }
 
     private Settings.Replica replica() {

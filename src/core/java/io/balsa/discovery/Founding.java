@@ -2,7 +2,9 @@ package io.balsa.discovery;
 
 import io.balsa.model.Configuration;
 import io.balsa.model.EntryId;
+import io.balsa.model.FormatLevel;
 import io.balsa.model.NodeId;
+import io.balsa.protocol.Hello;
 import io.balsa.protocol.PreVote;
 import io.balsa.protocol.RequestVote;
 import io.balsa.protocol.Rpc;
@@ -13,10 +15,15 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The rules by which the nodes of {@code raft.discovery} found one cluster and never a second one (decision 44).
+ * The rules by which servers with empty logs found one cluster and never a second one (decision 44).
  *
- * <p>An operator changes {@code raft.discovery.count} while a cluster runs, so new servers with empty folders may be a
- * majority of what they take for the founders. Therefore a candidate with an empty log needs the votes of <em>all</em>
+ * <p>An empty folder may be that of a new server, or a volume that is not mounted. So a server listens for a moment
+ * before it founds a cluster. Once it has heard of a history with committed entries, it saves that. It then neither
+ * founds a cluster nor helps to, and answers no client, until a leader has sent it that log.
+ *
+ * <p>The nodes of {@code raft.discovery} have more rules. An operator changes {@code raft.discovery.count} while a
+ * cluster runs, so new servers with empty folders may be a majority of what they take for the founders. Therefore a
+ * candidate with an empty log needs the votes of <em>all</em>
  * its founders. Of two sets of founders one contains the other, because both begin at the same number:
  *
  * <ul>
@@ -29,6 +36,10 @@ import java.util.TreeSet;
  * <p>Later elections need a majority, as always. So does the first one of the servers in {@code raft.peers}.
  */
 public final class Founding {
+    private static final String AWAITS_LOG =
+            "it has heard of one with committed entries, and waits for its log. If this"
+                    + " node has lost its data folder, see backup.md#an-empty-folder";
+
     private final Node node;
     private final Joining joining;
     private final long startedAt;
@@ -60,21 +71,46 @@ public final class Founding {
         return isPending() && node.currentTerm() == 0;
     }
 
-    /** Whether the request asks for a vote or pre-vote to found a cluster that this server must not help to found. */
-    public boolean forbids(Rpc.Request request) {
-        return isPending()
-                && isFromEmptyCandidate(request)
-                && (!founders().contains(request.from()) || obstacle().isPresent());
+    /** Whether the message serves an election that would found a cluster, which this server must not help to found. */
+    public boolean forbids(Rpc rpc) {
+        if (!node.log().isEmpty()) {
+            return false;
+        }
+        if (rpc instanceof PreVote.Response || rpc instanceof RequestVote.Response) {
+            return node.history().awaitsLog();
+        }
+        return isFromEmptyCandidate(rpc)
+                && ((isPending() && !founders().contains(rpc.from()))
+                        || obstacle().isPresent());
     }
 
-    private static boolean isFromEmptyCandidate(Rpc.Request request) {
+    /** Whether this server may answer clients. An empty state would deny what the cluster has stored. */
+    public boolean mayAnswer() {
+        return !node.log().isEmpty() || !(node.history().awaitsLog() || isListening());
+    }
+
+    /** Whether a cluster that this server founds now gets an id at once: no founder is known that could not keep it. */
+    public boolean givesId() {
+        return node.settings().membership().formatLevel() >= FormatLevel.FIFTH
+                && founders().stream()
+                        .filter(node.peers()::knows)
+                        .map(node.peers()::link)
+                        .noneMatch(link ->
+                                link.isUntagged() || link.lastHello().stream().anyMatch(Founding::holdsBack));
+    }
+
+    private static boolean holdsBack(Hello hello) {
+        return hello.formats().orElse(Hello.Formats.FIRST).agreed() < FormatLevel.FIFTH;
+    }
+
+    private static boolean isFromEmptyCandidate(Rpc request) {
         return (request instanceof RequestVote.Request vote && vote.last().equals(EntryId.NONE))
                 || (request instanceof PreVote.Request ask && ask.last().equals(EntryId.NONE));
     }
 
     /** Whether these rules allow this server to begin an election. Logs each new reason why they do not. */
     public boolean allowsCampaign() {
-        if (!isPending()) {
+        if (!node.log().isEmpty()) {
             return true;
         }
         if (isListening()) {
@@ -94,11 +130,18 @@ public final class Founding {
      */
     private boolean isListening() {
         Duration twoProbes = node.clock().timing().probe().multipliedBy(2);
-        return node.clock().isWithin(twoProbes.plus(node.clock().timing().hello()), startedAt);
+        boolean listens = isPending() || node.settings().membership().listenBeforeFounding();
+        return listens
+                && node.clock().isWithin(twoProbes.plus(node.clock().timing().hello()), startedAt);
     }
 
     /** The evidence that a cluster exists or may exist. */
     private Optional<String> obstacle() {
+        Optional<String> ofDiscovery = isPending() ? obstacleOfDiscovery() : Optional.empty();
+        return ofDiscovery.or(() -> node.history().awaitsLog() ? Optional.of(AWAITS_LOG) : Optional.empty());
+    }
+
+    private Optional<String> obstacleOfDiscovery() {
         Set<NodeId> others = new TreeSet<>(node.storageIds().keySet());
         others.removeAll(founders());
         if (!others.isEmpty()) {
@@ -112,7 +155,7 @@ public final class Founding {
     }
 
     private Optional<String> missingFounders() {
-        Set<NodeId> missing = new TreeSet<>(founders());
+        Set<NodeId> missing = new TreeSet<>(isPending() ? founders() : Set.of());
         missing.removeIf(founder -> founder.equals(node.id()) || joining.isReadyToFound(founder));
         return missing.isEmpty()
                 ? Optional.empty()

@@ -1,10 +1,9 @@
 /**
- * How the numbered nodes of {@code raft.discovery} become one cluster. With {@code raft.peers} these classes allow
- * everything and ask for nothing.
+ * How servers with empty folders become one cluster.
  *
  * <p>{@link io.balsa.discovery.Founding} restricts the first election, so that no second cluster is founded. Later
- * nodes ask in their greetings to join ({@link io.balsa.discovery.Joining}), and the leader answers with ordinary
- * changes of members ({@link io.balsa.discovery.JoinRequests}).
+ * nodes of {@code raft.discovery} ask in their greetings to join ({@link io.balsa.discovery.Joining}), and the
+ * leader answers with ordinary changes of members ({@link io.balsa.discovery.JoinRequests}).
  */
 @InternalApi
 package io.balsa.discovery;

@@ -5,6 +5,7 @@ import io.balsa.model.Entries;
 import io.balsa.model.EntryId;
 import io.balsa.model.Invariant;
 import io.balsa.protocol.Local;
+import io.balsa.storage.HistoryStore;
 import io.balsa.storage.SegmentedLog;
 import io.balsa.storage.StorageException;
 import io.balsa.storage.StorageFullException;
@@ -108,6 +109,9 @@ public final class Journal extends AbstractBehavior<Journal.Command> {
         }
     }
 
+    /** Saves that an entry of the synced log is committed. Entries do not wait for that. Not answered. */
+    public record SaveCommitted(HistoryStore store, EntryId entry) implements Command {}
+
     enum Signal implements Command {
         FLUSH,
         SEAL,
@@ -150,6 +154,7 @@ public final class Journal extends AbstractBehavior<Journal.Command> {
                 .onMessage(Truncate.class, this::onTruncate)
                 .onMessage(Restart.class, this::onRestart)
                 .onMessage(Compact.class, this::onCompact)
+                .onMessage(SaveCommitted.class, this::onSaveCommitted)
                 .onMessageEquals(Signal.FLUSH, this::onFlush)
                 .onMessageEquals(Signal.RETRY, this::onRetry)
                 .onMessageEquals(Signal.SEAL, this::onSeal)
@@ -209,6 +214,11 @@ public final class Journal extends AbstractBehavior<Journal.Command> {
             maintenance.tell(new SegmentMaintenance.RemoveDropped());
             raft.tell(new Local.Compacted(log.base()));
         }
+        return this;
+    }
+
+    private Behavior<Command> onSaveCommitted(SaveCommitted save) {
+        maintenance.tell(new SegmentMaintenance.SaveCommitted(save.store(), save.entry()));
         return this;
     }
 

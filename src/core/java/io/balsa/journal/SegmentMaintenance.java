@@ -1,5 +1,7 @@
 package io.balsa.journal;
 
+import io.balsa.model.EntryId;
+import io.balsa.storage.HistoryStore;
 import io.balsa.storage.SegmentedLog;
 import io.balsa.storage.StorageFullException;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -7,8 +9,8 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /**
- * Prepares the next segment of the log and removes dropped ones, while the journal writes the current segment. It
- * blocks on disk operations.
+ * Prepares the next segment of the log and removes dropped ones, while the journal writes the current segment. It also
+ * saves how far the log is committed. It blocks on disk operations.
  */
 final class SegmentMaintenance {
     private SegmentMaintenance() {}
@@ -22,6 +24,9 @@ final class SegmentMaintenance {
     /** Removes the files of all dropped segments. Not answered. */
     record RemoveDropped() implements Command {}
 
+    /** See {@link Journal.SaveCommitted}. */
+    record SaveCommitted(HistoryStore store, EntryId entry) implements Command {}
+
     static Behavior<Command> create(SegmentedLog log) {
         return Behaviors.setup(context -> Behaviors.receive(Command.class)
                 .onMessage(Prepare.class, prepare -> {
@@ -32,6 +37,10 @@ final class SegmentMaintenance {
                     if (log.removeOneDropped()) {
                         context.getSelf().tell(remove); // a request to prepare a segment may come first
                     }
+                    return Behaviors.same();
+                })
+                .onMessage(SaveCommitted.class, save -> {
+                    save.store().saveCommitted(save.entry());
                     return Behaviors.same();
                 })
                 .build());

@@ -1,6 +1,7 @@
 package io.balsa.model;
 
 import io.balsa.InternalApi;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -37,6 +38,13 @@ public final class TermRanges {
     public EntryId base() {
         return new EntryId(
                 termByFirstIndex.firstKey(), termByFirstIndex.firstEntry().getValue());
+    }
+
+    /** The base, and then the first entry of each later term. */
+    public List<EntryId> starts() {
+        return termByFirstIndex.entrySet().stream()
+                .map(range -> new EntryId(range.getKey(), range.getValue()))
+                .toList();
     }
 
     public boolean covers(long index) {

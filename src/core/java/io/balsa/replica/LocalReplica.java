@@ -197,6 +197,7 @@ public final class LocalReplica implements Replica {
         store.roomAlarm().ifPresent(alarms::add);
         poison.alarm().ifPresent(alarms::add);
         store.snapshotAlarm().ifPresent(alarms::add);
+        alarms.addAll(node.otherHistories().alarms(node.settings().membership().join()));
         return alarms;
     }
 

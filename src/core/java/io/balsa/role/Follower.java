@@ -89,7 +89,9 @@ final class Follower extends Role {
 
     @Override
     ReceiveBuilder<RaftMessage> rules(ReceiveBuilder<RaftMessage> table) {
-        return table.onMessage(AppendEntries.Request.class, this::onAppendEntries) // §5.3
+        return table.onMessage(Rpc.Request.class, this::isFromSecondHistory, this::changeHistory)
+                .onMessage(Rpc.Request.class, this::contradictsCommitted, stay(this::refuseLeader)) // §5.4.3
+                .onMessage(AppendEntries.Request.class, this::onAppendEntries) // §5.3
                 .onMessage(InstallSnapshot.Request.class, this::onInstallSnapshot) // Figure 13
                 .onMessage(Local.ChunkTaken.class, this::onChunkTaken) // Figure 13
                 .onMessage(TimeoutNow.class, this::onTimeoutNow) // thesis §3.10
@@ -148,9 +150,40 @@ final class Follower extends Role {
         resignRequests.clear();
     }
 
+    /** A folder that belongs to no history yet may hear the leaders of two, in the same term. */
+    private boolean isFromSecondHistory(Rpc.Request request) {
+        return namedEntry(request).isPresent()
+                && node.history().isBlank()
+                && leader.filter(known -> !known.equals(request.from())).isPresent();
+    }
+
+    private Behavior<RaftMessage> changeHistory(Rpc.Request request) throws Exception {
+        finishPendingWork();
+        return inSameTerm(server, request.from() + " leads another history").receive(node.context(), request);
+    }
+
+    /** Only the leader of another history lacks a committed entry. Its tag shows that too, if it has one. */
+    private boolean contradictsCommitted(Rpc.Request request) {
+        return namedEntry(request).filter(node.history()::contradicts).isPresent();
+    }
+
+    private void refuseLeader(Rpc.Request request) {
+        server.admission()
+                .reportContradiction(
+                        request.from(), namedEntry(request).orElseThrow().index());
+    }
+
+    /** The entry of its log that a leader's request names; empty for other requests. */
+    private static Optional<EntryId> namedEntry(Rpc.Request request) {
+        if (request instanceof AppendEntries.Request append) {
+            return Optional.of(append.previous());
+        }
+        return request instanceof InstallSnapshot.Request chunk ? Optional.of(chunk.snapshot()) : Optional.empty();
+    }
+
     private Behavior<RaftMessage> onAppendEntries(AppendEntries.Request request) {
         AppendEntriesLog.received(request, node::logger);
-        hearLeader(request.from());
+        hearLeader(request);
         reads.proceed(leader);
         seenRound = Math.max(seenRound, request.round());
         if (!node.log().contains(request.previous())) {
@@ -165,7 +198,8 @@ final class Follower extends Role {
     }
 
     /** A request of the leader postpones the next election (§5.2). */
-    private void hearLeader(NodeId from) {
+    private void hearLeader(Rpc.Request request) {
+        NodeId from = request.from();
         if (leader.isEmpty()) {
             leader = Optional.of(from);
             server.reportLeader(from);
@@ -176,6 +210,7 @@ final class Follower extends Role {
             candidacy.reportIfLate(from);
         }
         Invariant.check(leader.get().equals(from), "two leaders in one term: %s and %s", leader.get(), from);
+        node.history().follow(request.sender().history());
         node.renewVoterLease();
         candidacy.onLeaderHeard(from);
     }
@@ -186,7 +221,7 @@ final class Follower extends Role {
      */
     private void accept(AppendEntries.Request request) {
         Optional<Entries> entries = ReceivedEntries.of(request, node);
-        if (entries.isEmpty()) {
+        if (entries.isEmpty() || refusesToReplace(entries.get(), request.from())) {
             return;
         }
         boolean stored = store(entries.get());
@@ -198,6 +233,19 @@ final class Follower extends Role {
         if (alreadyDurable || entries.get().isEmpty() || request.round() > answeredRound) {
             answer(request, true, matchIndex());
         }
+    }
+
+    /** Refuses the leader if these entries would replace a committed one. The last of them decides (§5.3). */
+    private boolean refusesToReplace(Entries entries, NodeId from) {
+        long index = entries.isEmpty()
+                ? 0
+                : Math.min(entries.last().index(), node.history().committed());
+        boolean replaces =
+                index > 0 && index >= entries.first().index() && node.history().contradicts(entries.id(index));
+        if (replaces) {
+            server.admission().reportContradiction(from, index);
+        }
+        return replaces;
     }
 
     /**
@@ -258,9 +306,10 @@ final class Follower extends Role {
      * committed and durable here is acknowledged at once and not stored, unless this server has asked for it.
      */
     private Behavior<RaftMessage> onInstallSnapshot(InstallSnapshot.Request request) {
-        hearLeader(request.from());
+        hearLeader(request);
         long index = request.snapshot().index();
         if (node.commitQueue().needsSnapshot(index)) {
+            node.history().expectSnapshot(request.snapshot());
             node.workers().receiver().tell(new SnapshotReceiver.Take(request));
         } else if (index <= node.log().durable().index()) {
             answerInstalled(request, request.offset());
@@ -332,7 +381,7 @@ final class Follower extends Role {
         node.replica().onLeaderLost();
         boolean mayCampaign = node.memberStatus().mayCampaign()
                 && node.settings().membership().priority() != 0
-                && server.founding().allowsCampaign()
+                && server.mayCampaign()
                 && candidacy.isEligible();
         if (!mayCampaign) {
             finishPendingWork();

@@ -81,6 +81,7 @@ final class Leader extends Role implements Replica.Proposer {
         node.clock().endElections();
         node.clock().startHeartbeat();
         server.reportRole(NAME, Optional.of(node.id()), reason);
+        node.history().lead(node.currentTerm(), server.founding().givesId(), server::randomNumber);
         Leader role = new Leader(server);
         server.reportLeadership(new LeaderInspection(role.followers, role.proposals));
         role.appendFirstEntries();
@@ -335,6 +336,7 @@ final class Leader extends Role implements Replica.Proposer {
                 "members change only by joint consensus: %s after %s",
                 next,
                 now);
+        node.history().beforeFormatLevel(next.formatLevel(), server::randomNumber);
         reconfiguration.append(next);
     }
 

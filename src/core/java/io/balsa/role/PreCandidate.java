@@ -21,7 +21,7 @@ import org.apache.pekko.actor.typed.javadsl.ReceiveBuilder;
  * does not depose a working leader when it returns (thesis §9.6).
  *
  * <p>Next role: {@link Candidate}, when a majority agrees; {@link Follower}, when it hears a leader, grants a vote or
- * yields to another server, or can no longer found a cluster.
+ * yields to another server, or must no longer campaign.
  */
 final class PreCandidate extends Role {
     static final String NAME = "PreCandidate";
@@ -116,8 +116,8 @@ final class PreCandidate extends Role {
     }
 
     private Behavior<RaftMessage> onElectionTimeout() {
-        if (!server.founding().allowsCampaign()) {
-            return Follower.inSameTerm(server, "the cluster cannot be founded now");
+        if (!server.mayCampaign()) {
+            return Follower.inSameTerm(server, "its history must get no leader now");
         }
         if (votes.isUnanswered()) {
             node.clock().countSilence();

@@ -88,13 +88,13 @@ abstract class Role extends AbstractBehavior<RaftMessage> {
         ReceiveBuilder<RaftMessage> table = newReceiveBuilder()
                 .onMessage(Rpc.class, server.admission()::isForeign, this::ignore) // PeerAdmission reports why
                 .onMessage(RequestVote.Request.class, this::disturbs, this::ignore) // §6, disruptive servers
-                .onMessage(Rpc.Request.class, server.founding()::forbids, this::ignore) // one cluster, never two
+                .onMessage(Rpc.class, server.founding()::forbids, this::ignore) // one cluster, never two
                 .onMessage(Rpc.class, this::speaksOfNewerTerm, this::adoptTerm) // §5.1
                 .onMessage(Rpc.Request.class, this::isOutdated, this::refuse) // §5.1
                 .onMessage(Rpc.Response.class, this::isOutdated, this::ignore) // §5.1
                 .onMessage(ClientRequest.class, any -> !any.target().equals(own), any -> reject(any, Reason.FOREIGN))
                 .onMessage(AdminRequest.class, any -> !any.target().fits(own), stay(admin::refuseForeign))
-                .onMessage(ClientRequest.class, any -> !node.replica().mayAnswer(any), this::putOff);
+                .onMessage(ClientRequest.class, any -> !mayAnswer(any), this::putOff);
         return operatorRules(workerRules(commonRules(rules(table))), admin).build();
     }
 
@@ -292,6 +292,10 @@ abstract class Role extends AbstractBehavior<RaftMessage> {
         node.workers().applier().tell(new Applier.Subscribe(request));
     }
 
+    private boolean mayAnswer(ClientRequest request) {
+        return node.replica().mayAnswer(request) && server.founding().mayAnswer();
+    }
+
     /** Clients wait if this server leads, because it knows no better one. Subscribers need no leader. */
     private Behavior<RaftMessage> putOff(ClientRequest request) {
         boolean waits = leader().equals(Optional.of(node.id())) || request instanceof ClientRequest.Subscribe;
@@ -329,6 +333,8 @@ abstract class Role extends AbstractBehavior<RaftMessage> {
     }
 
     private Behavior<RaftMessage> onHelloTick() {
+        node.history().tick();
+        node.otherHistories().tick();
         node.replica().tick();
         server.joining().tick();
         adaptElectionTimeout();

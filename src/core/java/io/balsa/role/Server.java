@@ -16,6 +16,7 @@ import io.balsa.role.state.Replica;
 import io.balsa.role.state.Workers;
 import io.balsa.role.time.Clock;
 import io.balsa.storage.ReplicaFiles;
+import io.balsa.storage.StorageException;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.Behavior;
@@ -87,6 +88,11 @@ final class Server {
         return founding;
     }
 
+    /** Whether an election could neither make a second history, nor revive one that was given up. */
+    boolean mayCampaign() {
+        return founding.allowsCampaign() && !node.otherHistories().isOwnGivenUp();
+    }
+
     PeerAdmission admission() {
         return admission;
     }
@@ -141,6 +147,12 @@ final class Server {
     void close() {
         node.recorder().stopped();
         view.stopped();
-        node.workers().storage().close();
+        try {
+            node.history().saveCommitted();
+        } catch (StorageException failed) {
+            node.logger().debug("how far the log is committed could not be saved", failed);
+        } finally {
+            node.workers().storage().close();
+        }
     }
 }

@@ -35,7 +35,7 @@
  * membership    changes of members
  * replication   entries and snapshots for followers, and what a quorum has
  * state         Node, the state of Figure 2
- * peer, observer, log, lease, time: the parts of a Node
+ * history, peer, observer, log, lease, time: the parts of a Node
  * </pre>
  *
  * <p>These invariants hold, and these classes check or ensure them:
@@ -52,6 +52,7 @@
  * one change of members at a time          Reconfiguration; MembershipChange finds the steps (§6)
  * a voter that has lost data does not      PeerAdmission, by the id of its data folder; Followers#isTrusted, by what
  * count                                    it had acknowledged
+ * no server follows another history        HistoryAdmission; the package-info of history has the reasons
  * </pre>
  *
  * <p>Some caveats:

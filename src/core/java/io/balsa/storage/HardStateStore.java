@@ -2,28 +2,17 @@ package io.balsa.storage;
 
 import io.balsa.model.Invariant;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.util.zip.CRC32C;
 
 /**
  * Keeps the {@link HardState} in the file {@code ballot}. Each change replaces the whole file atomically and syncs it,
  * so term and vote always change together. The server must not send a message that depends on them before {@link #save}
- * has returned.
- *
- * <pre>
- * int   magic
- * int   checksum   CRC32C of what follows
- * int   format version
- * ...              the hard state
- * </pre>
+ * has returned. The state follows the header of a {@link CheckedFile}.
  */
 public final class HardStateStore {
     /** The name of the file in the data folder. */
     public static final String FILE = "ballot";
 
-    private static final int MAGIC = 0x42414C54;
-    private static final int CHECKED_FROM = 8;
-    private static final int HEADER = 12;
+    private static final CheckedFile FORMAT = new CheckedFile(FILE, 0x42414C54);
 
     private final Disk disk;
     private HardState current;
@@ -59,21 +48,10 @@ public final class HardStateStore {
         if (!disk.exists(FILE)) {
             throw new CorruptionException(FILE, 0, "the file is missing, so a vote may be lost");
         }
-        ByteBuffer in = disk.content(FILE);
-        if (in.remaining() < HEADER || in.getInt() != MAGIC) {
-            throw new CorruptionException(FILE, 0, "this is not a ballot");
-        }
-        if (in.getInt() != checksum(in.slice())) {
-            throw new CorruptionException(FILE, CHECKED_FROM, "the checksum does not match");
-        }
-        int version = in.getInt();
-        if (version > StorageIdentity.FORMAT_VERSION) {
-            throw new FolderRefusedException("the ballot was written by a newer version (format " + version + ")");
-        }
         try {
-            return HardState.decode(in);
+            return HardState.decode(FORMAT.read(disk));
         } catch (IllegalArgumentException e) {
-            throw new CorruptionException(FILE, HEADER, e.getMessage());
+            throw new CorruptionException(FILE, CheckedFile.HEADER, e.getMessage());
         }
     }
 
@@ -100,25 +78,11 @@ public final class HardStateStore {
         if (failure != null) {
             throw failure;
         }
-        ByteBuffer content = next.encode();
-        ByteBuffer out = ByteBuffer.allocate(HEADER + content.remaining());
-        out.putInt(MAGIC)
-                .putInt(0)
-                .putInt(StorageIdentity.FORMAT_VERSION)
-                .put(content)
-                .flip();
-        out.putInt(4, checksum(out.slice(CHECKED_FROM, out.limit() - CHECKED_FROM)));
         try {
-            disk.replace(FILE, out);
+            FORMAT.write(disk, next.encode());
         } catch (IOException e) {
             failure = new StorageException("cannot save term and vote", e);
             throw failure;
         }
-    }
-
-    private static int checksum(ByteBuffer content) {
-        CRC32C crc = new CRC32C();
-        crc.update(content);
-        return (int) crc.getValue();
     }
 }

@@ -20,6 +20,7 @@ public final class Storage implements AutoCloseable {
     private final Disk disk;
     private StorageIdentity identity;
     private final HardStateStore hardStateStore;
+    private final HistoryStore historyStore;
     private final SegmentedLog log;
     private final SnapshotStore snapshots;
     private final Optional<SnapshotFile> snapshot;
@@ -56,6 +57,7 @@ public final class Storage implements AutoCloseable {
         identity = StorageIdentity.read(disk);
         identity.checkBelongsTo(options);
         hardStateStore = HardStateStore.reopen(disk);
+        historyStore = HistoryStore.open(disk, identity);
         snapshots = new SnapshotStore(disk, options.clusterId(), options.group());
         LogRecovery recovery = new LogRecovery(disk, identity.storageId(), coveredByFiles(snapshots));
         log = recovery.recover(options);
@@ -65,6 +67,7 @@ public final class Storage implements AutoCloseable {
         SnapshotRecovery snapshotRecovery = new SnapshotRecovery(snapshots, log);
         snapshot = snapshotRecovery.find();
         damagedSnapshot = snapshotRecovery.warning();
+        historyStore.align(log.terms());
         disk.forceDir("");
     }
 
@@ -120,6 +123,11 @@ public final class Storage implements AutoCloseable {
     /** Returns the store for term and vote. */
     public HardStateStore hardStateStore() {
         return hardStateStore;
+    }
+
+    /** Returns the store for the history that the log belongs to. */
+    public HistoryStore historyStore() {
+        return historyStore;
     }
 
     public SegmentedLog log() {
@@ -230,6 +238,7 @@ public final class Storage implements AutoCloseable {
             disk.delete(segment);
         }
         HardStateStore.create(disk);
+        HistoryStore.create(disk);
         long storageId = options.newStorageId().getAsLong();
         disk.forceDir("");
         SegmentPool.Spare first = SegmentPool.preallocate(disk, options.segmentBytes());

@@ -61,6 +61,11 @@ public record StorageIdentity(int formatVersion, String clusterId, String group,
         return new StorageIdentity(Math.max(formatVersion, version(formatLevel)), clusterId, group, nodeId, storageId);
     }
 
+    /** Whether only versions that keep a {@link HistoryStore} have used the folder since it reached its format. */
+    boolean needsHistory() {
+        return formatVersion >= version(FormatLevel.FIFTH);
+    }
+
     void write(Disk disk) throws IOException {
         disk.replace(FILE, ByteBuffer.wrap(json().getBytes(StandardCharsets.UTF_8)));
     }

@@ -205,6 +205,7 @@ public final class JvmWarmup {
                 raft {
                   cluster-id = warm-up
                   heartbeat-interval = 20 ms, election-timeout { min = 100 ms, max = 200 ms }
+                  membership.listen-before-founding = off
                   storage.segment-size = 64 KiB
                   # The limit of the whole warm-up ends it, also when its cold start takes long.
                   client.timeout = 10 m

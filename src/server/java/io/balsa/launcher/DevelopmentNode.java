@@ -62,6 +62,8 @@ final class DevelopmentNode {
                 name,
                 "raft.peers." + name,
                 "pekko://raft@" + HOST + ":" + port + "/user/raft",
+                "raft.membership.listen-before-founding",
+                "off",
                 "raft.http.enabled",
                 "on",
                 "raft.http.host",

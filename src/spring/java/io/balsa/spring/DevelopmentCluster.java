@@ -46,6 +46,7 @@ final class DevelopmentCluster {
                 "raft.node-id", "dev",
                 "raft.peers.dev", address,
                 "raft.data-dir", folder.toString(),
+                "raft.membership.listen-before-founding", "off",
                 "raft.warmup", "off");
         return rest.withFallback(ConfigFactory.parseMap(own, "the development node"));
     }

@@ -75,7 +75,8 @@ final class ConsensusBorders {
     @ArchTest
     static void thePackagesAreLayers(JavaClasses balsa) {
         String names = "role role.admin role.admission discovery role.election role.read role.command role.membership"
-                + " role.replication replica role.state role.peer role.observer role.log role.lease role.time";
+                + " role.replication replica role.state role.history"
+                + " role.peer role.observer role.log role.lease role.time";
         String[] layers =
                 Stream.of(names.split(" ")).map(name -> "io.balsa." + name).toArray(String[]::new);
         classes()

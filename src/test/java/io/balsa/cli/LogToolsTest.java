@@ -105,6 +105,8 @@ final class LogToolsTest {
                 .contains("3 entries, ")
                 .contains("the last (3@2)")
                 .contains("up to index 2")
+                .containsPattern("history +without an id")
+                .containsPattern("known committed +up to index 0")
                 .contains("voters [n1] since index 2")
                 .containsPattern("torn tail +none\nverdict +intact\n");
         assertThat(json.text())

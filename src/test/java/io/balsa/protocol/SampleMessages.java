@@ -3,6 +3,9 @@ package io.balsa.protocol;
 import io.balsa.Consistency;
 import io.balsa.model.DiskQuota;
 import io.balsa.model.EntryId;
+import io.balsa.model.History;
+import io.balsa.model.HistoryTag;
+import io.balsa.model.Lineage;
 import io.balsa.model.NodeId;
 import io.balsa.model.Sender;
 import io.balsa.protocol.reply.AdminReply;
@@ -22,7 +25,10 @@ import org.apache.pekko.actor.typed.ActorRef;
 final class SampleMessages {
     private static final byte[] BYTES = {0, 1, -1, 127, -128};
     private static final byte[][] TWO = {BYTES, {}};
-    private static final Sender SENDER = new Sender("c", "g", NodeId.of("n1"), NodeId.of("n2"), Long.MIN_VALUE, 0);
+    private static final HistoryTag.Claim CLAIM = new HistoryTag.Claim(
+            History.founded(5).recovered(Long.MIN_VALUE), new Lineage(List.of(new Lineage.Term(3, 1, -7))), 6);
+    private static final Sender SENDER = new Sender("c", "g", NodeId.of("n1"), NodeId.of("n2"), Long.MIN_VALUE, 0)
+            .with(new HistoryTag(-1, Optional.of(CLAIM)));
     private static final EntryId LAST = new EntryId(7, 3);
     private static final Target TARGET = new Target("c", "g");
 

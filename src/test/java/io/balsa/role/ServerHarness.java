@@ -119,6 +119,7 @@ final class ServerHarness implements AutoCloseable {
         settings.put(
                 "raft.storage.segment-size", "256 KiB"); // small, because all of it is read into memory at each start
         settings.put("raft.membership.catch-up-timeout", "2 s");
+        settings.putIfAbsent("raft.membership.listen-before-founding", "off");
         settings.put("raft.election-timeout.min", SHORTEST_TIMEOUT + " ms");
         settings.putIfAbsent("raft.election-timeout.max", LONGEST_TIMEOUT + " ms");
         for (int i = 1; i <= size; i++) {

@@ -209,7 +209,7 @@ final class StateOnDiskTest {
 
     private static void configure(ServerHarness follower) {
         for (NodeId peer : List.of(N2, N3)) {
-            follower.announceFormats(peer, new Hello.Formats(FormatLevel.NEWEST, FormatLevel.NEWEST));
+            follower.announceFormats(peer, new Hello.Formats(FormatLevel.FOURTH, FormatLevel.FOURTH));
             follower.announceReplica(peer, applied(0));
         }
         commit(

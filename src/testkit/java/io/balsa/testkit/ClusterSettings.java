@@ -16,6 +16,7 @@ final class ClusterSettings {
     private static final Config DEFAULTS = ConfigFactory.parseString("""
             raft.cluster-id = test
             raft.warmup = off
+            raft.membership.listen-before-founding = off
             raft.client.timeout = 30 s
             raft.storage.segment-size = 1 MiB
             pekko.loglevel = OFF

@@ -37,8 +37,16 @@ public record Alarm(String name, boolean critical, String problem, String nextSt
     /** The state of a typed machine would not come back from a snapshot, so this server keeps its whole log. */
     public static final String SNAPSHOT_REFUSED = "snapshot-refused";
 
+    /** This server refuses a peer whose log belongs to another history. */
+    public static final String OTHER_HISTORY = "other-history";
+
+    /** This server's data folder has no log although its cluster has one, and no leader sends it. */
+    public static final String EMPTY_FOLDER = "empty-folder";
+
     /** The names of all alarms of this version. */
     public static final List<String> NAMES = List.of(
+            OTHER_HISTORY,
+            EMPTY_FOLDER,
             QUOTA_WARNING,
             QUOTA_EXCEEDED,
             SESSIONS_FULL,

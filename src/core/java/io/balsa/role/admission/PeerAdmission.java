@@ -25,8 +25,8 @@ import java.util.TreeSet;
 
 /**
  * Decides which messages of peers this server accepts. It refuses a message that is meant for another server or
- * cluster, and one whose sender is not the peer it claims to be. Each case is logged once, with the next step for the
- * operator.
+ * cluster, one whose sender is not the peer it claims to be, and one from another history. Each case is logged once,
+ * with the next step for the operator.
  */
 public final class PeerAdmission {
     private static final Duration BETWEEN_REPORTS = Duration.ofSeconds(1);
@@ -52,6 +52,7 @@ public final class PeerAdmission {
     private final Set<NodeId> misconfigured = new TreeSet<>();
     private final RejectedPeers rejected;
     private final OwnCatchUp catchUp;
+    private final HistoryAdmission histories;
 
     public PeerAdmission(Node node, Greetings greetings, Founding founding, Joining joining) {
         this.node = node;
@@ -63,6 +64,7 @@ public final class PeerAdmission {
         this.impostorReportedAt = startedAt;
         this.rejected = new RejectedPeers(node.settings().membership().maxUnknownNodes());
         this.catchUp = new OwnCatchUp(node);
+        this.histories = new HistoryAdmission(node);
     }
 
     /** The peers whose messages were refused in the last minute. */
@@ -80,11 +82,15 @@ public final class PeerAdmission {
      * lacks, so that it is sent them, but it counts toward no quorum.
      */
     public boolean isForeign(Rpc rpc) {
+        if (isProven(rpc.sender()) && !histories.admits(rpc)) {
+            reportOtherHistory(rpc.from());
+            return true;
+        }
         boolean reportsMissingEntries =
                 (rpc instanceof AppendEntries.Response || rpc instanceof InstallSnapshot.Response)
                         && node.configuration().isSetBack(rpc.from());
         boolean accepted =
-                isGenuine(rpc.sender(), !reportsMissingEntries && reliesOnMemory(rpc)) && noteHeard(rpc.from());
+                isGenuine(rpc.sender(), !reportsMissingEntries && reliesOnMemory(rpc)) && noteHeard(rpc.sender());
         if (accepted) {
             catchUp.note(rpc);
         }
@@ -105,7 +111,9 @@ public final class PeerAdmission {
      *
      * @return whether it counts as heard
      */
-    private boolean noteHeard(NodeId peer) {
+    private boolean noteHeard(Sender sender) {
+        NodeId peer = sender.from();
+        node.peers().link(peer).showed(sender.history());
         Optional<String> objection = node.replica().objectionTo(peer);
         if (objection.isEmpty()) {
             node.peers().link(peer).heard();
@@ -164,6 +172,20 @@ public final class PeerAdmission {
         report(peer, SET_BACK + peer);
     }
 
+    /** Refuses a leader whose request would replace an entry that is committed here. */
+    public void reportContradiction(NodeId leader, long index) {
+        histories.onContradiction(leader, index);
+        reportOtherHistory(leader);
+    }
+
+    /** A peer of another history counts as silent. */
+    private void reportOtherHistory(NodeId peer) {
+        node.otherHistories().differenceOf(peer).ifPresent(difference -> {
+            node.peers().link(peer).markReplaced();
+            report(peer, difference + "; see backup.md#two-histories");
+        });
+    }
+
     public void onHello(Hello hello) {
         Sender sender = hello.sender();
         if (mayIntroduceItself(sender) && PeerAddress.isFull(hello.address())) {
@@ -173,10 +195,15 @@ public final class PeerAdmission {
             node.peers().link(sender.from()).echoPass(hello.offer(), greetings::greeting);
             return;
         }
-        boolean agrees = agrees(hello, node.peers().isMember(sender.from()));
-        if (agrees && isGenuine(sender, true)) {
+        if (isProven(sender) && !histories.admits(hello)) {
+            reportOtherHistory(sender.from());
+            // It may be no member here, and would not learn of this history otherwise.
+            node.peers()
+                    .link(sender.from())
+                    .greet(greetings::greeting, node.peers().majorityDelay());
+        } else if (agrees(hello, node.peers().isMember(sender.from())) && isGenuine(sender, true)) {
             node.peers().link(sender.from()).onHello(hello);
-            noteHeard(sender.from());
+            noteHeard(sender);
             joining.onHello(hello);
         }
         if (mayIntroduceItself(sender) && node.peers().knows(sender.from())) {
@@ -192,6 +219,11 @@ public final class PeerAdmission {
         return mayIntroduceItself(sender)
                 && node.peers().knows(sender.from())
                 && !node.peers().link(sender.from()).isValidPass(sender.pass());
+    }
+
+    /** Whether the message comes from a known peer of this cluster, and is meant for this server. */
+    private boolean isProven(Sender sender) {
+        return mayIntroduceItself(sender) && node.peers().knows(sender.from()) && !isUnproven(sender);
     }
 
     /**

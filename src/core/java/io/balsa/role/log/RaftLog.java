@@ -56,6 +56,16 @@ public final class RaftLog {
         return terms.last();
     }
 
+    /** Whether the log has never had an entry or a snapshot. */
+    public boolean isEmpty() {
+        return last().index() == 0;
+    }
+
+    /** The base, and then the first entry of each later term. */
+    public List<EntryId> termStarts() {
+        return terms.starts();
+    }
+
     public EntryId durable() {
         return durable;
     }

@@ -1,5 +1,6 @@
 package io.balsa.role.peer;
 
+import io.balsa.model.HistoryTag;
 import io.balsa.model.NodeId;
 import io.balsa.model.Sender;
 import io.balsa.protocol.Hello;
@@ -10,6 +11,7 @@ import io.balsa.role.time.ElectionTimeout;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.LongPredicate;
 
 /**
  * A link to one peer that remembers when the peer was last heard, and how slow it has been. A quiet link carries no
@@ -25,6 +27,7 @@ public final class PeerLink {
     private Sender self;
     private final Link link;
     private final Clock clock;
+    private final Function<LongPredicate, HistoryTag> tags;
     private final LinkDelay delay;
     private final Duration betweenRefused;
     private final long openedAt;
@@ -36,9 +39,13 @@ public final class PeerLink {
     private int probes;
     private boolean reportedDown;
     private boolean replaced;
+    private boolean untagged;
+    private long fingerprint;
     private Optional<Hello> lastHello = Optional.empty();
 
-    public PeerLink(NodeId peer, Sender self, Link link, Clock clock) {
+    /** @param tags makes the tag of a message, given whether the peer needs no claim for a fingerprint */
+    public PeerLink(NodeId peer, Sender self, Link link, Clock clock, Function<LongPredicate, HistoryTag> tags) {
+        this.tags = tags;
         this.peer = peer;
         this.self = self;
         this.link = link;
@@ -57,6 +64,21 @@ public final class PeerLink {
         lastHeard = clock.now();
         probes = 0;
         replaced = false;
+    }
+
+    /** Notes the tag of a message that was accepted; a version below format level 5 sends none. */
+    public void showed(Optional<HistoryTag> tag) {
+        untagged = tag.isEmpty();
+        fingerprint = untagged ? 0 : tag.get().fingerprint();
+    }
+
+    /** Whether the peer's last message had no tag. */
+    public boolean isUntagged() {
+        return untagged;
+    }
+
+    private Sender sender() {
+        return self.with(tags.apply(own -> !isQuiet() && (untagged || fingerprint == own)));
     }
 
     /**
@@ -135,9 +157,9 @@ public final class PeerLink {
             lastToRefused = clock.now();
         }
         if (isQuiet()) {
-            link.probe(message.apply(self));
+            link.probe(message.apply(sender()));
         } else {
-            link.tell(message.apply(self));
+            link.tell(message.apply(sender()));
         }
     }
 
@@ -161,7 +183,8 @@ public final class PeerLink {
     /** Puts the passes into the greeting, but only on a link that no other server can read. */
     private Hello greeting(Function<Sender, Hello> greeting, Hello.Stamp stamp) {
         boolean proven = link.isProven();
-        return greeting.apply(proven ? self : self.withPass(0)).onLink(proven ? link.pass() : 0, Optional.of(stamp));
+        return greeting.apply(proven ? sender() : sender().withPass(0))
+                .onLink(proven ? link.pass() : 0, Optional.of(stamp));
     }
 
     /** Whether this is the pass that the peer must show. */
@@ -185,7 +208,7 @@ public final class PeerLink {
      */
     public void echoPass(long offer, Function<Sender, Hello> greeting) {
         if (offer != 0 && link.isProven()) {
-            link.probe(greeting.apply(self.withPass(offer)).onLink(link.pass(), Optional.empty()));
+            link.probe(greeting.apply(sender().withPass(offer)).onLink(link.pass(), Optional.empty()));
         }
     }
 
@@ -212,9 +235,9 @@ public final class PeerLink {
             return;
         }
         if (bulk) {
-            link.bulk(message.apply(self));
+            link.bulk(message.apply(sender()));
         } else {
-            link.tell(message.apply(self));
+            link.tell(message.apply(sender()));
         }
     }
 

@@ -110,6 +110,7 @@ public final class LogCompaction {
         if (snapshot.last().index() > node.commitQueue().sentIndex()) {
             node.commitQueue().install(snapshot);
             node.log().install(snapshot);
+            node.history().onCommit(snapshot.last().index());
             node.recorder().snapshotInstalled(snapshot.last());
             node.applyNewestConfiguration();
             node.replica().onInstalled(snapshot.last().index());

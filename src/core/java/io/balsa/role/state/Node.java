@@ -9,6 +9,8 @@ import io.balsa.model.Sender;
 import io.balsa.protocol.Local;
 import io.balsa.protocol.RaftMessage;
 import io.balsa.protocol.link.Link;
+import io.balsa.role.history.OtherHistories;
+import io.balsa.role.history.OwnHistory;
 import io.balsa.role.lease.StateAge;
 import io.balsa.role.lease.VoterLease;
 import io.balsa.role.log.CommitQueue;
@@ -45,6 +47,8 @@ public final class Node {
     private final RaftLog log;
     private final LogCompaction logCompaction;
     private final CommitQueue commitQueue;
+    private final OwnHistory history;
+    private final OtherHistories otherHistories;
     private final Clock clock;
     private final Peers peers;
     private final Recorder recorder;
@@ -75,6 +79,8 @@ public final class Node {
         this.logCompaction = new LogCompaction(this);
         this.commitQueue =
                 new CommitQueue(workers.applier(), log, logCompaction.last().index());
+        this.history = new OwnHistory(storage.historyStore(), log, commitIndex(), workers.journal(), clock);
+        this.otherHistories = new OtherHistories(history, clock);
         this.peers = new Peers(
                 id(),
                 settings.membership().maxUnknownNodes(),
@@ -123,6 +129,14 @@ public final class Node {
 
     public LogCompaction logCompaction() {
         return logCompaction;
+    }
+
+    public OwnHistory history() {
+        return history;
+    }
+
+    public OtherHistories otherHistories() {
+        return otherHistories;
     }
 
     public Peers peers() {
@@ -251,7 +265,7 @@ public final class Node {
 
     /** Deletes the entry at {@code index} and all that follow it, because they conflict with the leader's (§5.3). */
     public void truncateFrom(long index) {
-        log.truncateFrom(index, commitIndex());
+        log.truncateFrom(index, Math.max(commitIndex(), history.committed()));
         recorder.truncated(index);
         applyNewestConfiguration();
     }
@@ -291,6 +305,7 @@ public final class Node {
      */
     public void commit(long index, List<Pending.Batch> clients) {
         boolean more = index > commitIndex();
+        history.onCommit(index);
         replica.onCommit(index);
         commitQueue.commit(index, clients);
         if (more) {
@@ -330,7 +345,7 @@ public final class Node {
     }
 
     private PeerLink open(NodeId peer, Link link) {
-        return new PeerLink(peer, sender(peer), recorder.observe(peer, link), clock);
+        return new PeerLink(peer, sender(peer), recorder.observe(peer, link), clock, history::tag);
     }
 
     private HardState hardState() {

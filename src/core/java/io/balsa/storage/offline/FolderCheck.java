@@ -4,6 +4,7 @@ import io.balsa.model.Configuration;
 import io.balsa.model.CorruptEntryException;
 import io.balsa.model.Entries;
 import io.balsa.model.EntryId;
+import io.balsa.model.History;
 import io.balsa.model.LogEntry;
 import io.balsa.model.NodeId;
 import io.balsa.model.Snapshot;
@@ -137,6 +138,16 @@ public final class FolderCheck implements AutoCloseable {
 
     public HardState hardState() {
         return storage.hardStateStore().current();
+    }
+
+    public History history() {
+        return storage.historyStore().current().history();
+    }
+
+    /** Returns the highest index that the folder knows as committed. Later entries may be committed too. */
+    public long knownCommitted() {
+        long inSnapshot = snapshot().map(found -> found.last().index()).orElse(0L);
+        return Math.max(storage.historyStore().current().committed().index(), inSnapshot);
     }
 
     public long firstIndex() {

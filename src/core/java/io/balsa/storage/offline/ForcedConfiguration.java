@@ -1,10 +1,14 @@
 package io.balsa.storage.offline;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.balsa.model.Configuration;
 import io.balsa.model.Decisions;
 import io.balsa.model.Entries;
 import io.balsa.model.EntryId;
 import io.balsa.model.FormatLevel;
+import io.balsa.model.History;
+import io.balsa.model.Lineage;
 import io.balsa.model.LogEntry;
 import io.balsa.model.NodeId;
 import io.balsa.model.Payload;
@@ -12,6 +16,7 @@ import io.balsa.storage.CorruptionException;
 import io.balsa.storage.Disk;
 import io.balsa.storage.FolderRefusedException;
 import io.balsa.storage.HardState;
+import io.balsa.storage.HistoryStore;
 import io.balsa.storage.IncomingSnapshot;
 import io.balsa.storage.ReplicaFiles;
 import io.balsa.storage.SnapshotFile;
@@ -24,7 +29,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.zip.CRC32C;
 
 /**
  * Gives a stopped server a new configuration without the agreement of a quorum, after a quorum was lost or from a
@@ -40,6 +47,9 @@ import java.util.concurrent.atomic.AtomicLong;
  * random number, so that one backup gives the same log on every server. The first leader sees the mark and begins a
  * new generation. The mark needs format level 4: the entry has the level of the old log or that of the given
  * configuration, whichever is higher.
+ *
+ * <p>The folder gets a new {@link History}, so that it and the old members refuse each other. Its id is computed from
+ * the old log and the configuration: folders have the same one only if they are made from the same log.
  *
  * <p>The entry names no storage ids either. So the folder gets {@link ReplicaFiles#saveVoter a file} that lets its
  * server vote even with {@code raft.join = on}. A folder that only copies the entry from a leader lacks that file.
@@ -65,8 +75,12 @@ public final class ForcedConfiguration {
             long term = Math.max(storage.hardStateStore().current().currentTerm(), last.term());
             Configuration forced = following(newest(storage), configuration);
             EntryId entry = next(term, last, forced + "" + own);
+            HistoryStore.Content old = storage.historyStore().current();
+            long id = idOf(old.history().id(), old.nonceOf(last.term()), last, forced);
+            begin(storage, old.history().recovered(id));
             vote(storage, entry.term());
             append(storage, entry, forced);
+            storage.historyStore().saveCommitted(last);
             new ReplicaFiles(folder).saveVoter(own);
             return entry;
         }
@@ -100,7 +114,8 @@ public final class ForcedConfiguration {
      */
     public static EntryId restore(
             StoredBackup backup, Disk folder, StorageOptions options, Configuration configuration) {
-        Backup.Summary summary = backup.read(block -> {});
+        CRC32C content = new CRC32C();
+        Backup.Summary summary = backup.read(content::update, block -> content.update(block.toByteArray()));
         BackupHead head = summary.head();
         if (head.cluster().equals(options.clusterId())) {
             throw new FolderRefusedException("the backup is of cluster \"" + head.cluster()
@@ -114,9 +129,11 @@ public final class ForcedConfiguration {
             long term = Math.max(head.term(), head.last().term());
             Configuration forced = following(summary.configuration(), configuration);
             EntryId entry = next(term, head.last(), forced + options.clusterId());
+            begin(storage, History.restored(idOf(content.getValue(), head.last(), forced, options.clusterId())));
             vote(storage, entry.term());
             backup.read(block -> append(storage, block));
             append(storage, entry, forced);
+            storage.historyStore().saveCommitted(head.last());
             head.replayFiles().restore(folder, head.last().index());
             new ReplicaFiles(folder).saveVoter(storage.identity().storageId());
             return entry;
@@ -157,6 +174,16 @@ public final class ForcedConfiguration {
 
     private static EntryId next(long term, EntryId last, String what) {
         return new EntryId(last.index() + 1, term + 1 + Math.floorMod(what.hashCode(), TERMS));
+    }
+
+    /** Returns an id that is not 0, and depends on all of these. */
+    private static long idOf(Object... parts) {
+        return UUID.nameUUIDFromBytes(List.of(parts).toString().getBytes(UTF_8)).getMostSignificantBits() | 1;
+    }
+
+    /** Comes before all other changes, so that an interrupted recovery leaves nothing that old members would accept. */
+    private static void begin(Storage storage, History history) {
+        storage.historyStore().save(history, Lineage.NONE, Lineage.NONE);
     }
 
     private static void vote(Storage storage, long term) {

@@ -119,11 +119,14 @@ public final class Recover extends OfflineVerb {
                 .row(
                         "kept",
                         "every entry of this disk, in log and snapshot, up to " + found.last() + ", committed or not")
-                .row("known committed", "none: a data folder does not say it; all kept entries count as committed")
+                .row(
+                        "known committed",
+                        "up to " + found.knownCommitted() + "; all later entries will count as committed too")
                 .row("lost", "entries that other nodes had acknowledged and this disk does not have")
                 .row(
                         "torn tail",
                         found.tornTail().map(tail -> "cut at " + tail.file()).orElse("none"))
+                .row("given up", "the history " + found.history().describe() + "; its other nodes need empty folders")
                 .row("members before", words(before))
                 .row("members after", words(after))
                 .row("ended", "all sessions with their locks, from format level 4 on")

@@ -46,6 +46,8 @@ record VerifyReport(FolderCheck found, FolderCheck.Contents contents, List<Store
         json.put("lastTerm", found.last().term());
         json.put("entries", contents.entries());
         json.put("bytes", contents.bytes());
+        json.put("history", found.history().describe());
+        json.put("knownCommitted", found.knownCommitted());
         json.put("syncedThrough", found.syncedThrough());
         json.put("snapshotIndex", found.snapshot().map(Snapshot::last).map(EntryId::index));
         json.put("configuration", found.configuration().map(at -> new Members(at.getKey(), at.getValue())));
@@ -70,10 +72,12 @@ record VerifyReport(FolderCheck found, FolderCheck.Contents contents, List<Store
         Table table = new Table("WHAT", "FOUND")
                 .row("folder", found)
                 .row("identity", found.identity().nodeId() + " of cluster " + cluster() + ", storage id " + storageId())
+                .row("history", found.history().describe())
                 .row("ballot", "term " + hardState.currentTerm() + vote)
                 .row("log", contents.entries() + " entries, " + contents.bytes() + " bytes, the last " + found.last())
                 .row("snapshot", found.snapshot().map(this::words).orElse("none"))
                 .row("known synced", "up to index " + found.syncedThrough())
+                .row("known committed", "up to index " + found.knownCommitted())
                 .row(
                         "configuration",
                         found.configuration().map(VerifyReport::voters).orElse("none in the log"));

@@ -18,6 +18,8 @@ import java.util.stream.Stream;
 public record Finding(Kind kind, String where, Optional<Duration> since, String what, String next) {
     /** The kinds of problems, the worst first. */
     public enum Kind {
+        OTHER_HISTORY,
+        EMPTY_FOLDER,
         NO_QUORUM,
         NO_LEADER,
         POISON_COMMAND,

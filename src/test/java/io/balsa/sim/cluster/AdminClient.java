@@ -72,6 +72,13 @@ public final class AdminClient {
         return request;
     }
 
+    /** Asks a server for its status; returns the number of the request. */
+    public long status(ClusterServer server) {
+        long request = ++requests;
+        send(server, new AdminRequest.GetStatus(SimEnvironment.TARGET, request, replyTo.get(server.id())));
+        return request;
+    }
+
     private void send(ClusterServer server, RaftMessage message) {
         environment
                 .network()

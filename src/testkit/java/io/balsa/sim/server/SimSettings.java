@@ -27,7 +27,7 @@ public record SimSettings(
     /** For founders that accept the newest formats. */
     public static SimSettings usual(Tuning tuning) {
         Settings.Membership founder = new Settings.Membership(
-                false, 1, CATCH_UP_ROUNDS, CATCH_UP_TIMEOUT, 4, FormatLevel.NEWEST, Optional.empty());
+                false, 1, CATCH_UP_ROUNDS, CATCH_UP_TIMEOUT, 4, FormatLevel.NEWEST, Optional.empty(), false);
         return new SimSettings(tuning, timing(600), founder, REPLICA, STORE);
     }
 

@@ -1,0 +1,31 @@
+package io.balsa.model;
+
+import io.balsa.InternalApi;
+import java.util.Optional;
+
+/**
+ * What every message between servers says about its sender's log.
+ *
+ * @param fingerprint of the sender's {@link History} and of the last leader that it has followed. Two servers with the
+ *     same one have nothing to compare
+ * @param claim all that the receiver needs to compare the logs. It is left out when the receiver has lately shown the
+ *     same fingerprint
+ */
+@InternalApi
+public record HistoryTag(long fingerprint, Optional<Claim> claim) {
+
+    /**
+     * @param lineage of the sender's log
+     * @param committed the highest index of that log which the sender knows as committed
+     */
+    public record Claim(History history, Lineage lineage, long committed) {
+        public boolean hasLog() {
+            return !lineage.terms().isEmpty();
+        }
+
+        /** Whether the log has committed entries. One that an older version has written is taken to have some. */
+        public boolean hasCommitted() {
+            return hasLog() && (history.settled() || committed > 0 || lineage.lastNonce() == Lineage.NO_NONCE);
+        }
+    }
+}

@@ -1,0 +1,174 @@
+package io.balsa.role.admission;
+
+import io.balsa.model.Configuration;
+import io.balsa.model.FormatLevel;
+import io.balsa.model.History;
+import io.balsa.model.HistoryTag;
+import io.balsa.model.HistoryTag.Claim;
+import io.balsa.model.NodeId;
+import io.balsa.protocol.AppendEntries;
+import io.balsa.protocol.Hello;
+import io.balsa.protocol.InstallSnapshot;
+import io.balsa.protocol.Rpc;
+import io.balsa.role.history.OtherHistories;
+import io.balsa.role.history.OwnHistory;
+import io.balsa.role.state.Node;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * Compares the history of a message's sender with that of this server, and notes the result in {@link OtherHistories}.
+ * The package-info of {@code role.history} has the reasons.
+ */
+final class HistoryAdmission {
+    private final Node node;
+    private final OwnHistory own;
+    private final OtherHistories others;
+
+    HistoryAdmission(Node node) {
+        this.node = node;
+        this.own = node.history();
+        this.others = node.otherHistories();
+    }
+
+    /** Whether the greeting may be read. If not, {@link OtherHistories#differenceOf} says why. */
+    boolean admits(Hello hello) {
+        NodeId peer = hello.sender().from();
+        hello.sender().history().ifPresentOrElse(tag -> compare(peer, tag), () -> compareOlderVersion(hello));
+        return others.differenceOf(peer).isEmpty();
+    }
+
+    /** Whether Raft may see the message. If the sender has another history, {@link OtherHistories} says so. */
+    boolean admits(Rpc rpc) {
+        Optional<HistoryTag> tag = rpc.sender().history();
+        tag.ifPresent(shown -> compare(rpc.from(), shown));
+        boolean mayLead = !wantsToLead(rpc) || mayLead(rpc);
+        return mayLead && others.differenceOf(rpc.from()).isEmpty() && (tag.isPresent() || !isUnexplained(rpc.from()));
+    }
+
+    private static boolean wantsToLead(Rpc rpc) {
+        return rpc instanceof Rpc.Request && !(rpc instanceof Rpc.ReadIndex.Request);
+    }
+
+    /** A tag without a claim was made for a state that this server has left. It shows nothing. */
+    private void compare(NodeId peer, HistoryTag tag) {
+        if (tag.fingerprint() == own.fingerprint() && tag.claim().isEmpty()) {
+            others.remove(peer);
+        } else {
+            tag.claim().ifPresent(claim -> compare(peer, claim));
+        }
+    }
+
+    private void compare(NodeId peer, Claim claim) {
+        if (own.isBlank() && claim.hasCommitted()) {
+            own.hearOf(claim.history());
+        }
+        Optional<String> difference = own.isBlank() || !claim.hasLog() ? Optional.empty() : difference(claim);
+        if (difference.isPresent()) {
+            others.add(peer, difference.get(), claim.history().replaces(own.history()));
+            return;
+        }
+        others.remove(peer);
+        if (claim.hasLog()
+                && claim.history().hasIdOf(own.history())
+                && !claim.history().excludesUnnamed()) {
+            own.giveUpId();
+        }
+    }
+
+    /** Returns what proves that neither log can ever continue the other. */
+    private Optional<String> difference(Claim claim) {
+        if (own.hasSameLeader(claim)) {
+            return Optional.empty();
+        }
+        if (!own.history().accepts(claim.history()) && !claim.history().accepts(own.history())) {
+            return Optional.of(otherId(claim.history()));
+        }
+        OptionalLong twice = own.termLedTwice(claim.lineage());
+        if (twice.isPresent()) {
+            return Optional.of(parted("term " + twice.getAsLong() + " has had two leaders"));
+        }
+        return own.committedOtherwiseIn(claim).stream()
+                .mapToObj(index -> parted("they have committed different entries at index " + index))
+                .findFirst();
+    }
+
+    /** Whether this server may follow the sender or vote for it. */
+    private boolean mayLead(Rpc request) {
+        Optional<HistoryTag> tag = request.sender().history();
+        Optional<Claim> claim = tag.flatMap(HistoryTag::claim);
+        if (tag.isPresent() && claim.isEmpty()) {
+            return tag.get().fingerprint() == own.fingerprint();
+        }
+        if (own.isBlank()
+                || claim.filter(shown -> !shown.hasLog() || own.hasSameLeader(shown))
+                        .isPresent()) {
+            return true; // Raft refuses a candidate with an empty log
+        }
+        History history = claim.map(Claim::history).orElse(History.NONE);
+        boolean leads = (request instanceof AppendEntries.Request || request instanceof InstallSnapshot.Request)
+                && request.term() >= node.currentTerm();
+        if (!own.history().accepts(history)) {
+            if (leads && claim.filter(Claim::hasCommitted).isPresent()) {
+                others.add(request.from(), otherId(history), false);
+            }
+            return false;
+        }
+        if (leads && claim.isPresent()) {
+            own.committedMissingIn(claim.get().lineage()).ifPresent(index -> onContradiction(request.from(), index));
+        }
+        return true;
+    }
+
+    /** Notes that a leader lacks an entry that is committed here. */
+    void onContradiction(NodeId leader, long index) {
+        others.add(leader, parted("it leads without the committed entry " + index), false);
+    }
+
+    /**
+     * A server before format level 5 says nothing of its history. It may share one that has an id, if it has begun
+     * empty here, or if its folder is known.
+     */
+    private void compareOlderVersion(Hello hello) {
+        NodeId peer = hello.sender().from();
+        Configuration members = node.configuration();
+        others.remove(peer);
+        if (own.isBlank()) {
+            if (hello.showsCommitted()) {
+                own.hearOf(History.NONE);
+            }
+        } else if (own.history().excludesUnnamed()) {
+            boolean mayShare = members.formatLevel() < FormatLevel.FIFTH && members.isMember(peer);
+            if (mayShare && (hello.fresh() || members.isLearner(peer) || isFolderKnown(hello))) {
+                own.giveUpId();
+            } else if (own.history().settled() && (mayShare || hello.showsCommitted())) {
+                others.add(peer, otherId(History.NONE), false);
+            }
+        }
+    }
+
+    private boolean isFolderKnown(Hello hello) {
+        NodeId peer = hello.sender().from();
+        return node.configuration()
+                .storageOf(peer)
+                .or(() -> Optional.ofNullable(node.storageIds().get(peer)))
+                .equals(Optional.of(hello.sender().storage()));
+    }
+
+    /** Whether a server of an older version must greet first, because its log may belong to another history. */
+    private boolean isUnexplained(NodeId peer) {
+        return !own.isBlank()
+                && own.history().excludesUnnamed()
+                && node.peers().lastHello(peer).isEmpty();
+    }
+
+    private String otherId(History other) {
+        return "its log belongs to the history " + other.describe() + ", and that of " + node.id() + " to the history "
+                + own.history().describe();
+    }
+
+    private String parted(String evidence) {
+        return "its log has parted from that of " + node.id() + " (" + evidence + "), as when data folders are emptied"
+                + " or set back to older copies";
+    }
+}

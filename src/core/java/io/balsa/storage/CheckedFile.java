@@ -1,0 +1,62 @@
+package io.balsa.storage;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.zip.CRC32C;
+
+/**
+ * A small file that is always replaced as a whole, and whose header shows any damage.
+ *
+ * <pre>
+ * int   magic
+ * int   checksum   CRC32C of what follows
+ * int   format version
+ * ...              the content
+ * </pre>
+ *
+ * @param name in the data folder, and in messages
+ */
+record CheckedFile(String name, int magic) {
+    static final int HEADER = 12;
+    private static final int CHECKED_FROM = 8;
+
+    /**
+     * Returns the content of the file, which must exist.
+     *
+     * @throws CorruptionException when the file is damaged
+     * @throws FolderRefusedException when a newer version wrote it
+     */
+    ByteBuffer read(Disk disk) throws IOException {
+        ByteBuffer in = disk.content(name);
+        if (in.remaining() < HEADER || in.getInt() != magic) {
+            throw new CorruptionException(name, 0, "this is not a " + name);
+        }
+        if (in.getInt() != checksum(in.slice())) {
+            throw new CorruptionException(name, CHECKED_FROM, "the checksum does not match");
+        }
+        int version = in.getInt();
+        if (version > StorageIdentity.FORMAT_VERSION) {
+            throw new FolderRefusedException(
+                    "the " + name + " was written by a newer version (format " + version + ")");
+        }
+        return in;
+    }
+
+    /** Replaces the file atomically, and syncs it. */
+    void write(Disk disk, ByteBuffer content) throws IOException {
+        ByteBuffer out = ByteBuffer.allocate(HEADER + content.remaining());
+        out.putInt(magic)
+                .putInt(0)
+                .putInt(StorageIdentity.FORMAT_VERSION)
+                .put(content)
+                .flip();
+        out.putInt(4, checksum(out.slice(CHECKED_FROM, out.limit() - CHECKED_FROM)));
+        disk.replace(name, out);
+    }
+
+    private static int checksum(ByteBuffer content) {
+        CRC32C crc = new CRC32C();
+        crc.update(content);
+        return (int) crc.getValue();
+    }
+}

@@ -1,0 +1,170 @@
+package io.balsa.storage;
+
+import io.balsa.model.EntryId;
+import io.balsa.model.History;
+import io.balsa.model.Lineage;
+import io.balsa.model.TermRanges;
+import java.io.IOException;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Keeps in the file {@code history} which history the log belongs to, and how far it is known to be committed. Each
+ * change replaces the whole file atomically and syncs it. Any thread may call it.
+ *
+ * <pre>
+ * ...    the header of a {@link CheckedFile}
+ * long   id
+ * byte   origin
+ * byte   1 if settled
+ * byte   count, and a long for each history that was given up
+ * byte   count, and for each term of the followed lineage three longs: term, first index, nonce
+ * byte   count, and the same for each stale term
+ * long   index of the committed entry
+ * long   its term
+ * </pre>
+ */
+public final class HistoryStore {
+    /** The name of the file in the data folder. */
+    public static final String FILE = "history";
+
+    private static final CheckedFile FORMAT = new CheckedFile(FILE, 0x48495354);
+    private static final List<History.Origin> ORIGINS = List.of(History.Origin.values());
+    private static final int MAX_BYTES = 4096;
+
+    private final Disk disk;
+    private volatile Content current;
+
+    /**
+     * @param followed the lineage of the last leader that this server has followed, or its own as a leader
+     * @param stale terms that this server's log had when it began to follow that leader, and the leader's log had not
+     * @param committed an entry that is committed; later ones may be too
+     */
+    public record Content(History history, Lineage followed, Lineage stale, EntryId committed) {
+        static final Content BLANK = new Content(History.NONE, Lineage.NONE, Lineage.NONE, EntryId.NONE);
+
+        /** Returns the nonce of a term, or {@link Lineage#NO_NONCE}. */
+        public long nonceOf(long term) {
+            long nonce = followed.nonceOf(term);
+            return nonce == Lineage.NO_NONCE ? stale.nonceOf(term) : nonce;
+        }
+    }
+
+    private HistoryStore(Disk disk, Content current) {
+        this.disk = disk;
+        this.current = current;
+    }
+
+    /** Creates the file in a new folder. */
+    static void create(Disk disk) throws IOException {
+        FORMAT.write(disk, encode(Content.BLANK));
+    }
+
+    /**
+     * Reads the file. A folder of an older version gets one.
+     *
+     * @throws CorruptionException when the file is damaged, or missing although the folder's format has it
+     */
+    static HistoryStore open(Disk disk, StorageIdentity identity) throws IOException {
+        if (!disk.exists(FILE)) {
+            if (identity.needsHistory()) {
+                throw new CorruptionException(FILE, 0, "the file is missing, so the log may be taken for another");
+            }
+            create(disk);
+        }
+        try {
+            return new HistoryStore(disk, decode(FORMAT.read(disk)));
+        } catch (BufferUnderflowException | IndexOutOfBoundsException e) {
+            throw new CorruptionException(FILE, CheckedFile.HEADER, "it has a valid checksum but no valid content");
+        }
+    }
+
+    public Content current() {
+        return current;
+    }
+
+    /**
+     * Replaces all but the committed entry. It is durable on return.
+     *
+     * @throws StorageException when it could not be written
+     */
+    public synchronized void save(History history, Lineage followed, Lineage stale) {
+        try {
+            write(new Content(history, followed, stale, current.committed()));
+        } catch (IOException e) {
+            throw new StorageException("cannot save the history", e);
+        }
+    }
+
+    /**
+     * Saves that an entry is committed, unless a later one is saved. On a full disk the earlier one stays.
+     *
+     * @throws StorageException when the disk failed
+     */
+    public synchronized void saveCommitted(EntryId entry) {
+        try {
+            if (entry.index() > current.committed().index()) {
+                write(new Content(current.history(), current.followed(), current.stale(), entry));
+            }
+        } catch (StorageFullException savedWithTheNextEntry) {
+            return;
+        } catch (IOException e) {
+            throw new StorageException("cannot save the history", e);
+        }
+    }
+
+    /**
+     * Forgets the committed entry unless the recovered log has it: a snapshot may have replaced it, or an older version
+     * may have used the folder meanwhile. The file keeps it until the next change.
+     */
+    synchronized void align(TermRanges log) {
+        EntryId entry = current.committed();
+        if (!log.covers(entry.index()) || log.termAt(entry.index()) != entry.term()) {
+            current = new Content(current.history(), current.followed(), current.stale(), EntryId.NONE);
+        }
+    }
+
+    private void write(Content next) throws IOException {
+        FORMAT.write(disk, encode(next));
+        current = next;
+    }
+
+    private static ByteBuffer encode(Content content) {
+        History history = content.history();
+        ByteBuffer out = ByteBuffer.allocate(MAX_BYTES);
+        out.putLong(history.id()).put((byte) ORIGINS.indexOf(history.origin())).put((byte) (history.settled() ? 1 : 0));
+        out.put((byte) history.givenUp().size());
+        history.givenUp().forEach(out::putLong);
+        for (Lineage lineage : List.of(content.followed(), content.stale())) {
+            out.put((byte) lineage.terms().size());
+            for (Lineage.Term term : lineage.terms()) {
+                out.putLong(term.term()).putLong(term.firstIndex()).putLong(term.nonce());
+            }
+        }
+        return out.putLong(content.committed().index())
+                .putLong(content.committed().term())
+                .flip();
+    }
+
+    private static Content decode(ByteBuffer in) {
+        long id = in.getLong();
+        History.Origin origin = ORIGINS.get(in.get());
+        boolean settled = in.get() != 0;
+        List<Long> givenUp = new ArrayList<>();
+        for (int left = in.get(); left > 0; left--) {
+            givenUp.add(in.getLong());
+        }
+        History history = new History(id, origin, settled, givenUp);
+        return new Content(history, lineage(in), lineage(in), new EntryId(in.getLong(), in.getLong()));
+    }
+
+    private static Lineage lineage(ByteBuffer in) {
+        List<Lineage.Term> terms = new ArrayList<>();
+        for (int left = in.get(); left > 0; left--) {
+            terms.add(new Lineage.Term(in.getLong(), in.getLong(), in.getLong()));
+        }
+        return new Lineage(terms);
+    }
+}

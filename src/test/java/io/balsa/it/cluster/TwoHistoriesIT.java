@@ -1,0 +1,117 @@
+package io.balsa.it.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.client.Connection;
+import io.balsa.it.fixture.KeyValueClient;
+import io.balsa.it.fixture.NodeProcesses;
+import io.balsa.it.fixture.NodesInTestJvm;
+import io.balsa.it.fixture.Shell;
+import io.balsa.it.fixture.Version;
+import io.balsa.it.fixture.Waiting;
+import io.balsa.protocol.reply.Alarm;
+import io.balsa.released.Release;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A cluster of the last release is upgraded. Then it loses two of three volumes, and the manual brings it back. */
+@Tag("long")
+final class TwoHistoriesIT {
+    private static final String SURVIVOR = "node-1";
+    private static final List<String> LOST = List.of("node-2", "node-3");
+
+    @TempDir
+    private Path folder;
+
+    @AutoClose
+    private NodeProcesses nodes;
+
+    @AutoClose
+    private NodesInTestJvm today;
+
+    @Test
+    void theSurvivorKeepsItsLogAndIsRecovered() throws Exception {
+        upgradeClusterOfTheLastRelease();
+        today.stopAll();
+        moveAside("unmounted");
+
+        LOST.forEach(today::start);
+        today.awaitLeader();
+        today.start(SURVIVOR);
+        awaitAlarm(SURVIVOR);
+        Shell.Result diagnosis = nodes.verb("diagnose");
+        assertThat(diagnosis.text()).contains("other-history", "(from an upgrade)", "(founded)");
+
+        today.stopAll();
+        moveAside("second history");
+        recoverSurvivor();
+        for (String id : LOST) {
+            Files.move(folder.resolve("unmounted " + id), nodes.data(id));
+            today.start(id);
+        }
+        awaitAlarm(SURVIVOR);
+        awaitAlarm("node-2");
+
+        try (Connection connection = nodes.connect(SURVIVOR)) {
+            KeyValueClient client = new KeyValueClient(connection);
+            Waiting.served(() -> client.startPut("after", "recover"));
+            assertThat(client.get("precious")).contains("of the release");
+        }
+    }
+
+    private void upgradeClusterOfTheLastRelease() throws Exception {
+        nodes = new NodeProcesses(folder);
+        today = new NodesInTestJvm(nodes);
+        nodes.runFrom(Version.of(Release.last(), folder).home(), Map.of());
+        nodes.startAll();
+        try (Connection connection = nodes.connect()) {
+            Waiting.served(() -> new KeyValueClient(connection).startPut("precious", "of the release"));
+        }
+        for (String id : nodes.ids()) {
+            nodes.stop(id);
+            String leader = today.awaitLeaderAnywhere();
+            today.start(id);
+            nodes.awaitCaughtUp(id, leader);
+        }
+        nodes.awaitNewestFormats();
+        nodes.awaitEqualLogs();
+    }
+
+    private void moveAside(String name) throws IOException {
+        for (String id : LOST) {
+            Files.move(nodes.data(id), folder.resolve(name + " " + id));
+        }
+    }
+
+    private void recoverSurvivor() throws Exception {
+        nodes.configure(
+                SURVIVOR,
+                "raft { cluster-id = it, node-id = node-1, warmup = off, peers.node-1 = \"%s\" }"
+                        .formatted(nodes.address(SURVIVOR)));
+        String file = folder.resolve(SURVIVOR + ".conf").toString();
+        String data = nodes.data(SURVIVOR).toString();
+        Shell.Result recovered = Shell.run(
+                Shell.HOME.resolve("bin/client.sh").toString(),
+                "--config",
+                file,
+                "recover",
+                "--data",
+                data,
+                "--i-accept-data-loss");
+        assertThat(recovered.code()).as(recovered.err()).isZero();
+        today.start(SURVIVOR);
+    }
+
+    private void awaitAlarm(String id) throws Exception {
+        nodes.await(id + " raises the alarm", () -> nodes.status(id).stream()
+                .flatMap(status -> status.alarms().stream())
+                .anyMatch(alarm -> alarm.name().equals(Alarm.OTHER_HISTORY)));
+    }
+}
