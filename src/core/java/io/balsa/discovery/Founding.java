@@ -1,5 +1,6 @@
 package io.balsa.discovery;
 
+import io.balsa.config.Settings;
 import io.balsa.model.Configuration;
 import io.balsa.model.EntryId;
 import io.balsa.model.FormatLevel;
@@ -11,6 +12,7 @@ import io.balsa.protocol.Rpc;
 import io.balsa.role.state.Node;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -43,6 +45,7 @@ public final class Founding {
     private final Node node;
     private final Joining joining;
     private final long startedAt;
+    private OptionalLong greetedAt = OptionalLong.empty();
     private String reported = "";
 
     public Founding(Node node, Joining joining) {
@@ -77,7 +80,7 @@ public final class Founding {
             return false;
         }
         if (rpc instanceof PreVote.Response || rpc instanceof RequestVote.Response) {
-            return node.history().awaitsLog();
+            return node.history().awaitsLog() || isListening();
         }
         return isFromEmptyCandidate(rpc)
                 && ((isPending() && !founders().contains(rpc.from()))
@@ -124,15 +127,27 @@ public final class Founding {
         return reason.isEmpty();
     }
 
+    /** Notes that a peer has greeted this server. */
+    public void onGreeting() {
+        if (greetedAt.isEmpty()) {
+            greetedAt = OptionalLong.of(node.clock().now());
+        }
+    }
+
     /**
      * Whether the server has just started. If all founders have lost their folders, only the greeting of a later member
-     * tells them that the cluster exists, and a member greets a silent peer once in each probe interval.
+     * tells them that the cluster exists, and a member greets a silent peer once in each probe interval. On a slow
+     * machine the first messages take longer than that, so the time for a missing founder counts from the first one.
      */
     private boolean isListening() {
-        Duration twoProbes = node.clock().timing().probe().multipliedBy(2);
-        boolean listens = isPending() || node.settings().membership().listenBeforeFounding();
-        return listens
-                && node.clock().isWithin(twoProbes.plus(node.clock().timing().hello()), startedAt);
+        Settings.Timing timing = node.clock().timing();
+        Duration span = timing.probe().multipliedBy(2).plus(timing.hello());
+        if (!node.settings().membership().listenBeforeFounding()) {
+            return isPending() && node.clock().isWithin(span, startedAt);
+        }
+        boolean missesFounder = founders().stream()
+                .anyMatch(founder -> !founder.equals(node.id()) && node.peers().isQuiet(founder));
+        return node.clock().isWithin(span, missesFounder ? greetedAt.orElse(startedAt) : startedAt);
     }
 
     /** The evidence that a cluster exists or may exist. */

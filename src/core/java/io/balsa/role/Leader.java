@@ -281,6 +281,10 @@ final class Leader extends Role implements Replica.Proposer {
             String silence = node.clock().millisSince(followers.quorumHeard()) + " ms";
             return Follower.inSameTerm(server, "no majority heard for " + silence);
         }
+        if (node.otherHistories().forbidsLeading()) {
+            finishPendingWork();
+            return Follower.inSameTerm(server, "it has heard of another history, which goes first");
+        }
         server.stallDetector()
                 .tick(node.clock().now(), node.log().durable().equals(node.log().last()));
         followers.applyConfiguration();

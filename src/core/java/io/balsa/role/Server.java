@@ -90,7 +90,7 @@ final class Server {
 
     /** Whether an election could neither make a second history, nor revive one that was given up. */
     boolean mayCampaign() {
-        return founding.allowsCampaign() && !node.otherHistories().isOwnGivenUp();
+        return founding.allowsCampaign() && !node.otherHistories().forbidsElection();
     }
 
     PeerAdmission admission() {

@@ -52,6 +52,21 @@ final class HistoryAdmissionTest {
     }
 
     @Test
+    void theWaitForAMissingFounderBeginsWithTheFirstGreeting() {
+        server.close();
+        server = new ServerHarness(3, Map.of("raft.membership.listen-before-founding", "on"), N2, N3);
+        server.pass(5000);
+        assertThat(server.role()).isEqualTo(PreCandidate.NAME);
+
+        server.tell(hello(voiceOf(N2), false, 0));
+        server.tell(new PreVote.Response(voiceOf(N2), 1, true));
+        assertThat(server.term()).isZero();
+
+        server.pass(1700);
+        server.lead();
+    }
+
+    @Test
     void anEmptyServerThatHearsOfCommittedEntriesDuringItsElectionDoesNotWin() {
         server.bringTo(Candidate.NAME);
 

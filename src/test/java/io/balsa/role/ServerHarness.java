@@ -107,7 +107,7 @@ final class ServerHarness implements AutoCloseable {
         return new ServerHarness(3, Map.of(DEMANDS_PASSES, "on"));
     }
 
-    private ServerHarness(int size, Map<String, String> shown, NodeId... silentOnes) {
+    ServerHarness(int size, Map<String, String> shown, NodeId... silentOnes) {
         Map<String, String> own = new TreeMap<>(shown);
         demandsPasses = own.remove(DEMANDS_PASSES) != null;
         hasKeyValues = own.remove(KEY_VALUES) != null;

@@ -67,10 +67,27 @@ final class TwoHistoriesTest {
         empty(S2, S3);
         cluster.restart(S2, S3);
         write("x", "y", "z");
+        cluster.runFor(Duration.ofSeconds(30));
 
         expectSurvivorKeeps("a");
         assertThat(alarms(S2)).extracting(Alarm::name).containsExactly(Alarm.OTHER_HISTORY);
         write("more");
+    }
+
+    @Test
+    void aClusterThatWasFoundedJustBeforeTheSurvivorWasHeardHasNoLeaderWhileThatRuns() {
+        found(FormatLevel.NEWEST).write("a");
+        cluster.crash(S1);
+        empty(S2, S3);
+        cluster.restart(S2, S3);
+        write("x");
+
+        cluster.restart(S1).runFor(Duration.ofMinutes(1));
+
+        assertThat(leaders()).isEmpty();
+        assertThat(alarms(S2).get(0).problem()).contains("its own cluster was founded just now");
+        cluster.crash(S1).runFor(Duration.ofSeconds(30));
+        write("y");
     }
 
     @Test
@@ -116,14 +133,28 @@ final class TwoHistoriesTest {
 
         assertThat(leaders()).isEmpty();
         assertThat(alarms(S2)).singleElement().satisfies(alarm -> assertThat(alarm.problem())
-                .contains("it refuses S1", "(recovered)", "recover has given up its history"));
+                .contains("it refuses S1", "(recovered)", "recover has given up its own history"));
         cluster.restart(S1).runFor(A_WHILE).expect(S1).leads().committed("a", "b", "c");
+    }
+
+    @Test
+    void aLeaderThatWasElectedJustBeforeItHeardOfTheRecoveryStepsDown() {
+        found(FormatLevel.NEWEST).write("a");
+        cluster.crash(S1, S2, S3);
+        recover(S1);
+        cluster.restart(S2, S3);
+        write("late");
+
+        cluster.restart(S1).runFor(A_WHILE);
+
+        assertThat(leaders()).containsExactly(S1);
+        assertThat(wordsOnDisk(S2)).containsExactly("a", "late");
     }
 
     @Test
     void aRecoveryBesideALivingMajorityChangesNeither() {
         found(FormatLevel.NEWEST).write("a");
-        cluster.crash(S1);
+        cluster.runFor(Duration.ofSeconds(30)).crash(S1);
         recover(S1);
         write("b");
         NodeId leader = leaders().get(0);

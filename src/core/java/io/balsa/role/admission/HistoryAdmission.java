@@ -65,7 +65,7 @@ final class HistoryAdmission {
         }
         Optional<String> difference = own.isBlank() || !claim.hasLog() ? Optional.empty() : difference(claim);
         if (difference.isPresent()) {
-            others.add(peer, difference.get(), claim.history().replaces(own.history()));
+            others.add(peer, difference.get(), claim.history());
             return;
         }
         others.remove(peer);
@@ -110,7 +110,7 @@ final class HistoryAdmission {
                 && request.term() >= node.currentTerm();
         if (!own.history().accepts(history)) {
             if (leads && claim.filter(Claim::hasCommitted).isPresent()) {
-                others.add(request.from(), otherId(history), false);
+                others.add(request.from(), otherId(history), history);
             }
             return false;
         }
@@ -122,7 +122,7 @@ final class HistoryAdmission {
 
     /** Notes that a leader lacks an entry that is committed here. */
     void onContradiction(NodeId leader, long index) {
-        others.add(leader, parted("it leads without the committed entry " + index), false);
+        others.add(leader, parted("it leads without the committed entry " + index), own.history());
     }
 
     /**
@@ -142,7 +142,7 @@ final class HistoryAdmission {
             if (mayShare && (hello.fresh() || members.isLearner(peer) || isFolderKnown(hello))) {
                 own.giveUpId();
             } else if (own.history().settled() && (mayShare || hello.showsCommitted())) {
-                others.add(peer, otherId(History.NONE), false);
+                others.add(peer, otherId(History.NONE), History.NONE);
             }
         }
     }

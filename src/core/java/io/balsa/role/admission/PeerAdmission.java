@@ -205,6 +205,7 @@ public final class PeerAdmission {
             node.peers().link(sender.from()).onHello(hello);
             noteHeard(sender);
             joining.onHello(hello);
+            founding.onGreeting();
         }
         if (mayIntroduceItself(sender) && node.peers().knows(sender.from())) {
             node.peers().link(sender.from()).acceptPass(hello.offer(), greetings::greeting);

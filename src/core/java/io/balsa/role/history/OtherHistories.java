@@ -1,10 +1,12 @@
 package io.balsa.role.history;
 
+import io.balsa.model.History;
 import io.balsa.model.NodeId;
 import io.balsa.protocol.reply.Alarm;
 import io.balsa.role.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -14,6 +16,9 @@ import java.util.TreeMap;
 public final class OtherHistories {
     /** A peer that has been stopped is forgotten after this time. One that runs is heard far more often. */
     private static final Duration MEMORY = Duration.ofSeconds(30);
+
+    /** A server that starts hears the peers that run within this time, also on a slow machine. */
+    private static final Duration MEETING = Duration.ofSeconds(30);
 
     private static final int MAX_PEERS = 100;
 
@@ -25,8 +30,20 @@ public final class OtherHistories {
     private final Clock clock;
     private final long startedAt;
 
-    /** @param replacesOwn whether a forced recovery has given up this server's history for the peer's */
-    private record Difference(String reason, boolean replacesOwn, long seenAt) {}
+    /** Why this server's history must have no leader beside the peer's. */
+    private enum Precedence {
+        NONE(""),
+        OLDER("its own cluster was founded just now, beside that one"),
+        RECOVERED("recover has given up its own history");
+
+        private final String reason;
+
+        Precedence(String reason) {
+            this.reason = reason;
+        }
+    }
+
+    private record Difference(String reason, Precedence precedence, long seenAt) {}
 
     public OtherHistories(OwnHistory own, Clock clock) {
         this.own = own;
@@ -36,16 +53,24 @@ public final class OtherHistories {
 
     /**
      * @param reason how the peer's log differs, for people to read
-     * @param replacesOwn whether a forced recovery has given up this server's history for the peer's
+     * @param history of the peer's log
      */
-    public void add(NodeId peer, String reason, boolean replacesOwn) {
+    public void add(NodeId peer, String reason, History history) {
         if (peers.isEmpty()) {
             own.saveCommitted();
         }
-        peers.put(peer, new Difference(reason, replacesOwn, clock.now()));
+        peers.put(peer, new Difference(reason, precedenceOf(peer, history), clock.now()));
         if (peers.size() > MAX_PEERS) {
             peers.remove(peer.equals(peers.lastKey()) ? peers.firstKey() : peers.lastKey());
         }
+    }
+
+    private Precedence precedenceOf(NodeId peer, History history) {
+        if (history.replaces(own.history())) {
+            return Precedence.RECOVERED;
+        }
+        boolean wasOlder = peers.containsKey(peer) && peers.get(peer).precedence() == Precedence.OLDER;
+        return wasOlder || (own.hasFounded() && hasJustStarted()) ? Precedence.OLDER : Precedence.NONE;
     }
 
     /** The peer has shown an empty log, or one of this server's history. */
@@ -58,17 +83,35 @@ public final class OtherHistories {
         return Optional.ofNullable(peers.get(peer)).map(Difference::reason);
     }
 
-    /**
-     * Whether a peer has been recovered by force from this server's history. The operator has declared that history
-     * lost, so it must get no leader again. This lasts while the peer is down, but not over a restart of this server.
-     */
-    public boolean isOwnGivenUp() {
-        return peers.values().stream().anyMatch(Difference::replacesOwn);
+    /** Whether this server must begin no election, because that would set a second cluster beside the right one. */
+    public boolean forbidsElection() {
+        return precedence() != Precedence.NONE;
     }
 
-    /** Call it at intervals. */
+    /**
+     * Whether this server, which leads, may have been elected only because it had not heard the other history yet. One
+     * that has run for longer goes on, because its clients rely on it: the mistake may as well be on the other side.
+     */
+    public boolean forbidsLeading() {
+        return hasJustStarted() && forbidsElection();
+    }
+
+    private boolean hasJustStarted() {
+        return clock.isWithin(MEETING, startedAt);
+    }
+
+    private Precedence precedence() {
+        return peers.values().stream()
+                .map(Difference::precedence)
+                .max(Comparator.naturalOrder())
+                .orElse(Precedence.NONE);
+    }
+
+    /** Call it at intervals. A recovered peer is remembered while it is down, but not over this server's restart. */
     public void tick() {
-        peers.values().removeIf(other -> !other.replacesOwn() && !clock.isWithin(MEMORY, other.seenAt()));
+        peers.values()
+                .removeIf(
+                        other -> other.precedence() != Precedence.RECOVERED && !clock.isWithin(MEMORY, other.seenAt()));
     }
 
     /** @param joins whether this server was told to wait until a cluster adds it */
@@ -79,7 +122,7 @@ public final class OtherHistories {
                     String.join(", ", peers.keySet().stream().map(NodeId::name).toList());
             String problem = "it refuses " + others + ": "
                     + peers.get(peers.firstKey()).reason()
-                    + (isOwnGivenUp() ? ". It begins no election, because recover has given up its history" : "");
+                    + (forbidsElection() ? ". It begins no election, because " + precedence().reason : "");
             alarms.add(new Alarm(Alarm.OTHER_HISTORY, true, problem, CHOOSE));
         }
         if (!joins && own.awaitsLog() && !clock.isWithin(clock.timing().firstWord(), startedAt)) {

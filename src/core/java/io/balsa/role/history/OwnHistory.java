@@ -30,6 +30,7 @@ public final class OwnHistory {
     private long committed;
     private long savedIndex;
     private long savedAt;
+    private boolean founded;
     private EntryId arriving = EntryId.NONE;
 
     /** While this server leads with a history that is not settled, the index whose commit settles it. */
@@ -102,6 +103,11 @@ public final class OwnHistory {
         return lineage().differsAt(index, other.lineage()) ? OptionalLong.of(index) : OptionalLong.empty();
     }
 
+    /** Whether this process has taken part in founding its history. */
+    public boolean hasFounded() {
+        return founded;
+    }
+
     /** Whether the log is empty although this server has heard of a history with committed entries. */
     public boolean awaitsLog() {
         return log.isEmpty() && history().settled();
@@ -152,6 +158,7 @@ public final class OwnHistory {
     }
 
     private void follow(Claim leader) {
+        founded |= isBlank() && !leader.history().settled();
         boolean keeps = hasSameLeader(leader) || (history().binds() && !isBlank());
         History next = keeps ? history().orLater(leader.history()) : leader.history();
         if (!hasSameLeader(leader)) {
@@ -172,6 +179,7 @@ public final class OwnHistory {
     public void lead(long term, boolean named, LongSupplier random) {
         History next = history();
         if (log.isEmpty()) {
+            founded = true;
             next = named ? History.founded(random.getAsLong() | 1) : History.NONE;
         } else if (next.origin() == History.Origin.UPGRADED && !next.settled()) {
             next = next.unnamed(); // the upgrade may have been lost with its leader
