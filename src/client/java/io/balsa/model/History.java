@@ -93,7 +93,8 @@ public record History(long id, Origin origin, boolean settled, List<Long> givenU
             return true;
         }
         // A founding that is not settled may have failed, and then the next one replaces it.
-        return !binds() && (origin == Origin.FOUNDED || !other.excludesUnnamed());
+        boolean foundsAgain = origin == Origin.FOUNDED && other.origin == Origin.FOUNDED;
+        return !binds() && (foundsAgain || !other.excludesUnnamed());
     }
 
     /** Whether a forced recovery has given up the other history for this one. */

@@ -85,6 +85,9 @@ final class Candidate extends Role {
     }
 
     private Behavior<RaftMessage> onElectionTimeout() {
+        if (!server.mayCampaign()) {
+            return PreCandidate.giveUp(server);
+        }
         return PreCandidate.ask(server, "no server won the election of term " + node.currentTerm() + ", " + votes);
     }
 }

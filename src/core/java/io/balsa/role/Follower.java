@@ -353,6 +353,7 @@ final class Follower extends Role {
     private Behavior<RaftMessage> onTimeoutNow(TimeoutNow request) {
         boolean able = node.memberStatus().isVoter()
                 && node.mayVote(true)
+                && server.mayCampaign()
                 && !node.isStorageFull()
                 && node.replica().eligibility(node.id()).mayLead();
         if (!able) {

@@ -82,7 +82,7 @@ final class PreCandidate extends Role {
         }
         votes.add(response.from(), response.granted());
         if (votes.isWon()) {
-            return Candidate.campaign(server, "pre-votes " + votes, false);
+            return server.mayCampaign() ? Candidate.campaign(server, "pre-votes " + votes, false) : giveUp(server);
         }
         if (votes.isLost()) {
             node.clock().armElectionAfterRefusal();
@@ -115,9 +115,14 @@ final class PreCandidate extends Role {
         return yields ? Follower.inSameTerm(server, other + " asks for pre-votes too, and goes first") : this;
     }
 
+    /** The server has learnt during its campaign that it must not campaign. */
+    static Behavior<RaftMessage> giveUp(Server server) {
+        return Follower.inSameTerm(server, "its history must get no leader now");
+    }
+
     private Behavior<RaftMessage> onElectionTimeout() {
         if (!server.mayCampaign()) {
-            return Follower.inSameTerm(server, "its history must get no leader now");
+            return giveUp(server);
         }
         if (votes.isUnanswered()) {
             node.clock().countSilence();

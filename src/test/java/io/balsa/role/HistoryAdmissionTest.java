@@ -20,6 +20,7 @@ import io.balsa.protocol.InstallSnapshot;
 import io.balsa.protocol.PreVote;
 import io.balsa.protocol.RaftMessage;
 import io.balsa.protocol.RequestVote;
+import io.balsa.protocol.TimeoutNow;
 import io.balsa.protocol.reply.Alarm;
 import io.balsa.protocol.reply.Digests;
 import io.balsa.storage.offline.FolderCheck;
@@ -108,6 +109,61 @@ final class HistoryAdmissionTest {
 
         assertThat(server.status().last()).isEqualTo(new EntryId(1, 2));
         assertThat(history()).isEqualTo(OTHER);
+    }
+
+    /** Its entries may be committed without its knowledge, and only a founding can follow a founding that failed. */
+    @Test
+    void aFoundingThatWasNeverSettledDoesNotGiveWayToARestore() {
+        follow(History.founded(5));
+
+        server.tell(from(tagged(N3, History.restored(7), 2), append(N3, 2, EntryId.NONE, 2)));
+
+        assertThat(server.status().last()).isEqualTo(END);
+        assertThat(alarms()).containsExactly(Alarm.OTHER_HISTORY);
+    }
+
+    @Test
+    void aHistoryStaysGivenUpWhenTheRecoveredServerSendsEntries() {
+        follow(OURS);
+
+        server.tell(from(tagged(N3, OURS.recovered(7), 2), append(N3, 2, EntryId.NONE, 2)));
+        server.pass(3000);
+
+        assertThat(server.role()).isEqualTo(Follower.NAME);
+    }
+
+    @Test
+    void aServerWhoseHistoryIsGivenUpTakesOverFromNoLeader() {
+        follow(OURS);
+        server.pass(3000);
+        follow(OURS);
+
+        server.tell(hello(tagged(N3, OURS.recovered(7), 2), false, 0));
+        server.tell(new TimeoutNow(tagged(N2, OURS, 1), 1));
+
+        assertThat(server.term()).isEqualTo(1);
+    }
+
+    @Test
+    void preVotesBeginNoElectionOnceTheHistoryIsGivenUp() {
+        follow(OURS);
+        server.pass(3000);
+
+        server.tell(hello(tagged(N3, OURS.recovered(7), 2), false, 0));
+        server.tell(new PreVote.Response(tagged(N2, OURS, 1), 2, true));
+
+        assertThat(server.term()).isEqualTo(1);
+    }
+
+    @Test
+    void anEmptyCandidateThatHearsOfCommittedEntriesAsksNoMore() {
+        server.bringTo(Candidate.NAME);
+        server.received(N2);
+
+        server.tell(hello(tagged(N3, OURS, 1), false, 0));
+        server.pass(3000);
+
+        assertThat(server.received(N2)).doesNotHaveAnyElementsOfTypes(PreVote.Request.class);
     }
 
     @Test
