@@ -28,7 +28,17 @@ enum Fault {
     /** A backup is saved, restored and read; no node is its victim. */
     BACKUP,
     /** The nodes hear each other and the actor clients, but not the HTTP clients. */
-    HTTP_CUT_OFF;
+    HTTP_CUT_OFF,
+    /** A mistake: a majority is started on empty folders. */
+    EMPTY_FOLDERS,
+    /** A mistake: a majority is started on older copies of its folders. */
+    OLD_COPIES,
+    /** A mistake: one node is recovered by force while the others go on. */
+    NEEDLESS_RECOVERY;
+
+    boolean isMistake() {
+        return compareTo(EMPTY_FOLDERS) >= 0;
+    }
 
     /** Whether the process of the victim may end. */
     boolean restarts() {

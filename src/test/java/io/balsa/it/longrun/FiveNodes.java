@@ -41,8 +41,10 @@ final class FiveNodes implements AutoCloseable {
 
     static final int HTTP_PORT = 8051;
 
+    /** The machine of this process. */
+    static final String DESK = "desk";
+
     private static final int PORT = 7051;
-    private static final String DESK = "desk";
     private static final int EXIT_DISK = 8;
 
     /** Small sizes, so that each node takes some snapshots a minute, and reuses segments. Timeouts are the defaults. */
@@ -110,6 +112,33 @@ final class FiveNodes implements AutoCloseable {
         return folder.resolve(DESK + ".conf");
     }
 
+    /** Writes the file that {@code recover} needs, with the node as the only peer. */
+    Path confAlone(String id) throws IOException {
+        String text = "raft { cluster-id = %s, node-id = %s, peers.%s = \"pekko://raft@%s/user/raft\" }\n"
+                .formatted(NodeProcesses.TARGET.cluster(), id, id, endpoint(id));
+        return Files.writeString(folder.resolve(id + "-alone.conf"), text);
+    }
+
+    /** Returns how many characters the present process of each node has logged. */
+    Map<String, Integer> lengthsOfLogs() throws IOException {
+        Map<String, Integer> lengths = new TreeMap<>();
+        for (String id : ALL) {
+            lengths.put(id, processes.logOf(id).length());
+        }
+        return lengths;
+    }
+
+    /** Returns those of the nodes whose present process has not logged these words after so many characters. */
+    List<String> silentAbout(String words, List<String> ids, Map<String, Integer> after) throws IOException {
+        List<String> silent = new ArrayList<>();
+        for (String id : ids) {
+            if (processes.logOf(id).indexOf(words, after.getOrDefault(id, 0)) < 0) {
+                silent.add(id);
+            }
+        }
+        return silent;
+    }
+
     String endpoint(String id) {
         return hosts.address(id) + ":" + PORT;
     }
@@ -148,6 +177,15 @@ final class FiveNodes implements AutoCloseable {
 
     /** Starts a node. The logs of its earlier processes are in {@code ID.earlier.log}. */
     void start(String id) throws IOException {
+        start(id, joining.contains(id));
+    }
+
+    /** Starts a node without {@code raft.join}, even if it has joined the cluster. */
+    void startAsFounder(String id) throws IOException {
+        start(id, false);
+    }
+
+    private void start(String id, boolean join) throws IOException {
         requireNoAlarmOfReplicas(id);
         Files.writeString(
                 folder.resolve(id + ".earlier.log"),
@@ -155,7 +193,7 @@ final class FiveNodes implements AutoCloseable {
                 StandardOpenOption.CREATE,
                 StandardOpenOption.APPEND);
         String own = "raft { node-id = %s, data-dir = \"%s\", store.key-values = %s, join = %s }\n"
-                .formatted(id, disk(id), onDisk.contains(id) ? "disk" : "heap", joining.contains(id));
+                .formatted(id, disk(id), onDisk.contains(id) ? "disk" : "heap", join);
         processes.configure(id, SETTINGS + keyStore(id) + own);
         processes.start(id, hosts.withNetworkOf(id), released.contains(id) ? release : Version.TODAY);
         running.add(id);

@@ -11,6 +11,7 @@ final class Injection {
     private final NamespaceHosts hosts;
     private final Operator operator;
     private final Backups backups;
+    private final Mistakes mistakes;
 
     /** Ends a fault. */
     interface End {
@@ -21,15 +22,16 @@ final class Injection {
         void on(String node) throws Exception;
     }
 
-    Injection(FiveNodes nodes, Operator operator, Backups backups) {
+    Injection(FiveNodes nodes, Operator operator, Backups backups, Mistakes mistakes) {
         this.nodes = nodes;
         this.hosts = nodes.hosts();
         this.operator = operator;
         this.backups = backups;
+        this.mistakes = mistakes;
     }
 
     /**
-     * @param victims several only for the faults of an outage
+     * @param victims several only for the faults of an outage, and for mistakes
      * @param others the nodes from which a partition separates the victims
      */
     End begin(Fault fault, List<String> victims, List<String> others, Random random) throws Exception {
@@ -51,6 +53,9 @@ final class Injection {
             case TRANSFER -> operator.triesTransfer(victim) ? () -> {} : () -> operator.transfer(victim);
             case BACKUP -> backups.begin();
             case HTTP_CUT_OFF -> forEach(victims, id -> hosts.block(id, FiveNodes.HTTP_PORT), hosts::unite);
+            case EMPTY_FOLDERS -> mistakes.startEmpty(victims);
+            case OLD_COPIES -> mistakes.startOnOldCopies(victims);
+            case NEEDLESS_RECOVERY -> mistakes.recover(victim);
         };
     }
 

@@ -2,6 +2,7 @@ package io.balsa.it.longrun;
 
 import io.balsa.history.BrokenPromise;
 import io.balsa.it.fixture.Version;
+import io.balsa.model.FormatLevel;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,8 +10,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.stream.Stream;
 
 /**
  * The program of the long run. It prints the faults as they come, then {@code PASSED} and a summary, or {@code FAILED}
@@ -22,25 +23,28 @@ final class LongRun {
 
     private final Duration duration;
     private final long seed;
-    private final Optional<Fault> only;
+    private final List<Fault> only;
     private final Path folder = Path.of("").toAbsolutePath();
     private final Vigil vigil;
     private final Resources resources = new Resources(folder);
 
-    private LongRun(Duration duration, long seed, Duration patience, Optional<Fault> only) {
+    private LongRun(Duration duration, long seed, Duration patience, List<Fault> only) {
         this.only = only;
         this.duration = duration;
         this.seed = seed;
         this.vigil = new Vigil(patience);
     }
 
-    /** @param args minutes, seed, seconds of patience, the last release's distribution, and the only fault or "" */
+    /** @param args minutes, seed, seconds of patience, the last release's distribution, and the only faults or "" */
     public static void main(String... args) {
         LongRun run = new LongRun(
                 Duration.ofMinutes(Long.parseLong(args[0])),
                 Long.parseLong(args[1]),
                 Duration.ofSeconds(Long.parseLong(args[2])),
-                Optional.of(args[4]).filter(name -> !name.isEmpty()).map(Fault::valueOf));
+                Stream.of(args[4].split(",", -1))
+                        .filter(name -> !name.isEmpty())
+                        .map(Fault::valueOf)
+                        .toList());
         try {
             String summary = run.run(new Version(Path.of(args[3])));
             System.out.println("PASSED\n" + summary);
@@ -58,7 +62,11 @@ final class LongRun {
                 Clients clients = new Clients(nodes, history, vigil);
                 Operator operator = new Operator(nodes, vigil)) {
             vigil.alsoCheck(history::check);
-            Injection injection = new Injection(nodes, operator, new Backups(folder, operator, clients, vigil));
+            Injection injection = new Injection(
+                    nodes,
+                    operator,
+                    new Backups(folder, operator, clients, vigil),
+                    new Mistakes(nodes, operator, clients, vigil));
             Rounds rounds = new Rounds(nodes, injection, operator, history, vigil, new SplittableRandom(seed));
             try {
                 return play(nodes, operator, clients, history, rounds);
@@ -81,14 +89,14 @@ final class LongRun {
     private String play(FiveNodes nodes, Operator operator, Clients clients, History history, Rounds rounds)
             throws Exception {
         nodes.startAll();
-        operator.awaitFormats();
+        operator.awaitFormats(FormatLevel.FOURTH);
         operator.awaitSound();
         clients.start(new SplittableRandom(seed));
         rounds.awaitProgress();
         long begin = System.nanoTime();
         for (double share = 0; share < 1; share = (double) (System.nanoTime() - begin) / duration.toNanos()) {
-            if (only.isPresent()) {
-                rounds.playOutageOfAll(only.get());
+            if (!only.isEmpty()) {
+                rounds.playOneOf(only);
                 continue;
             }
             rounds.play(share);

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
  * Runs {@link LongRun} in a new folder below {@code target/long-run}. {@code -Dbalsa.longrun.minutes} is its duration,
  * {@code -Dbalsa.longrun.seed} chooses the faults, and {@code -Dbalsa.longrun.patience} gives the seconds within which
  * the cluster must make progress. With {@code -Dbalsa.longrun.only=POWER_CUT}, or another outage, every round is that
- * fault of all five nodes, and none runs the last release.
+ * fault of all five nodes, and none runs the last release. It also takes mistakes, and a list with commas.
  */
 @Tag("soak")
 final class LongRunIT {

@@ -14,7 +14,6 @@ import io.balsa.history.BrokenPromise;
 import io.balsa.it.fixture.ClientKind;
 import io.balsa.it.fixture.Shell;
 import io.balsa.it.fixture.Waiting;
-import io.balsa.model.FormatLevel;
 import io.balsa.protocol.reply.AdminReply.Status;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -110,14 +109,14 @@ final class Operator implements AutoCloseable {
         nodes.forgetFullDisks();
     }
 
-    /** A new cluster serves locks, watches and state on disk only when each node has told its version. */
-    void awaitFormats() throws Exception {
-        Predicate<Status> isRaised = status -> status.formats()
-                .filter(levels -> levels.cluster() >= FormatLevel.FOURTH)
-                .isPresent();
+    /** A cluster uses a format level only when each node has told its version. */
+    void awaitFormats(int level) throws Exception {
+        Predicate<Status> isRaised = status ->
+                status.formats().filter(levels -> levels.cluster() >= level).isPresent();
         for (String id : FiveNodes.ALL) {
             vigil.await(
-                    "format level 4", () -> attempt(statusOf(id), own -> isRaised.test(own) ? List.of() : List.of(id)));
+                    "format level " + level,
+                    () -> attempt(statusOf(id), own -> isRaised.test(own) ? List.of() : List.of(id)));
         }
     }
 

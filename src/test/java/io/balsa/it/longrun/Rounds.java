@@ -1,13 +1,13 @@
 package io.balsa.it.longrun;
 
 import io.balsa.history.HistoryLine;
+import io.balsa.model.FormatLevel;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.EnumMap;
-import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 /**
  * Chooses the faults. A round begins with a sound cluster, and ends with one. In most rounds two nodes have a fault
  * each, and every client must make progress <em>while the faults last</em>. Every fourth round is an outage: a majority
- * or all of the nodes have the same fault.
+ * or all of the nodes have the same fault. Once no node runs the last release, every fourth round is a mistake too.
  */
 final class Rounds {
     /** From this share of the run on, the processes of {@link FiveNodes#STEADY} live, so that leaks can show. */
@@ -32,8 +32,11 @@ final class Rounds {
     private static final int ROUNDS_PER_OUTAGE = 4;
     private static final List<Fault> OF_OUTAGES =
             List.of(Fault.KILL, Fault.POWER_CUT, Fault.FULL_DISK, Fault.PAUSE, Fault.PARTITION, Fault.HTTP_CUT_OFF);
-    private static final List<Fault> OF_SINGLE_NODES =
-            List.copyOf(EnumSet.complementOf(EnumSet.of(Fault.UPGRADE, Fault.HTTP_CUT_OFF)));
+    private static final List<Fault> OF_SINGLE_NODES = Stream.of(Fault.values())
+            .filter(fault -> fault != Fault.UPGRADE && fault != Fault.HTTP_CUT_OFF && !fault.isMistake())
+            .toList();
+    private static final List<Fault> MISTAKES =
+            Stream.of(Fault.values()).filter(Fault::isMistake).toList();
 
     private final FiveNodes nodes;
     private final Injection injection;
@@ -43,6 +46,7 @@ final class Rounds {
     private final SplittableRandom seeds;
     private final Deck singles;
     private final Deck outages;
+    private final Deck mistakes;
     private final Map<Fault, Integer> counts = new EnumMap<>(Fault.class);
     private int count;
     private int outageCount;
@@ -83,6 +87,7 @@ final class Rounds {
         this.seeds = seeds;
         this.singles = new Deck(OF_SINGLE_NODES, seeds.nextLong());
         this.outages = new Deck(OF_OUTAGES, seeds.nextLong());
+        this.mistakes = new Deck(MISTAKES, seeds.nextLong());
     }
 
     /** @param share how much of the run is over, from 0 to 1 */
@@ -92,6 +97,10 @@ final class Rounds {
             end(beginOutage(share, random), random);
             return;
         }
+        if (count % ROUNDS_PER_OUTAGE == 2 && nodes.released().isEmpty()) {
+            end(beginMistake(mistakes.next(), random), random);
+            return;
+        }
         List<Injection.End> ends = beginSingles(share, random);
         Duration stall = awaitProgress();
         longestStall = Collections.max(List.of(longestStall, stall));
@@ -99,11 +108,24 @@ final class Rounds {
         end(ends, random);
     }
 
-    void playOutageOfAll(Fault fault) throws Exception {
+    /** Plays the next of these faults in turn: a mistake, or else an outage of all nodes. */
+    void playOneOf(List<Fault> faults) throws Exception {
         Random random = new Random(seeds.nextLong());
-        count++;
+        Fault fault = faults.get(count++ % faults.size());
+        if (fault.isMistake()) {
+            end(beginMistake(fault, random), random);
+            return;
+        }
         outageCount++;
         end(List.of(begin(fault, FiveNodes.ALL, FiveNodes.ALL, random)), random);
+    }
+
+    /** A cluster is protected against mistakes from format level 5 on. */
+    private List<Injection.End> beginMistake(Fault fault, Random random) throws Exception {
+        operator.awaitFormats(FormatLevel.FIFTH);
+        List<String> victims = shuffled(Mistakes.MAJORITY, random);
+        return List.of(begin(
+                fault, fault == Fault.NEEDLESS_RECOVERY ? victims.subList(0, 1) : victims, FiveNodes.ALL, random));
     }
 
     private void end(List<Injection.End> ends, Random random) throws Exception {
