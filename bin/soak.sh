@@ -66,6 +66,7 @@ longer() {
 seeds() {
     step seeds bin/sim.sh --seeds 5000
     step seeds-lasting bin/sim.sh --seeds 2000 --profile lasting
+    step seeds-mistakes bin/sim.sh --seeds 2000 --profile mistakes
     step seeds-store bin/sim.sh --seeds 1000 --profile store
     step seeds-locks bin/sim.sh --seeds 1000 --profile locks
     step schedules bin/schedules.sh --seeds 3000

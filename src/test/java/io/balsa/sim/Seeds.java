@@ -41,6 +41,12 @@ final class Seeds {
         assertThat(total.get("grants")).isPositive();
     }
 
+    /** Runs seeds with an operator who errs. Some refusals are so rare that only a hundred seeds must have them. */
+    static void runWithMistakes() {
+        EventCounts total = run(FaultProfile.MISTAKES, 1, 1, FEW ? 8 : 100);
+        assertThat(total.get("refusedOtherId")).isPositive();
+    }
+
     /** Runs seeds whose state moves and gets damaged, until all that has happened; one or two usually do. */
     static void runWithStore() {
         List<String> events = List.of("storeReads", "filesReceived", "restoresRead", "movesToDisk", "damageRefilled");
@@ -80,7 +86,9 @@ final class Seeds {
 
         System.out.println("simulator: " + total + " violations=0");
         assertThat(total.get("committed")).isPositive();
-        assertThat(total.get("agreements")).isPositive();
+        if (profile != FaultProfile.MISTAKES) {
+            assertThat(total.get("agreements")).isPositive();
+        }
         assertThat(tooRare(total, profile, atLeast)).as("happened too seldom").isEmpty();
         return total;
     }

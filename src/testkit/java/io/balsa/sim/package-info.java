@@ -28,6 +28,7 @@
  * faults         injects the faults of a plan
  * store          state on disk: its machines, programs, faults and model
  * lasting        runs whose faults stay
+ * mistakes       runs with an operator who errs
  * runs           runs one seed; shrinks, records and reports a failure
  * cost           what a command costs
  * </pre>

@@ -19,6 +19,7 @@ public final class ReplicaChecks {
     private final Map<Long, Digests> firstDigests = new HashMap<>();
     private final Map<NodeId, AdminReply.Replica> before = new TreeMap<>();
     private boolean sound = true;
+    private boolean oneHistory = true;
     private long equalDigests;
     private long agreements;
     private long refills;
@@ -28,10 +29,20 @@ public final class ReplicaChecks {
         sound = false;
     }
 
+    /** The test writes the messages of peers, which may then have any history. */
+    void expectOtherHistories() {
+        oneHistory = false;
+    }
+
     /** Checks a server after an event. */
     public void check(Inspection server) {
         AdminReply.Replica now = server.replicaStatus();
         AdminReply.Replica last = before.put(server.id(), now);
+        now.alarms().stream()
+                .filter(alarm -> alarm.name().equals(Alarm.OTHER_HISTORY) && oneHistory)
+                .forEach(alarm -> {
+                    throw new Violation("No false alarm", server.id() + ": " + alarm.problem());
+                });
         if (!sound || last == null) {
             return;
         }

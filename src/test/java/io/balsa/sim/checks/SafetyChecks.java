@@ -128,6 +128,7 @@ public final class SafetyChecks implements ClusterServer.Watcher {
     /** The test sends the messages of most servers, so nothing is known of what a majority holds. */
     public void expectScriptedPeers() {
         scriptedPeers = true;
+        replicaChecks.expectOtherHistories();
         observedServers.values().forEach(ObservedServer::expectScriptedPeers);
     }
 

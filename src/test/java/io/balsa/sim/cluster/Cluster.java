@@ -28,6 +28,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * A cluster of production servers in one thread and virtual time, which a test controls step by step. Each method runs
@@ -56,15 +57,20 @@ public final class Cluster {
     private final Map<Long, ClientReply> answers = new TreeMap<>();
     private final Map<String, Long> indexes = new TreeMap<>();
 
+    /** @param unchecked makes the watcher of a cluster that lacks the usual checks */
     private Cluster(
-            ClusterEnvironment environment, Collection<NodeId> ids, Collection<NodeId> spares, boolean checked) {
+            ClusterEnvironment environment,
+            Collection<NodeId> ids,
+            Collection<NodeId> spares,
+            Optional<Function<SafetyChecks, ClusterServer.Watcher>> unchecked) {
         this.environment = environment;
         Configuration configuration = SimEnvironment.configuration(ids);
         Set<NodeId> all = new TreeSet<>(ids);
         all.addAll(spares);
         this.safety = new SafetyChecks(configuration, all);
         this.messageChecks = new MessageChecks(servers::get, safety);
-        ClusterServer.Watcher watcher = checked ? safety : (server, cause) -> safety.ended(server, cause);
+        ClusterServer.Watcher watcher =
+                unchecked.map(make -> make.apply(safety)).orElse(safety);
         ids.forEach(id -> servers.put(id, new ClusterServer(environment, id, configuration, servers::get, watcher)));
         spares.forEach(id ->
                 servers.put(id, new ClusterServer(environment, id, configuration, servers::get, watcher).spare()));
@@ -73,7 +79,7 @@ public final class Cluster {
                 "client", environment, servers.keySet(), reply -> answers.put(reply.request(), reply));
         environment.trace().useViews(id -> Optional.ofNullable(servers.get(id)).map(ClusterServer::view));
         this.clusterAdmin = new ClusterAdmin(this, new AdminClient(environment, servers.keySet()));
-        if (checked) {
+        if (unchecked.isEmpty()) {
             checkEverything();
         } else {
             environment.runtime().afterEvery(() -> safety.check(SimProcess.NONE, List.of()));
@@ -114,7 +120,7 @@ public final class Cluster {
 
     /** A cluster in this environment, with more servers that are not started before they join. */
     public static Cluster in(ClusterEnvironment environment, Collection<NodeId> ids, Collection<NodeId> spares) {
-        return new Cluster(environment, ids, spares, true);
+        return new Cluster(environment, ids, spares, Optional.empty());
     }
 
     /**
@@ -122,7 +128,13 @@ public final class Cluster {
      * it knows no leader and no configuration but the first.
      */
     public static Cluster unchecked(ClusterEnvironment environment, Collection<NodeId> ids) {
-        return new Cluster(environment, ids, List.of(), false);
+        return new Cluster(environment, ids, List.of(), Optional.of(safety -> safety::ended));
+    }
+
+    /** A cluster for a run with checks of its own. The watcher must also report a server that ends by itself. */
+    public static Cluster unchecked(
+            ClusterEnvironment environment, Collection<NodeId> ids, ClusterServer.Watcher watcher) {
+        return new Cluster(environment, ids, List.of(), Optional.of(safety -> watcher));
     }
 
     /** The operator, who changes the members and asks for another leader. */

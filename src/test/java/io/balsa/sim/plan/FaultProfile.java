@@ -22,7 +22,9 @@ public enum FaultProfile {
     STORE,
 
     /** Faults that stay while the cluster must work, and load beyond its capacity; see {@code LastingRun}. */
-    LASTING;
+    LASTING,
+    /** An operator empties folders, sets them back, recovers and restores; see {@code MistakeRun}. */
+    MISTAKES;
 
     private static final Set<FaultKind> OF_DISKS = EnumSet.of(
             FaultKind.CRASH,
@@ -81,9 +83,9 @@ public enum FaultProfile {
         return this == ALL || this == SNAPSHOTS || this == LEASES || this == LOCKS || this == STORE;
     }
 
-    /** Whether many of its runs together have all kinds of faults. */
+    /** Whether many of its runs together have all kinds of faults, or all kinds of mistakes. */
     public boolean hasAllFaults() {
-        return this == ALL || this == LOCKS || this == STORE;
+        return this == ALL || this == LOCKS || this == STORE || this == MISTAKES;
     }
 
     boolean allows(FaultKind fault) {
@@ -96,7 +98,7 @@ public enum FaultProfile {
             case LEASES -> OF_LEASES.contains(fault);
             case MEMBERS -> FOR_MEMBERS.contains(fault);
             case CLIENT -> FOR_CLIENTS.contains(fault);
-            case LASTING -> false;
+            case LASTING, MISTAKES -> false;
         };
     }
 }

@@ -95,8 +95,18 @@ public record RunPlan(
                 : Optional.empty();
     }
 
+    /** The plan of a run with an operator who errs, which replaces the faults; empty in other profiles. */
+    public Optional<MistakePlan> mistakes() {
+        return profile == FaultProfile.MISTAKES ? Optional.of(MistakePlan.of(seed, reduction)) : Optional.empty();
+    }
+
     /** The numbers of the faults that happen. */
     public List<Integer> faultNumbers() {
+        if (mistakes().isPresent()) {
+            return mistakes().get().steps().stream()
+                    .map(MistakePlan.Step::number)
+                    .toList();
+        }
         return lasting()
                 .map(plan -> plan.faults().stream().map(LastingPlan.Fault::number))
                 .orElseGet(() -> plannedFaults.stream().map(PlannedFault::number))
@@ -129,6 +139,9 @@ public record RunPlan(
     public String toString() {
         if (lasting().isPresent()) {
             return "seed " + seed + ", " + lasting().get();
+        }
+        if (mistakes().isPresent()) {
+            return "seed " + seed + ", " + runConditions + ", " + mistakes().get();
         }
         return "seed " + seed + ", " + runConditions
                 + storeConditions().map(store -> ", " + store).orElse("") + ", " + plannedFaults.size() + " faults";

@@ -14,6 +14,7 @@ import io.balsa.sim.fixture.ClusterEnvironment;
 import io.balsa.sim.fixture.ClusterServer;
 import io.balsa.sim.lasting.LastingRun;
 import io.balsa.sim.load.ClientPopulation;
+import io.balsa.sim.mistakes.MistakeRun;
 import io.balsa.sim.network.SimNetwork;
 import io.balsa.sim.plan.FaultKind;
 import io.balsa.sim.plan.FaultProfile;
@@ -111,6 +112,9 @@ public final class FaultRun {
     public static RunResult run(RunPlan plan, Consumer<ClusterEnvironment> prepare) {
         if (plan.lasting().isPresent()) {
             return LastingRun.run(plan, plan.lasting().get(), prepare);
+        }
+        if (plan.mistakes().isPresent()) {
+            return MistakeRun.run(plan, plan.mistakes().get(), prepare);
         }
         FaultRun faultRun = new FaultRun(plan, prepare);
         try {

@@ -125,6 +125,29 @@ public final class MinimumCounts {
             Map.entry("overDiskQuota", 100L),
             Map.entry("withinDiskQuota", 100L));
 
+    private static final Map<String, Long> WITH_MISTAKES = Map.ofEntries(
+            Map.entry("EMPTIED", 40L),
+            Map.entry("SET_BACK", 40L),
+            Map.entry("RECOVERED", 30L),
+            Map.entry("RESTORED", 30L),
+            Map.entry("RESTORED_DIFFERENTLY", 30L),
+            Map.entry("emptiedWithFOUNDERS", 5L),
+            Map.entry("emptiedWithALONE", 5L),
+            Map.entry("emptiedWithJOIN", 5L),
+            Map.entry("emptiedWithDISCOVERY", 5L),
+            Map.entry("upgrades", 5L),
+            Map.entry("writes", 5000L),
+            Map.entry("reads", 3000L),
+            Map.entry("installed", 30L),
+            Map.entry("refusedOtherId", 30L),
+            Map.entry("refusedTermLedTwice", 1L),
+            Map.entry("refusedOtherCommits", 1L),
+            Map.entry("refusedLeader", 1L),
+            Map.entry("refusedElection", 8L),
+            Map.entry("refusedFounding", 1L),
+            Map.entry("repairsByMajority", 25L),
+            Map.entry("repairsByRecovery", 15L));
+
     private MinimumCounts() {}
 
     /**
@@ -139,6 +162,7 @@ public final class MinimumCounts {
                 switch (profile) {
                     case LOCKS -> WITH_LOCKS;
                     case STORE -> WITH_STORE;
+                    case MISTAKES -> WITH_MISTAKES;
                     default -> PER_HUNDRED_SEEDS;
                 });
         for (FaultKind fault : FaultKind.values()) {
@@ -152,6 +176,9 @@ public final class MinimumCounts {
     }
 
     private static long minimumOf(FaultKind fault, FaultProfile profile) {
+        if (profile == FaultProfile.MISTAKES) {
+            return 0;
+        }
         if (profile == FaultProfile.STORE) {
             return withStore(fault);
         }
