@@ -114,6 +114,38 @@ groups:
         annotations:
           summary: "The state machine of {{ $labels.instance }} fails on a committed command"
           description: "It applies nothing until the code is fixed or the command is skipped. Run: client.sh diagnose."
+      - alert: BalsaCertificateExpiring
+        expr: raft_alarm{alarm="certificate-expiring"} == 1
+        labels: {severity: warning}
+        annotations:
+          summary: "A certificate that {{ $labels.instance }} depends on expires soon"
+          description: "Renew it. Run client.sh diagnose to see which one it is, and when it ends."
+      - alert: BalsaCertificateExpired
+        expr: raft_alarm{alarm="certificate-expired"} == 1
+        labels: {severity: critical}
+        annotations:
+          summary: "A certificate that {{ $labels.instance }} depends on has expired"
+          description: "New connections may fail. The node's log names it. Replace the file; no restart is needed."
+      # Several files may be replaced one after the other.
+      - alert: BalsaReloadRefused
+        expr: raft_alarm{alarm="reload-refused"} == 1
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} refuses a changed file with keys or tokens"
+          description: "It uses the old content, and would not start again. Run: client.sh diagnose."
+      - alert: BalsaLogHangs
+        expr: raft_logging_blocked_seconds > 30
+        labels: {severity: warning}
+        annotations:
+          summary: "The log of {{ $labels.instance }} takes no lines"
+          description: "The node goes on, and will drop lines. Repair what reads or stores its log."
+      - alert: BalsaAuditLinesDropped
+        expr: increase(raft_logging_dropped_lines_total{kind="audit"}[1h]) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has dropped lines of its audit log"
+          description: "Administrative requests were not recorded. Repair what reads or stores its log."
       - alert: BalsaSlowDisk
         expr: >-
           sum by (job, instance, cluster, group) (rate(raft_sync_seconds_sum[5m]))

@@ -217,6 +217,62 @@ tests:
               description: 'Writes will slow down. Write less, or give it a faster disk or more raft.store.memory.'
       - {eval_time: 38m, alertname: BalsaCompactionLags, exp_alerts: []}
 
+  - name: a certificate nears its end, a bad renewal is refused, the certificate expires, and a good one ends all
+    interval: 1m
+    input_series:
+      - {series: 'raft_alarm{job="balsa",instance="a1",alarm="certificate-expiring"}', values: '0 1x8 0x10'}
+      - {series: 'raft_alarm{job="balsa",instance="a1",alarm="reload-refused"}', values: '0x4 1x9 0x5'}
+      - {series: 'raft_alarm{job="balsa",instance="a1",alarm="certificate-expired"}', values: '0x9 1x4 0x5'}
+    alert_rule_test:
+      - {eval_time: 0m, alertname: BalsaCertificateExpiring, exp_alerts: []}
+      - eval_time: 2m
+        alertname: BalsaCertificateExpiring
+        exp_alerts:
+          - exp_labels: {severity: warning, job: balsa, instance: a1, alarm: certificate-expiring}
+            exp_annotations:
+              summary: 'A certificate that a1 depends on expires soon'
+              description: "Renew it. Run client.sh diagnose to see which one it is, and when it ends."
+      - {eval_time: 6m, alertname: BalsaReloadRefused, exp_alerts: []}
+      - eval_time: 8m
+        alertname: BalsaReloadRefused
+        exp_alerts:
+          - exp_labels: {severity: warning, job: balsa, instance: a1, alarm: reload-refused}
+            exp_annotations:
+              summary: 'a1 refuses a changed file with keys or tokens'
+              description: "It uses the old content, and would not start again. Run: client.sh diagnose."
+      - eval_time: 11m
+        alertname: BalsaCertificateExpired
+        exp_alerts:
+          - exp_labels: {severity: critical, job: balsa, instance: a1, alarm: certificate-expired}
+            exp_annotations:
+              summary: 'A certificate that a1 depends on has expired'
+              description: "New connections may fail. The node's log names it. Replace the file; no restart is needed."
+      - {eval_time: 17m, alertname: BalsaCertificateExpired, exp_alerts: []}
+
+  - name: a log hangs, and only the loss of audit lines is critical
+    interval: 1m
+    input_series:
+      - {series: 'raft_logging_blocked_seconds{job="balsa",instance="a1"}', values: '0 0.5 20+60x8'}
+      - {series: 'raft_logging_dropped_lines_total{job="balsa",instance="a1",kind="ordinary"}', values: '0+9x10'}
+      - {series: 'raft_logging_dropped_lines_total{job="balsa",instance="a1",kind="audit"}', values: '0x6 3x3'}
+    alert_rule_test:
+      - {eval_time: 2m, alertname: BalsaLogHangs, exp_alerts: []}
+      - eval_time: 4m
+        alertname: BalsaLogHangs
+        exp_alerts:
+          - exp_labels: {severity: warning, job: balsa, instance: a1}
+            exp_annotations:
+              summary: 'The log of a1 takes no lines'
+              description: "The node goes on, and will drop lines. Repair what reads or stores its log."
+      - {eval_time: 5m, alertname: BalsaAuditLinesDropped, exp_alerts: []}
+      - eval_time: 9m
+        alertname: BalsaAuditLinesDropped
+        exp_alerts:
+          - exp_labels: {severity: critical, job: balsa, instance: a1, kind: audit}
+            exp_annotations:
+              summary: 'a1 has dropped lines of its audit log'
+              description: "Administrative requests were not recorded. Repair what reads or stores its log."
+
   - name: a node whose timers are often late is short of processor time, and one with a few late ones is not
     interval: 15s
     input_series:

@@ -10,10 +10,12 @@ import io.balsa.config.host.ActorSystemStarter;
 import io.balsa.node.EventSubscriber;
 import io.balsa.node.Guardian;
 import io.balsa.node.NodeInternals;
+import io.balsa.node.UnwrittenAudit;
 import io.balsa.protocol.RaftMessage;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.role.NodeView;
+import io.balsa.threads.QueuedLogger;
 import io.balsa.threads.Waits;
 import io.balsa.trace.RaftEvent;
 import java.time.Duration;
@@ -30,7 +32,6 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.japi.function.Function;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The actor system of a {@link Raft}: a node with a client, whose failure is reported to the program. */
 final class EmbeddedNode implements Guardian.Owner {
@@ -40,7 +41,7 @@ final class EmbeddedNode implements Guardian.Owner {
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(9);
 
     /** The name that released versions log under. */
-    private static final Logger LOG = LoggerFactory.getLogger("io.balsa.EmbeddedGuardian");
+    private static final Logger LOG = QueuedLogger.of("io.balsa.EmbeddedGuardian");
 
     private final NodeConfig config;
     private final RequestQueue requestQueue;
@@ -105,7 +106,14 @@ final class EmbeddedNode implements Guardian.Owner {
         resign();
         awaitUnlessEnded(ask(Guardian.Stop::new, CLOSE_TIMEOUT), CLOSE_TIMEOUT.minusNanos(System.nanoTime() - begin));
         system.terminate();
-        return Waits.uninterruptibly(ended, CLOSE_TIMEOUT.minusNanos(System.nanoTime() - begin));
+        boolean inTime = Waits.uninterruptibly(ended, CLOSE_TIMEOUT.minusNanos(System.nanoTime() - begin));
+        flushLog();
+        return inTime;
+    }
+
+    /** Waits for the lines of a log that works, and saves the audit lines of one that hangs. */
+    void flushLog() {
+        UnwrittenAudit.flushOrSave(config.settings().dataDir());
     }
 
     private <T> CompletionStage<T> ask(Function<ActorRef<T>, Guardian.Command> message, Duration limit) {

@@ -53,6 +53,7 @@ final class ShutdownHook {
         Waits.uninterruptibly(
                 connection.thenCompose(open -> open.runtime().releaseSession()), EmbeddedNode.CLIENT_CLOSE_TIMEOUT);
         node.resign();
+        node.flushLog();
     }
 
     private void remove() {

@@ -1,11 +1,15 @@
 package io.balsa.threads;
 
 import java.util.Arrays;
+import java.util.Map;
+import java.util.function.Consumer;
 import org.slf4j.LoggerFactory;
+import org.slf4j.MDC;
 
 /**
  * The log of the classes in {@code balsa-client}, where SLF4J is optional. It writes to SLF4J if the program has it,
- * and otherwise to the JDK's logger. Neither is started before the first line.
+ * and otherwise to the JDK's logger. Neither is started before the first line. Lines pass the {@link LogQueue},
+ * so no caller waits.
  *
  * @param owner gives the logger its name
  */
@@ -28,12 +32,15 @@ public record Log(Class<?> owner) {
                 .map(Throwable.class::cast)
                 .findFirst()
                 .orElse(null);
-        String line = fill(format, arguments);
-        if (hasSlf4j()) {
-            Slf4j.log(owner, level, line, cause);
-        } else {
-            System.getLogger(owner.getName()).log(level, line, cause);
-        }
+        String name = owner.getName();
+        LogQueue.shared().add(LogLine.of(name, fill(format, arguments), cause != null, backend(name, level, cause)));
+    }
+
+    /** Returns what writes a warning or an error at once, with the MDC that this thread has now. */
+    static Consumer<String> backend(String name, System.Logger.Level level, Throwable cause) {
+        return hasSlf4j()
+                ? Slf4j.backend(name, level, cause)
+                : line -> System.getLogger(name).log(level, line, cause);
     }
 
     private static String fill(String format, Object[] arguments) {
@@ -59,14 +66,30 @@ public record Log(Class<?> owner) {
     }
 
     /** A class of its own, so that it is loaded only with SLF4J. It uses only what SLF4J 1.7 has too. */
-    private static final class Slf4j {
+    static final class Slf4j {
         private Slf4j() {}
 
-        static void log(Class<?> owner, System.Logger.Level level, String line, Throwable cause) {
+        static Consumer<String> backend(String name, System.Logger.Level level, Throwable cause) {
+            Map<String, String> context = MDC.getCopyOfContextMap();
+            return line -> withContext(context, () -> log(name, level, line, cause));
+        }
+
+        /** Runs a task with an MDC of SLF4J, which may be null. */
+        static void withContext(Map<String, String> context, Runnable task) {
+            Map<String, String> before = MDC.getCopyOfContextMap();
+            MDC.setContextMap(context == null ? Map.of() : context);
+            try {
+                task.run();
+            } finally {
+                MDC.setContextMap(before == null ? Map.of() : before);
+            }
+        }
+
+        private static void log(String name, System.Logger.Level level, String line, Throwable cause) {
             if (level == System.Logger.Level.ERROR) {
-                LoggerFactory.getLogger(owner).error(line, cause);
+                LoggerFactory.getLogger(name).error(line, cause);
             } else {
-                LoggerFactory.getLogger(owner).warn(line, cause);
+                LoggerFactory.getLogger(name).warn(line, cause);
             }
         }
     }

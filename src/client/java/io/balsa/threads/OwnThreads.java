@@ -65,10 +65,11 @@ public final class OwnThreads {
     }
 
     /**
-     * Ends the threads that have no task, so that none is left after the last {@code close}. Waits for at most a tenth
-     * of a second. The next task starts a thread again.
+     * Ends the threads that have no task, so that none is left after the last {@code close}. Waits for the lines of a
+     * log that works, and then for at most a tenth of a second. The next task starts a thread again.
      */
     public static void endIdle() {
+        LogQueue.shared().flush();
         endIdleUntil(System.nanoTime() + LONGEST_WAIT.toNanos());
     }
 

@@ -31,12 +31,14 @@ import javax.net.ssl.X509ExtendedTrustManager;
  * @param trust manager of the trusted authorities
  * @param certificate certificate of this process
  * @param identity owner of that certificate
+ * @param ends validity of that certificate, of its chain, and of the trusted authorities
  */
 public record KeyFiles(
         List<KeyManager> keys,
         X509ExtendedTrustManager trust,
         X509Certificate certificate,
-        CertificateIdentity identity) {
+        CertificateIdentity identity,
+        List<CertificateEnd> ends) {
     static final String KEYS = "raft.tls.key-store";
     static final String TRUST = "raft.tls.trust-store";
     static final String PASSWORD = "raft.tls.password-file";
@@ -69,7 +71,8 @@ public record KeyFiles(
                             KEYS,
                             settings.keyStore(),
                             "holds a certificate without exactly one name of the form urn:balsa:KIND:NAME" + MAKE));
-            return new KeyFiles(keyManagers(keys, password), authorities, certificate, identity);
+            List<CertificateEnd> ends = CertificateEnd.of(chain(settings, keys), authorities.getAcceptedIssuers());
+            return new KeyFiles(keyManagers(keys, password), authorities, certificate, identity, ends);
         } catch (GeneralSecurityException unusable) {
             throw new UnusableFileException(KEYS, settings.keyStore(), "cannot be used: " + unusable.getMessage());
         } finally {

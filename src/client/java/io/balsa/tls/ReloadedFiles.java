@@ -60,6 +60,12 @@ public final class ReloadedFiles<T> {
         return content;
     }
 
+    /** Returns why the files as they are now are not in use; empty when they are. */
+    public synchronized Optional<String> refusal() {
+        get();
+        return Optional.of(lastProblem).filter(problem -> !problem.isEmpty());
+    }
+
     /** Lets the next {@link #get} check the files, however recent the last check is. */
     synchronized void checkNextTime() {
         checkedAt = System.nanoTime() - interval.toNanos();
@@ -73,6 +79,9 @@ public final class ReloadedFiles<T> {
         } catch (UnusableFileException unusable) {
             readState = UNKNOWN;
             logOnce(unusable.getMessage());
+        } catch (RuntimeException malformed) {
+            readState = UNKNOWN;
+            logOnce(files + " cannot be used: " + malformed);
         }
     }
 

@@ -36,6 +36,7 @@ import io.balsa.client.link.Endpoints;
 import io.balsa.protocol.Client;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.protocol.reply.ClientReply;
+import io.balsa.threads.QueuedLogger;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -48,7 +49,6 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.ReceiveBuilder;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
-import org.slf4j.LoggerFactory;
 
 /** The state of a {@link RaftClient}, and what it does with each message. */
 final class ClientActor {
@@ -288,7 +288,7 @@ final class ClientActor {
             try {
                 answer.accept(outcome);
             } catch (RuntimeException | Error mistake) {
-                LoggerFactory.getLogger(RaftClient.class)
+                QueuedLogger.of(RaftClient.class)
                         .error("a callback has thrown an exception; the client continues", mistake);
             }
         };

@@ -10,6 +10,7 @@ import io.balsa.config.host.ActorSystemStarter;
 import io.balsa.config.host.NetworkSettings;
 import io.balsa.model.PeerAddress;
 import io.balsa.protocol.Target;
+import io.balsa.threads.ActorLog;
 import io.balsa.threads.Waits;
 import java.time.Duration;
 import java.util.List;
@@ -87,7 +88,8 @@ final class ClientSystem implements Transport.Actors {
             Waits.uninterruptibly(left, SESSION_TIMEOUT);
             system.terminate();
             if (!Waits.uninterruptibly(ended(), STOP_TIMEOUT)) {
-                system.log().warn("the client's actor system does not stop in time; the client no longer waits for it");
+                ActorLog.always(system.log())
+                        .warn("the client's actor system does not stop in time; the client no longer waits for it");
             }
         }
 

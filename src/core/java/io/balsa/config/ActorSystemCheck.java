@@ -4,12 +4,12 @@ import com.typesafe.config.Config;
 import io.balsa.InternalApi;
 import io.balsa.config.system.PekkoVersions;
 import io.balsa.model.PeerAddress;
+import io.balsa.threads.QueuedLogger;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Checks whether an actor system has the settings that a node or a client in it needs. An application creates that
@@ -33,7 +33,7 @@ public final class ActorSystemCheck {
     static final String TLS_ENGINE = "io.balsa.tls.ArteryTls";
 
     private static final String UNTRUSTED = ARTERY + "untrusted-mode";
-    private static final Logger LOG = LoggerFactory.getLogger(ActorSystemCheck.class);
+    private static final Logger LOG = QueuedLogger.of(ActorSystemCheck.class);
 
     private final ConfigReader configReader;
     private final Config system;

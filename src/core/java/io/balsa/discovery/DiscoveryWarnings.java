@@ -2,13 +2,13 @@ package io.balsa.discovery;
 
 import io.balsa.config.Discovery;
 import io.balsa.role.state.Node;
+import io.balsa.threads.QueuedLogger;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.Map;
 import java.util.Set;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
@@ -17,7 +17,7 @@ import org.slf4j.event.Level;
  */
 final class DiscoveryWarnings {
     private static final Duration REPORT_AFTER = Duration.ofSeconds(5);
-    private static final Logger LOG = LoggerFactory.getLogger(DiscoveryWarnings.class);
+    private static final Logger LOG = QueuedLogger.of(DiscoveryWarnings.class);
 
     private enum Problem {
         NO_VOTE(

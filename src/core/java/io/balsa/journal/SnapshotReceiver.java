@@ -8,6 +8,7 @@ import io.balsa.storage.IncomingSnapshot;
 import io.balsa.storage.SnapshotFile;
 import io.balsa.storage.SnapshotStore;
 import io.balsa.storage.StorageFullException;
+import io.balsa.threads.ActorLog;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -101,15 +102,15 @@ public final class SnapshotReceiver extends AbstractBehavior<SnapshotReceiver.Ta
         } catch (StorageFullException full) {
             if (!chunk.snapshot().equals(reportedTooLarge)) {
                 reportedTooLarge = chunk.snapshot();
-                getContext()
-                        .getLog()
+                ActorLog.always(getContext().getLog())
                         .warn(
                                 "no room for the leader's snapshot up to {}; free space in raft.data-dir",
                                 chunk.snapshot());
             }
             return false;
         } catch (CorruptionException damaged) {
-            getContext().getLog().warn("a part of the leader's snapshot is needed again: {}", damaged.getMessage());
+            ActorLog.always(getContext().getLog())
+                    .warn("a part of the leader's snapshot is needed again: {}", damaged.getMessage());
             return false;
         }
     }
@@ -121,7 +122,7 @@ public final class SnapshotReceiver extends AbstractBehavior<SnapshotReceiver.Ta
         try {
             return Optional.of(store.accept(incoming.orElseThrow(), keep));
         } catch (CorruptionException damaged) {
-            getContext().getLog().warn("the leader's snapshot is rejected: {}", damaged.getMessage());
+            ActorLog.always(getContext().getLog()).warn("the leader's snapshot is rejected: {}", damaged.getMessage());
             incoming = Optional.empty();
             return Optional.empty();
         }

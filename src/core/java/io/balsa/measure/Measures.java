@@ -2,6 +2,9 @@ package io.balsa.measure;
 
 import io.balsa.InternalApi;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.LongStream;
@@ -48,6 +51,7 @@ public final class Measures {
     private final LabelledCounter<Class<?>> received = new LabelledCounter<>();
     private final LabelledCounter<String> refused = new LabelledCounter<>();
     private final TimerDelays timers = new TimerDelays();
+    private volatile Map<String, Instant> certificateEnds = Map.of();
     private volatile long fullSince;
     private volatile boolean full;
 
@@ -158,5 +162,17 @@ public final class Measures {
      */
     public long fullMillis(long now) {
         return full ? Duration.ofNanos(now - fullSince).toMillis() : -1;
+    }
+
+    /** Notes the earliest end of the certificates of each use. */
+    @InternalApi
+    public void certificateEnds(Map<String, Instant> ends) {
+        certificateEnds = ends;
+    }
+
+    /** Returns the earliest end of the certificates of a use; empty if the node has none. */
+    @InternalApi
+    public Optional<Instant> certificateEnd(String use) {
+        return Optional.ofNullable(certificateEnds.get(use));
     }
 }

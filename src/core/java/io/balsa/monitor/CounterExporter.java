@@ -4,7 +4,9 @@ import io.balsa.measure.Measures;
 import io.balsa.measure.TimerDelays;
 import io.balsa.protocol.Rpc;
 import io.balsa.protocol.reply.ClientReply.Reason;
+import io.balsa.threads.LogQueue;
 import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import java.util.List;
@@ -58,6 +60,21 @@ final class CounterExporter {
                 .tags(tags)
                 .register(registry);
         registerTimers(measures.timers(), registry, tags);
+        registerLogging(LogQueue.shared(), registry, tags);
+    }
+
+    private static void registerLogging(LogQueue queue, MeterRegistry registry, Tags tags) {
+        for (boolean audit : List.of(true, false)) {
+            FunctionCounter.builder("raft.logging.dropped.lines", queue, all -> (double) all.dropped(audit))
+                    .description("Lines that this process dropped, because its log did not take them in time")
+                    .tag("kind", audit ? "audit" : "ordinary")
+                    .tags(tags)
+                    .register(registry);
+        }
+        Gauge.builder("raft.logging.blocked.seconds", () -> queue.blockedFor().toMillis() / 1000.0)
+                .description("How long the log of this process has been busy with one line; 0 when none waits")
+                .tags(tags)
+                .register(registry);
     }
 
     private static void registerTimers(TimerDelays timers, MeterRegistry registry, Tags tags) {

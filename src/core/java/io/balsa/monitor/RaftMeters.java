@@ -65,6 +65,15 @@ public final class RaftMeters {
     /** Registers the counters that the node keeps itself. */
     public void measures(Measures measures) {
         CounterExporter.register(measures, registry, tags);
+        for (String use : List.of("own", "chain", "authority")) {
+            Gauge.builder("raft.certificate.expiry.timestamp.seconds", () -> measures.certificateEnd(use)
+                            .map(end -> (double) end.getEpochSecond())
+                            .orElse(Double.NaN))
+                    .description("When the first certificate of this use expires, in Unix time; NaN if there is none")
+                    .tag("use", use)
+                    .tags(tags)
+                    .register(registry);
+        }
     }
 
     /** Gives the gauges the values of this status. */

@@ -1,6 +1,7 @@
 package io.balsa.node;
 
 import io.balsa.config.NodeConfig;
+import io.balsa.config.PekkoSettings;
 import io.balsa.config.Settings;
 import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.Local;
@@ -9,10 +10,13 @@ import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.role.NodeView;
 import io.balsa.role.RaftNode;
+import io.balsa.role.admin.CredentialCheck;
 import io.balsa.role.admin.ProcessorCheck;
 import io.balsa.role.admission.AdmissionCheck;
+import io.balsa.tls.CredentialFiles;
 import io.balsa.warmup.JvmWarmup;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import org.apache.pekko.Done;
@@ -115,6 +119,7 @@ public final class Guardian extends AbstractBehavior<Guardian.Command> {
     }
 
     private Behavior<Command> onRecovered(Recovered recovered) {
+        UnwrittenAudit.replay(setup.config().settings().dataDir());
         owner.recovered(recovered.reply());
         getContext()
                 .spawn(AdmissionCheck.create(setup.config().settings(), server, setup.view()::refused), "admission");
@@ -126,8 +131,23 @@ public final class Guardian extends AbstractBehavior<Guardian.Command> {
                                 System::nanoTime,
                                 new SplittableRandom()),
                         "processor");
+        checkCredentials();
         JvmWarmup.schedule(setup.config(), getContext().getSystem(), server);
         return this;
+    }
+
+    private void checkCredentials() {
+        NodeConfig config = setup.config();
+        if (PekkoSettings.isTls(config.actorSystemConfig())
+                || (setup.http().isPresent() && config.http().access().asks())) {
+            CredentialCheck check = new CredentialCheck(
+                    config.settings().nodeId(),
+                    CredentialFiles.of(getContext().getSystem().classicSystem()),
+                    setup.view().measures(),
+                    setup.view()::credentialAlarms,
+                    InstantSource.system());
+            getContext().spawn(check.behavior(), "credentials", DispatcherSelector.blocking());
+        }
     }
 
     private Behavior<Command> onResign(Resign resign) {

@@ -21,6 +21,7 @@ import io.balsa.store.Engine;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** This server's {@link Replica}. It passes each event to the part that it concerns, and sums the parts up. */
 public final class LocalReplica implements Replica {
@@ -42,6 +43,7 @@ public final class LocalReplica implements Replica {
     private final Runnable greet;
     private final Suspension suspension;
     private final AlarmLog alarmLog;
+    private final Supplier<List<Alarm>> ofProcess;
 
     /** The index of the last snapshot from a leader. Late findings about the state before it do not count. */
     private long replacedAt;
@@ -56,9 +58,17 @@ public final class LocalReplica implements Replica {
     /**
      * @param applied what the applier publishes of its state
      * @param greet sends the {@link #greeting} to the peers at once
+     * @param ofProcess returns the alarms that are raised outside the raft actor
      * @throws io.balsa.storage.FolderRefusedException when the log has a version that the machines do not support
      */
-    public LocalReplica(Node node, Code code, AppliedIndex applied, ReplicaFiles files, Runnable greet) {
+    public LocalReplica(
+            Node node,
+            Code code,
+            AppliedIndex applied,
+            ReplicaFiles files,
+            Runnable greet,
+            Supplier<List<Alarm>> ofProcess) {
+        this.ofProcess = ofProcess;
         this.node = node;
         this.applied = applied;
         this.greet = greet;
@@ -194,6 +204,7 @@ public final class LocalReplica implements Replica {
         List<Alarm> alarms = new ArrayList<>(applied.usage().alarms());
         verification.alarm().ifPresent(alarms::add);
         refill.alarm(suspension.reason()).ifPresent(alarms::add);
+        alarms.addAll(ofProcess.get());
         store.roomAlarm().ifPresent(alarms::add);
         poison.alarm().ifPresent(alarms::add);
         store.snapshotAlarm().ifPresent(alarms::add);

@@ -5,6 +5,8 @@ import io.balsa.LowLevel;
 import io.balsa.machine.context.AppliedIndex;
 import io.balsa.measure.Measures;
 import io.balsa.model.NodeId;
+import io.balsa.protocol.reply.Alarm;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -21,6 +23,7 @@ public final class NodeView {
     private volatile long term;
     private volatile Optional<NodeId> leader = Optional.empty();
     private volatile Optional<String> refusal = Optional.empty();
+    private volatile List<Alarm> credentialAlarms = List.of();
 
     /** Whether this server leads, as far as it knows. Another server may have become leader a moment ago. */
     public boolean isLeader() {
@@ -52,6 +55,16 @@ public final class NodeView {
     @InternalApi
     public void refused(Optional<String> reason) {
         refusal = reason;
+    }
+
+    /** Only the check of the certificates and tokens calls this. */
+    @InternalApi
+    public void credentialAlarms(List<Alarm> raised) {
+        credentialAlarms = raised;
+    }
+
+    List<Alarm> credentialAlarms() {
+        return credentialAlarms;
     }
 
     /** The index of the last entry that the state machine has applied; 0 before the first one. */

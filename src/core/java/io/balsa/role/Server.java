@@ -57,7 +57,7 @@ final class Server {
                         view.measures(),
                         new NodeInspection(recorded, view::role)));
         ReplicaFiles files = new ReplicaFiles(environment.disk());
-        Replica replica = new LocalReplica(node, code, view.applied(), files, this::greet);
+        Replica replica = new LocalReplica(node, code, view.applied(), files, this::greet, view::credentialAlarms);
         this.joining = new Joining(node, files);
         this.founding = new Founding(node, joining);
         this.greetings = new Greetings(node, joining);

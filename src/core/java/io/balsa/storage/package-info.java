@@ -8,6 +8,7 @@
  * identity.json           {@link io.balsa.storage.StorageIdentity}: cluster, group, node, and the folder's own id
  * ballot                  {@link io.balsa.storage.HardState}: term, vote, and the storage ids of the peers
  * history                 {@link io.balsa.storage.HistoryStore}: the log's history, and how far it is committed
+ * unwritten-audit.txt     {@code node.UnwrittenAudit}: audit lines that a hanging log had not taken at the last stop
  * log/NUMBER.log          {@code Segment}: a part of the log; NUMBER is the index of its first entry
  * log/spare               the file of the next segment, prepared ahead of time
  * log/NUMBER.old          the file of a dropped segment, kept to be reused

@@ -5,7 +5,10 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.slf4j.Logger;
 import org.slf4j.helpers.NOPLogger;
 
-/** Gives an actor a logger that is silent when {@code pekko.loglevel} is off. Typed actors ignore that setting. */
+/**
+ * Gives an actor a logger that never waits, and is silent when {@code pekko.loglevel} is off. Typed actors ignore that
+ * setting.
+ */
 @InternalApi
 public final class ActorLog {
     private ActorLog() {}
@@ -18,6 +21,11 @@ public final class ActorLog {
      */
     public static Logger unlessOff(Logger own, ActorContext<?> context) {
         String level = context.getSystem().settings().config().getString("pekko.loglevel");
-        return level.equalsIgnoreCase("off") ? NOPLogger.NOP_LOGGER : own;
+        return level.equalsIgnoreCase("off") ? NOPLogger.NOP_LOGGER : QueuedLogger.of(own);
+    }
+
+    /** Returns a logger that never waits, for lines that appear whatever {@code pekko.loglevel} says. */
+    public static Logger always(Logger own) {
+        return QueuedLogger.of(own);
     }
 }

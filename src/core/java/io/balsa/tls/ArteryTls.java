@@ -35,7 +35,7 @@ public final class ArteryTls implements SSLEngineProvider {
         TlsSettings settings = TlsSettings.of(system.settings().config());
         this.system = system;
         this.clock = clock;
-        this.credentials = new Credentials(settings, refusals);
+        this.credentials = new Credentials(CredentialFiles.of(system).keys(), refusals);
         this.pendingHandshakes = new PendingHandshakes(system, settings.maxHandshakes(), settings.handshake());
         this.dialled = new DialledConnections(system);
     }

@@ -1,6 +1,7 @@
 package io.balsa.tls;
 
 import io.balsa.model.HostName;
+import io.balsa.threads.QueuedLogger;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
@@ -14,7 +15,6 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.TrustManager;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The private key and the trusted authorities of this process. The files are read again when they have changed. Open
@@ -22,22 +22,34 @@ import org.slf4j.LoggerFactory;
  */
 public final class Credentials {
     private static final String[] PROTOCOLS = {"TLSv1.3"};
-    private static final Logger LOG = LoggerFactory.getLogger(Credentials.class);
+    private static final Logger LOG = QueuedLogger.of(Credentials.class);
 
-    private final TlsSettings settings;
     private final RateLimitedLogger refusals;
-    private final ReloadedFiles<Ready> files;
+    private final ReloadedFiles<KeyFiles> files;
+    private Ready ready;
 
-    private record Ready(SSLContext context, CertificateIdentity identity) {}
+    private record Ready(KeyFiles files, SSLContext context) {}
 
     /**
+     * Reads files that nothing else shares.
+     *
      * @throws UnusableFileException when one of the files cannot be used
      */
     public Credentials(TlsSettings settings, RateLimitedLogger refusals) {
-        this.settings = settings;
+        this(files(settings, Optional.empty()), refusals);
+    }
+
+    /** Each instance has its own TLS sessions, so that none of HTTP is resumed at the port for nodes. */
+    public Credentials(ReloadedFiles<KeyFiles> files, RateLimitedLogger refusals) {
         this.refusals = refusals;
+        this.files = files;
+        this.ready = ready(files.get());
+    }
+
+    /** @param host where other processes dial this one with TLS, if they do */
+    static ReloadedFiles<KeyFiles> files(TlsSettings settings, Optional<String> host) {
         List<Path> paths = List.of(settings.keyStore(), settings.trustStore(), settings.passwordFile());
-        this.files = new ReloadedFiles<>(settings.reload(), paths, this::read);
+        return new ReloadedFiles<>(settings.reload(), paths, before -> read(settings, host, before));
     }
 
     /** Returns the owner of this process's certificate. */
@@ -47,7 +59,7 @@ public final class Credentials {
 
     /** Creates an engine for a connection that another process opens. */
     public SSLEngine server() {
-        SSLEngine engine = files.get().context().createSSLEngine();
+        SSLEngine engine = context().createSSLEngine();
         engine.setUseClientMode(false);
         engine.setEnabledProtocols(PROTOCOLS);
         if (hasOnlyTheQuickCompiler()) {
@@ -69,7 +81,7 @@ public final class Credentials {
 
     /** Creates an engine for a connection to a host, which must be named in the certificate it presents. */
     public SSLEngine client(String host, int port) {
-        SSLEngine engine = files.get().context().createSSLEngine(HostName.bare(host), port);
+        SSLEngine engine = context().createSSLEngine(HostName.bare(host), port);
         engine.setUseClientMode(true);
         engine.setEnabledProtocols(PROTOCOLS);
         SSLParameters parameters = engine.getSSLParameters();
@@ -78,15 +90,36 @@ public final class Credentials {
         return engine;
     }
 
-    /** Reads the files. Rejects a certificate with another owner than before, which must be a mistake. */
-    private Ready read(Optional<Ready> before) {
+    private static KeyFiles read(TlsSettings settings, Optional<String> host, Optional<KeyFiles> before) {
         KeyFiles found = KeyFiles.read(settings);
-        if (before.isPresent() && !before.get().identity().equals(found.identity())) {
-            String reason = "holds the certificate of " + found.identity() + ", but this process is "
-                    + before.get().identity();
-            throw new UnusableFileException("raft.tls.key-store", settings.keyStore(), reason);
+        Optional<String> objection = before.flatMap(old -> objection(old, found, host));
+        if (objection.isPresent()) {
+            throw new UnusableFileException(KeyFiles.KEYS, settings.keyStore(), objection.get());
         }
-        return ready(found);
+        LOG.info(
+                "TLS with the certificate of {}, which is valid until {}",
+                found.identity(),
+                found.certificate().getNotAfter().toInstant());
+        return found;
+    }
+
+    /** The start has checked the owner and the host of the first certificate, and each later one must keep both. */
+    private static Optional<String> objection(KeyFiles old, KeyFiles found, Optional<String> host) {
+        if (!old.identity().equals(found.identity())) {
+            return Optional.of(
+                    "holds the certificate of " + found.identity() + ", but this process is " + old.identity());
+        }
+        return host.filter(name -> old.isFor(name) && !found.isFor(name))
+                .map(name -> "holds a certificate that does not name " + name
+                        + ", where others dial this process, so that none would take it");
+    }
+
+    private synchronized SSLContext context() {
+        KeyFiles newest = files.get();
+        if (!newest.equals(ready.files())) {
+            ready = ready(newest);
+        }
+        return ready.context();
     }
 
     private Ready ready(KeyFiles found) {
@@ -94,11 +127,7 @@ public final class Credentials {
             SSLContext context = SSLContext.getInstance("TLSv1.3");
             TrustManager[] trust = {new LoggingTrustManager(found.trust(), refusals)};
             context.init(found.keys().toArray(KeyManager[]::new), trust, new SecureRandom());
-            LOG.info(
-                    "TLS with the certificate of {}, which is valid until {}",
-                    found.identity(),
-                    found.certificate().getNotAfter().toInstant());
-            return new Ready(context, found.identity());
+            return new Ready(found, context);
         } catch (GeneralSecurityException impossible) {
             throw new IllegalStateException(impossible);
         }

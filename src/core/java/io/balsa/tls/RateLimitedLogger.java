@@ -1,9 +1,9 @@
 package io.balsa.tls;
 
+import io.balsa.threads.QueuedLogger;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Logs events that anyone can cause at any rate. It writes one line of each kind per minute, with the number of
@@ -17,7 +17,7 @@ public final class RateLimitedLogger {
      * @param name the name of the logger
      */
     public RateLimitedLogger(String name) {
-        this.log = LoggerFactory.getLogger(name);
+        this.log = QueuedLogger.of(name);
     }
 
     /**

@@ -1,23 +1,29 @@
 package io.balsa.tls;
 
+import io.balsa.threads.QueuedLogger;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.slf4j.Logger;
 
 /**
  * The tokens by which HTTP clients authenticate. The file has one token on each line: {@code ROLE NAME TOKEN}. The
  * token is written as it is sent, or as {@code sha256:} and its hash in hexadecimal.
  */
 public final class TokenFile {
+    /** The name that released versions log under. */
+    private static final Logger LOG = QueuedLogger.of("io.balsa.http.access.Authenticator");
+
     private static final String KEY = "raft.http.token-file";
     private static final Pattern LINE = Pattern.compile("(admin|write|read)\\s+([A-Za-z0-9._-]{1,64})\\s+(\\S+)");
     private static final Pattern HASH = Pattern.compile("sha256:([0-9a-fA-F]{64})");
@@ -52,6 +58,19 @@ public final class TokenFile {
             throw new UnusableFileException(KEY, file, "holds no token; write lines of the form ROLE NAME TOKEN");
         }
         return new TokenFile(tokens);
+    }
+
+    /**
+     * Reads a file now, and again when it has changed.
+     *
+     * @throws UnusableFileException as {@link #read} does
+     */
+    public static ReloadedFiles<TokenFile> reloaded(Path file, Duration interval) {
+        return new ReloadedFiles<>(interval, List.of(file), before -> {
+            TokenFile tokens = read(file);
+            before.ifPresent(old -> LOG.info("the tokens were reloaded"));
+            return tokens;
+        });
     }
 
     private static List<String> lines(Path file) {

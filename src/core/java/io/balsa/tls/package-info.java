@@ -4,6 +4,8 @@
  * <ul>
  *   <li>{@link io.balsa.tls.ArteryTls} creates the TLS engines for Artery, and accepts or rejects certificates.
  *   <li>{@link io.balsa.tls.Credentials} has the keys and authorities, and reads changed files again.
+ *   <li>{@link io.balsa.tls.CredentialFiles} shares the files of a node, and {@link io.balsa.tls.CredentialAlarms}
+ *       tells of those that expire or are refused.
  *   <li>{@link io.balsa.tls.KeyFiles} and {@link io.balsa.tls.TokenFile} read and check the files.
  *   <li>{@link io.balsa.tls.CertificateIdentity} is the owner of a certificate or token.
  *   <li>{@code PendingHandshakes} limits connections that have not authenticated.

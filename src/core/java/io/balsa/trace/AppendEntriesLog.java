@@ -5,12 +5,12 @@ import io.balsa.model.CorruptEntryException;
 import io.balsa.model.LogEntry;
 import io.balsa.model.Payload;
 import io.balsa.protocol.AppendEntries;
+import io.balsa.threads.QueuedLogger;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.StreamSupport;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Logs received AppendEntries requests with the names of Figure 2 and the content of the entries, for people who want
@@ -18,8 +18,8 @@ import org.slf4j.LoggerFactory;
  */
 @InternalApi
 public final class AppendEntriesLog {
-    private static final Logger LOG = LoggerFactory.getLogger("io.balsa.AppendEntries");
-    private static final Logger PARENT = LoggerFactory.getLogger("io.balsa");
+    private static final Logger LOG = QueuedLogger.of("io.balsa.AppendEntries");
+    private static final Logger PARENT = QueuedLogger.of("io.balsa");
     private static final int LONGEST = 80;
 
     private AppendEntriesLog() {}

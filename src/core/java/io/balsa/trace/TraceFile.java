@@ -1,6 +1,7 @@
 package io.balsa.trace;
 
 import io.balsa.InternalApi;
+import io.balsa.threads.QueuedLogger;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -11,7 +12,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Writes the trace of a live server to a file. Events go into a bounded queue, and a thread writes them, so that the
@@ -24,7 +24,7 @@ public final class TraceFile implements Trace {
     /** How long a server waits at its end until the last events are written. */
     private static final Duration LAST_WRITE_TIMEOUT = Duration.ofSeconds(1);
 
-    private static final Logger LOG = LoggerFactory.getLogger(TraceFile.class);
+    private static final Logger LOG = QueuedLogger.of(TraceFile.class);
 
     private final Path path;
     private final Fields origin;

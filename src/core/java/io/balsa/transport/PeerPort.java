@@ -2,6 +2,7 @@ package io.balsa.transport;
 
 import com.sun.management.UnixOperatingSystemMXBean;
 import com.typesafe.config.Config;
+import io.balsa.threads.QueuedLogger;
 import io.balsa.tls.RateLimitedLogger;
 import java.lang.management.ManagementFactory;
 import java.net.InetSocketAddress;
@@ -23,7 +24,6 @@ import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Extension;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The port of an actor system, and all connections that other processes have opened to it. Limits their number to
@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  */
 final class PeerPort implements Extension {
     private static final Id ID = new Id();
-    private static final Logger LOG = LoggerFactory.getLogger(PeerPort.class);
+    private static final Logger LOG = QueuedLogger.of(PeerPort.class);
     private static final String ARTERY = "pekko.remote.artery.";
 
     /**

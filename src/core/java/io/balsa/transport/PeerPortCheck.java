@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import io.balsa.InternalApi;
 import io.balsa.config.system.PekkoVersions;
 import io.balsa.config.system.SelfTest;
+import io.balsa.threads.QueuedLogger;
 import io.balsa.threads.Waits;
 import io.balsa.tls.ArteryTls;
 import java.io.IOException;
@@ -27,7 +28,6 @@ import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Tests once for each actor system that the protections of its port work, and starts its {@link LinkWatch}. They
@@ -48,7 +48,7 @@ public final class PeerPortCheck implements ExtensionIdProvider {
     /** Time limit for a stream of a test. It needs milliseconds, but a busy machine must not fail the test. */
     private static final Duration LIMIT = Duration.ofSeconds(30);
 
-    private static final Logger LOG = LoggerFactory.getLogger(PeerPortCheck.class);
+    private static final Logger LOG = QueuedLogger.of(PeerPortCheck.class);
 
     private static final class Id extends AbstractExtensionId<PeerPort> {
         @Override

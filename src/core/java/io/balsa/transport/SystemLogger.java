@@ -1,6 +1,10 @@
 package io.balsa.transport;
 
 import io.balsa.LowLevel;
+import io.balsa.threads.LogLine;
+import io.balsa.threads.LogQueue;
+import java.time.Instant;
+import org.apache.pekko.actor.ActorContext;
 import org.apache.pekko.event.Logging;
 import org.apache.pekko.event.slf4j.Slf4jLogger;
 import scala.PartialFunction;
@@ -9,17 +13,36 @@ import scala.runtime.BoxedUnit;
 /**
  * Passes Pekko's log messages to SLF4J, except the advice to use Pekko Cluster, which Pekko logs at every start and
  * which no filter can remove. Nodes need neither remote watch nor remote deployment.
+ *
+ * <p>The messages pass the {@link LogQueue}. If this actor waited for an appender, its mailbox would grow without a
+ * limit, and its actor system could neither start nor end.
  */
 @LowLevel
 public final class SystemLogger extends Slf4jLogger {
     private static final String ADVICE_SOURCE = "org.apache.pekko.remote.RemoteActorRefProvider";
 
+    private final ActorContext kept = super.context();
+
     @Override
     public void aroundReceive(PartialFunction<Object, BoxedUnit> receive, Object message) {
         boolean isAdvice = message instanceof Logging.Warning warning
                 && warning.logSource().equals(ADVICE_SOURCE);
-        if (!isAdvice) {
+        if (message instanceof Logging.InitializeLogger) {
+            sender().tell(Logging.loggerInitialized(), self());
+        } else if (!(message instanceof Logging.LogEvent event)) {
             super.aroundReceive(receive, message);
+        } else if (!isAdvice) {
+            boolean hasCause = event instanceof Logging.LogEventWithCause;
+            String text = String.valueOf(event.message());
+            String thread = event.thread().getName();
+            Instant time = Instant.ofEpochMilli(event.timestamp());
+            LogQueue.shared().add(new LogLine(false, text, hasCause, time, thread, late -> receive.apply(event)));
         }
+    }
+
+    /** Pekko may clear the context of a stopped actor, and the lines that still wait need it for their MDC. */
+    @Override
+    public ActorContext context() {
+        return kept == null ? super.context() : kept;
     }
 }

@@ -1,15 +1,15 @@
 package io.balsa.typed;
 
+import io.balsa.threads.QueuedLogger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Logs the replies or rows of one kind that do not come back from their bytes. The command goes on: refusing it would
  * differ from what older nodes do with it, and from what this node has done with it before a restart.
  */
 final class LossReport {
-    private static final Logger LOG = LoggerFactory.getLogger(LossReport.class);
+    private static final Logger LOG = QueuedLogger.of(LossReport.class);
 
     private final String subject;
     private final AtomicLong count = new AtomicLong();

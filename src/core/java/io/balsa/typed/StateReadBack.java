@@ -1,5 +1,6 @@
 package io.balsa.typed;
 
+import io.balsa.threads.QueuedLogger;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -8,7 +9,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Writes a state and reads it back, before a snapshot of it replaces the log.
@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  * the JVM clears before it runs out of memory. The trial then ends, and the snapshot is taken without it.
  */
 final class StateReadBack {
-    private static final Logger LOG = LoggerFactory.getLogger(StateReadBack.class);
+    private static final Logger LOG = QueuedLogger.of(StateReadBack.class);
     private static final int PIECE = 16 << 10;
     private static final long LARGEST_RESERVE = 64 << 20;
 

@@ -7,6 +7,7 @@ import io.balsa.kv.KvCommand;
 import io.balsa.model.NodeId;
 import io.balsa.protocol.RaftMessage;
 import io.balsa.protocol.Target;
+import io.balsa.threads.QueuedLogger;
 import java.io.NotSerializableException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,7 +25,6 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs the code of all roles once before it is needed: elections, commands, and the failure of a leader.
@@ -64,7 +64,7 @@ public final class JvmWarmup {
     private static final AtomicBoolean HAS_RUN = new AtomicBoolean();
 
     private static final List<NodeId> SERVERS = List.of(NodeId.of("first"), NodeId.of("second"), NodeId.of("third"));
-    private static final Logger LOG = LoggerFactory.getLogger(WarmupCluster.LOGGER);
+    private static final Logger LOG = QueuedLogger.of(WarmupCluster.LOGGER);
 
     private final CompletableFuture<?> over;
     private final ActorSystem<WarmupCluster.Fault> system;

@@ -7,6 +7,7 @@ import io.balsa.client.UnavailableException;
 import io.balsa.client.delivery.Outcome;
 import io.balsa.coordination.AsyncLocks;
 import io.balsa.coordination.Held;
+import io.balsa.threads.QueuedLogger;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -19,7 +20,6 @@ import org.apache.pekko.coordination.lease.LeaseException;
 import org.apache.pekko.coordination.lease.LeaseSettings;
 import org.apache.pekko.coordination.lease.javadsl.Lease;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Pekko's {@link Lease}, as the lock of the same name in the cluster. Pekko creates it from the section {@code
@@ -46,7 +46,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class BalsaLease extends Lease {
     private static final Duration RETRY_PAUSE = Duration.ofMillis(100);
-    private static final Logger LOG = LoggerFactory.getLogger(BalsaLease.class);
+    private static final Logger LOG = QueuedLogger.of(BalsaLease.class);
 
     private final LeaseSettings settings;
     private final Leases leases;

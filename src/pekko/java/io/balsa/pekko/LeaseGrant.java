@@ -2,6 +2,7 @@ package io.balsa.pekko;
 
 import io.balsa.coordination.AsyncLocks;
 import io.balsa.coordination.Held;
+import io.balsa.threads.QueuedLogger;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -10,7 +11,6 @@ import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import org.apache.pekko.coordination.lease.LeaseException;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One grant of a lease: its lock, and the callback for its loss.
@@ -23,7 +23,7 @@ final class LeaseGrant {
     private static final Duration INTERVAL = Duration.ofSeconds(1);
     private static final Duration ANSWER_PAUSE = Duration.ofMillis(5);
     private static final int REPETITIONS = 10;
-    private static final Logger LOG = LoggerFactory.getLogger(BalsaLease.class);
+    private static final Logger LOG = QueuedLogger.of(BalsaLease.class);
 
     private final LeaseCaller caller;
     private final Held held;

@@ -3,6 +3,7 @@ package io.balsa.pekko;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.balsa.coordination.AsyncLocks;
+import io.balsa.threads.QueuedLogger;
 import java.time.Duration;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
@@ -13,12 +14,11 @@ import org.apache.pekko.coordination.lease.LeaseException;
 import org.apache.pekko.coordination.lease.LeaseSettings;
 import org.apache.pekko.coordination.lease.TimeoutSettings;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Acquires and releases a lease at the start, so that a wrong set-up shows before the first split of the cluster. */
 final class LeaseTrial {
     private static final Duration PAUSE = Duration.ofSeconds(10);
-    private static final Logger LOG = LoggerFactory.getLogger(BalsaLease.class);
+    private static final Logger LOG = QueuedLogger.of(BalsaLease.class);
 
     private final Config config;
     private final Address self;

@@ -9,6 +9,7 @@ import io.balsa.config.ClassPath;
 import io.balsa.config.ClientConfig;
 import io.balsa.config.NodeConfig;
 import io.balsa.machine.StateMachine;
+import io.balsa.threads.QueuedLogger;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
 import java.util.Map;
@@ -23,7 +24,6 @@ import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.CoordinatedShutdown.Reason;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The node of an application, or only its client: starts it, and ties its end to that of the application. */
 final class RaftRuntime {
@@ -37,7 +37,7 @@ final class RaftRuntime {
     /** Nodes whose application was downed, by their section {@code raft}. */
     private static final Map<Config, RaftRuntime> SURVIVORS = new ConcurrentHashMap<>();
 
-    private static final Logger LOG = LoggerFactory.getLogger(Balsa.class);
+    private static final Logger LOG = QueuedLogger.of(Balsa.class);
 
     private final Config settings;
     private final Optional<Raft> node;

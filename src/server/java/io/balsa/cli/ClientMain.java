@@ -9,6 +9,7 @@ import io.balsa.config.host.Preloading;
 import io.balsa.show.Answer;
 import io.balsa.show.Console;
 import io.balsa.show.Output;
+import io.balsa.threads.LogQueue;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -135,6 +136,7 @@ public final class ClientMain implements Callable<Integer>, Console, BackupSourc
         ClientMain client = ClientMain.of(TerminalContext.ofProcess());
         int code = Verbs.execute(client, args);
         client.close();
+        LogQueue.shared().flush();
         // All work is done. halt skips the shutdown hooks, which would only wait for connections to close.
         Runtime.getRuntime().halt(code);
     }

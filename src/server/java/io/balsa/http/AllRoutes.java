@@ -22,6 +22,7 @@ import io.balsa.http.monitoring.NodeMeters;
 import io.balsa.http.socket.ConnectionTable;
 import io.balsa.http.tunnel.TunnelRoutes;
 import io.balsa.http.waiting.WaitingRequests;
+import io.balsa.tls.CredentialFiles;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
@@ -33,14 +34,19 @@ final class AllRoutes {
     /**
      * @param connections while they are crowded, only {@link HealthRoutes} answer
      */
-    static List<Route> of(Setup setup, Gateway gateway, HttpAddresses httpAddresses, ConnectionTable connections) {
+    static List<Route> of(
+            Setup setup,
+            Gateway gateway,
+            HttpAddresses httpAddresses,
+            ConnectionTable connections,
+            CredentialFiles files) {
         NodeConfig config = setup.config();
         HttpSettings.Limits limits = config.http().limits();
         NodeMeters meters = setup.listener().meters();
         WaitingRequests waiting =
                 new WaitingRequests(limits.waiting(), config.client().maxPendingBytes(), connections::hasBacklog);
         meters.waiting(waiting::count);
-        TunnelRoutes tunnels = new TunnelRoutes(gateway, config, setup.view(), waiting);
+        TunnelRoutes tunnels = new TunnelRoutes(gateway, config, setup.view(), waiting, files);
         meters.tunnels(tunnels::count);
         meters.measures(setup.view().measures());
         Stream<Route> ordinary = Stream.of(

@@ -22,6 +22,8 @@ import io.balsa.node.HttpProvider;
 import io.balsa.protocol.RaftMessage;
 import io.balsa.protocol.Target;
 import io.balsa.role.NodeView;
+import io.balsa.threads.QueuedLogger;
+import io.balsa.tls.CredentialFiles;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -37,7 +39,6 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The actor that serves HTTP for one node, with a client of the cluster as its child.
@@ -54,7 +55,7 @@ public final class HttpServer {
 
     private static final String WAITING_DISPATCHER = "raft.client-dispatcher";
 
-    private static final Logger LOG = LoggerFactory.getLogger(HttpServer.class);
+    private static final Logger LOG = QueuedLogger.of(HttpServer.class);
 
     private HttpServer() {}
 
@@ -126,7 +127,8 @@ public final class HttpServer {
             ActorSystem<?> system, Setup setup, Gateway gateway, ConnectionTable connections) {
         HttpSettings http = setup.config().http();
         HttpAddresses httpAddresses = new HttpAddresses(setup.config(), gateway::members);
-        List<Route> routes = AllRoutes.of(setup, gateway, httpAddresses, connections);
+        List<Route> routes =
+                AllRoutes.of(setup, gateway, httpAddresses, connections, CredentialFiles.of(system.classicSystem()));
         Router router = new Router(system, setup, routes, httpAddresses::isOwn, connections::isOverrun);
         ConnectionStage stage = new ConnectionStage(
                 http.limits().idleTimeout(), new CrossOriginPolicy(httpAddresses).around(router::handle));

@@ -9,7 +9,9 @@ import io.balsa.http.handler.Route;
 import io.balsa.http.handler.RoutedRequest;
 import io.balsa.http.monitoring.EventRoutes;
 import io.balsa.http.waiting.WaitingRequests;
+import io.balsa.threads.QueuedLogger;
 import io.balsa.tls.CertificateIdentity;
+import io.balsa.tls.CredentialFiles;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -26,11 +28,10 @@ import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Finds the route for each request, authenticates the client, and turns every failure into a problem document. */
 final class Router {
-    private static final Logger LOG = LoggerFactory.getLogger(Router.class);
+    private static final Logger LOG = QueuedLogger.of(Router.class);
 
     /**
      * The name in metrics for all unknown paths: with their own names, clients could create any number of time series.
@@ -65,7 +66,8 @@ final class Router {
         this.setup = setup;
         this.routes = List.copyOf(routes);
         this.table = new RouteTable(routes);
-        this.authenticator = new Authenticator(setup.config().http().access());
+        this.authenticator =
+                new Authenticator(setup.config().http().access(), CredentialFiles.of(system.classicSystem()));
         this.isOwnHost = isOwnHost;
         this.overrun = overrun;
     }
@@ -166,6 +168,10 @@ final class Router {
     private CompletionStage<HttpResponse> answerAudited(
             RoutedRequest routed, Route route, Optional<CertificateIdentity> who) {
         HttpRequest request = routed.request();
+        audit.obstacle().ifPresent(obstacle -> {
+            routed.discardBody();
+            throw HttpProblem.unavailable(obstacle);
+        });
         boolean hasNoBody = request.entity().isKnownEmpty();
         CompletionStage<byte[]> body = hasNoBody ? CompletableFuture.completedFuture(new byte[0]) : routed.body();
         return body.thenCompose(bytes -> answerWhole(routed, bytes, route).handle((response, failure) -> {

@@ -3,6 +3,7 @@ package io.balsa.launcher;
 import io.balsa.config.Settings;
 import io.balsa.machine.replica.PoisonCommandException;
 import io.balsa.protocol.RaftMessage;
+import io.balsa.threads.QueuedLogger;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
@@ -13,11 +14,10 @@ import org.apache.pekko.actor.typed.Signal;
 import org.apache.pekko.actor.typed.TypedActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Logs why a part of the process has failed, once for each failure, and sets the exit code. Thread-safe. */
 final class FailureReport {
-    private static final Logger LOG = LoggerFactory.getLogger(FailureReport.class);
+    private static final Logger LOG = QueuedLogger.of(FailureReport.class);
 
     private final Settings settings;
     private final ExitReason exitReason;

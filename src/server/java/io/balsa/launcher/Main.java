@@ -21,6 +21,7 @@ public final class Main {
         Preloading.start();
         Preloading.checkArchive();
         NameCache.keepShort();
+        QueueAllLines.install();
         int code = isSingleFileName(args)
                 ? new NodeStarter(System.err::println).node(Path.of(args[0]))
                 : NodeCommand.run(args);

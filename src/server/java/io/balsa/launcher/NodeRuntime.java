@@ -7,7 +7,10 @@ import io.balsa.config.host.ActorSystemStarter;
 import io.balsa.config.host.ListeningAddress;
 import io.balsa.config.host.NetworkSettings;
 import io.balsa.node.Guardian;
+import io.balsa.node.UnwrittenAudit;
 import io.balsa.protocol.Local;
+import io.balsa.threads.QueuedLogger;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -20,27 +23,28 @@ import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The actor system of one node, from its start to the end of the process.
  *
  * <p>SIGTERM and SIGINT run Pekko's coordinated shutdown: a leader transfers its leadership, the journal syncs, and the
- * process exits with 0. The process ends within {@link #STOP_TIMEOUT} in any case; acknowledged entries are on disk
- * already. A node that has failed skips these steps and only ends.
+ * process exits with 0. The process ends within {@link #STOP_TIMEOUT} in any case, and a moment for the last lines of
+ * the log; acknowledged entries are on disk already. A node that has failed skips these steps and only ends.
  */
 final class NodeRuntime {
     /** The longest time that stopping may take. Container runtimes kill a process after 10 s. */
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(9);
 
     private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(4);
-    private static final Logger LOG = LoggerFactory.getLogger(NodeRuntime.class);
+    private static final Logger LOG = QueuedLogger.of(NodeRuntime.class);
 
     private final ExitReason exitReason = new ExitReason();
     private final ActorSystem<Guardian.Command> system;
+    private final Path dataDir;
 
     private NodeRuntime(Guardian.Setup setup) {
         NodeConfig config = setup.config();
+        this.dataDir = config.settings().dataDir();
         this.system = ActorSystemStarter.start(
                 Guardian.create(setup, new StandaloneNode(config.settings(), exitReason)),
                 config.systemName(),
@@ -122,6 +126,7 @@ final class NodeRuntime {
         } catch (InterruptedException | ExecutionException failure) {
             LOG.error("the node did not stop in order: {}", failure.toString());
         }
+        UnwrittenAudit.flushOrSave(dataDir);
         Runtime.getRuntime().halt(exitReason.await().code());
     }
 

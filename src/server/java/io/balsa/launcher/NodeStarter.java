@@ -13,6 +13,7 @@ import io.balsa.protocol.RaftMessage;
 import io.balsa.role.Environment;
 import io.balsa.role.RaftNode;
 import io.balsa.storage.FileDisk;
+import io.balsa.threads.QueuedLogger;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -22,7 +23,6 @@ import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.remote.RemoteTransportException;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Runs the node of a configuration file, and prints the reason when it cannot start. */
 final class NodeStarter {
@@ -32,7 +32,7 @@ final class NodeStarter {
     /** The folder of the installation, which {@code bin/node.sh} passes. */
     private static final Path HOME = Path.of(System.getProperty("balsa.home", ""));
 
-    private static final Logger LOG = LoggerFactory.getLogger(NodeStarter.class);
+    private static final Logger LOG = QueuedLogger.of(NodeStarter.class);
 
     private final Consumer<String> errors;
 

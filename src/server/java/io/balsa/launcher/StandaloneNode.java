@@ -4,11 +4,11 @@ import io.balsa.config.Settings;
 import io.balsa.node.Guardian;
 import io.balsa.protocol.RaftMessage;
 import io.balsa.protocol.reply.AdminReply;
+import io.balsa.threads.QueuedLogger;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.ChildFailed;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Turns what the guardian of {@code bin/node.sh} reports into lines of the log and the exit code. */
 final class StandaloneNode implements Guardian.Owner {
@@ -19,7 +19,7 @@ final class StandaloneNode implements Guardian.Owner {
     private static final String SUPERVISION = "io.balsa.supervision";
 
     /** The name that released versions log under. */
-    private static final Logger LOG = LoggerFactory.getLogger("io.balsa.launcher.Guardian");
+    private static final Logger LOG = QueuedLogger.of("io.balsa.launcher.Guardian");
 
     private final Settings settings;
     private final ExitReason exitReason;

@@ -90,7 +90,7 @@ final class ArchitectureTest {
             Map.entry("kv", List.of("machine", "protocol", "storage", "store")),
             Map.entry("lock", List.of("machine")),
             Map.entry("warmup", List.of("client", "config", "kv", "protocol", "role", "storage", "store", "trace")),
-            Map.entry("node", List.of("config", "protocol", "role", "trace", "warmup")),
+            Map.entry("node", List.of("config", "protocol", "role", "tls", "trace", "warmup")),
             Map.entry("typed", List.of("client", "machine", "store")),
             Map.entry("coordination", List.of("client", "kv", "lock", "machine", "typed")),
             Map.entry("show", List.of("client", "config", "kv", "lock", "protocol")),
@@ -259,6 +259,18 @@ final class ArchitectureTest {
             .should()
             .callMethodWhere(DescribedPredicate.describe(
                     "uses the JDK's delay thread or its common pool", ArchitectureTest::usesSharedThreads));
+
+    /** An appender may block (decision 31). The exceptions log only while the program's thread reads the settings. */
+    @ArchTest
+    static final ArchRule loggersComeFromTheQueue = noClasses()
+            .that()
+            .resideOutsideOfPackages("io.balsa.threads", "io.balsa.spring..", "io.balsa.testkit..", "io.balsa.sim..")
+            .and()
+            .haveNameNotMatching(".*\\.(ConfigFiles|RenamedSettings|SettingsReader|UnknownKeys|PekkoVersions.*)")
+            .should()
+            .callMethodWhere(
+                    DescribedPredicate.describe("gets a logger that waits; use QueuedLogger", call -> call.getName()
+                            .equals("getLogger")));
 
     private static boolean usesSharedThreads(JavaMethodCall call) {
         boolean ofStage = call.getTargetOwner().isAssignableTo(CompletionStage.class);

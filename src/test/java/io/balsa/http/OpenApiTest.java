@@ -17,6 +17,7 @@ import io.balsa.http.socket.ConnectionTable;
 import io.balsa.kv.KvCommand;
 import io.balsa.role.NodeView;
 import io.balsa.site.ApiList;
+import io.balsa.tls.CredentialFiles;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -156,7 +157,12 @@ final class OpenApiTest {
                 "raft.http.courtesy", "on")));
         HttpServer.Setup setup = new HttpServer.Setup(config, new NodeView(), EventListener.of(config), true);
         Gateway unasked = new Gateway(null, null, config, Runnable::run);
-        return AllRoutes.of(setup, unasked, new HttpAddresses(config, unasked::members), new ConnectionTable(1, 1, 1));
+        return AllRoutes.of(
+                setup,
+                unasked,
+                new HttpAddresses(config, unasked::members),
+                new ConnectionTable(1, 1, 1),
+                new CredentialFiles(config.actorSystemConfig()));
     }
 
     private static JsonNode description() {

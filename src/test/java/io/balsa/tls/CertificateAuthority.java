@@ -54,6 +54,16 @@ public final class CertificateAuthority {
         this.certificate = sign(name, key.getPublic(), validFrom(Instant.now()), constraints());
     }
 
+    private CertificateAuthority(String name, CertificateAuthority above, Instant when) {
+        this.name = name;
+        this.certificate = above.sign(name, key.getPublic(), validFrom(when), constraints());
+    }
+
+    /** Creates an intermediate authority, whose certificate is valid for the day around a time. */
+    public CertificateAuthority below(String intermediate, Instant when) {
+        return new CertificateAuthority(intermediate, this, when);
+    }
+
     /** Creates a key store with a certificate for this host and the given owner, which is valid now. */
     public Path issue(Path file, String urn) {
         return issue(file, urn, Instant.now());

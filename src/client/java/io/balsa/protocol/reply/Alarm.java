@@ -4,7 +4,7 @@ import io.balsa.LowLevel;
 import java.util.List;
 
 /**
- * A condition of a server's replica that needs an operator.
+ * A condition of a server that needs an operator.
  *
  * @param name one of {@link #NAMES}; later versions may add others
  * @param critical whether requests are refused, or answers may be wrong; otherwise it is a warning
@@ -43,6 +43,15 @@ public record Alarm(String name, boolean critical, String problem, String nextSt
     /** This server's data folder has no log although its cluster has one, and no leader sends it. */
     public static final String EMPTY_FOLDER = "empty-folder";
 
+    /** A certificate that this server depends on is near its end. */
+    public static final String CERTIFICATE_EXPIRING = "certificate-expiring";
+
+    /** A certificate that this server depends on has expired. */
+    public static final String CERTIFICATE_EXPIRED = "certificate-expired";
+
+    /** A changed file with keys or tokens cannot be used, so this server keeps the old content. */
+    public static final String RELOAD_REFUSED = "reload-refused";
+
     /** The names of all alarms of this version. */
     public static final List<String> NAMES = List.of(
             OTHER_HISTORY,
@@ -53,6 +62,9 @@ public record Alarm(String name, boolean critical, String problem, String nextSt
             REPLICAS_DIFFER,
             REPLICA_SUSPENDED,
             POISON_COMMAND,
+            CERTIFICATE_EXPIRING,
+            CERTIFICATE_EXPIRED,
+            RELOAD_REFUSED,
             STORE_FULL,
             SNAPSHOT_REFUSED);
 }

@@ -6,6 +6,7 @@ import io.balsa.InternalApi;
 import io.balsa.config.ClassPath;
 import io.balsa.config.PekkoSettings;
 import io.balsa.config.system.IncompatibleLibrariesException;
+import io.balsa.threads.Log;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -24,8 +25,6 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.serialization.SerializationSetup;
 import org.apache.pekko.serialization.SerializerDetails;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import scala.jdk.javaapi.CollectionConverters;
 
 /**
@@ -46,17 +45,15 @@ public final class ActorSystemStarter {
     private static final Config NO_THREAD_KEEPS_THE_PROCESS = ConfigFactory.parseMap(Map.of(DAEMONIC, "on"));
     private static final String FILTER = "pekko.logging-filter";
     private static final String BY_LEVEL = "org.apache.pekko.event.slf4j.Slf4jLoggingFilter";
+    private static final String LOGGERS = "pekko.loggers";
+    private static final String PEKKOS_LOGGER = "org.apache.pekko.event.slf4j.Slf4jLogger";
+    private static final String OWN_LOGGER = "io.balsa.transport.SystemLogger";
 
     /** Settings for a quieter log. {@code pekko.use-slf4j} is off because Pekko would add its own logger. */
-    private static final Config QUIET_LOG = ConfigFactory.parseMap(Map.of(
-            FILTER,
-            "io.balsa.transport.LinkLogFilter",
-            "pekko.use-slf4j",
-            "off",
-            "pekko.loggers",
-            List.of("io.balsa.transport.SystemLogger")));
+    private static final Config QUIET_LOG = ConfigFactory.parseMap(
+            Map.of(FILTER, "io.balsa.transport.LinkLogFilter", "pekko.use-slf4j", "off", LOGGERS, List.of(OWN_LOGGER)));
 
-    private static final Logger LOG = LoggerFactory.getLogger(ActorSystemStarter.class);
+    private static final Log LOG = new Log(ActorSystemStarter.class);
 
     private ActorSystemStarter() {}
 
@@ -116,9 +113,18 @@ public final class ActorSystemStarter {
                 }));
     }
 
-    /** Returns the settings for a quieter log, unless the user has set a filter. */
+    /** Returns the settings for a quieter log. With a filter of the user, only the logger that blocks is replaced. */
     private static Config quiet(Config config) {
-        return config.getString(FILTER).equals(BY_LEVEL) ? QUIET_LOG : ConfigFactory.empty();
+        if (config.getString(FILTER).equals(BY_LEVEL)) {
+            return QUIET_LOG;
+        }
+        List<String> loggers = config.getStringList(LOGGERS).stream()
+                .map(logger -> logger.equals(PEKKOS_LOGGER) ? OWN_LOGGER : logger)
+                .distinct()
+                .toList();
+        return loggers.contains(OWN_LOGGER)
+                ? ConfigFactory.parseMap(Map.of(LOGGERS, loggers)).withFallback(QUIET_LOG.withoutPath(FILTER))
+                : ConfigFactory.empty();
     }
 
     private static void end(ExtendedActorSystem system) {

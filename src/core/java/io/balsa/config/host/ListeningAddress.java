@@ -3,6 +3,7 @@ package io.balsa.config.host;
 import io.balsa.InternalApi;
 import io.balsa.config.lookup.Addresses;
 import io.balsa.model.HostName;
+import io.balsa.threads.QueuedLogger;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Collection;
@@ -10,7 +11,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The address at which a server listens, found by the host that others connect to.
@@ -25,7 +25,7 @@ public record ListeningAddress(String key, String host, String remedy) {
     public static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private static final Duration PAUSE = Duration.ofMillis(500);
-    private static final Logger LOG = LoggerFactory.getLogger(ListeningAddress.class);
+    private static final Logger LOG = QueuedLogger.of(ListeningAddress.class);
 
     /**
      * Waits until this machine has the address.

@@ -3,6 +3,7 @@ package io.balsa.config.lookup;
 import io.balsa.InternalApi;
 import io.balsa.model.AddressPattern;
 import io.balsa.model.NodeId;
+import io.balsa.threads.QueuedLogger;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -19,7 +20,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Finds out which node of an {@link AddressPattern} this machine is. A pod of a StatefulSet has its number in its host
@@ -38,7 +38,7 @@ public record ThisHost(String name, Function<Collection<String>, Map<String, Pla
     private static final Duration REPEAT_FOR = Duration.ofSeconds(30);
 
     private static final Duration PAUSE = Duration.ofSeconds(1);
-    private static final Logger LOG = LoggerFactory.getLogger(ThisHost.class);
+    private static final Logger LOG = QueuedLogger.of(ThisHost.class);
 
     /** What the name server says about a host. */
     public enum Place {

@@ -4,6 +4,7 @@ import io.balsa.measure.Measures;
 import io.balsa.measure.TimerDelays;
 import io.balsa.model.NodeId;
 import io.balsa.protocol.reply.Alarm;
+import io.balsa.threads.ActorLog;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.LongSupplier;
@@ -81,7 +82,7 @@ public final class ProcessorCheck extends AbstractBehavior<ProcessorCheck.Tick> 
 
     private void warn(Alarm shortage, long now) {
         quietUntil = now + BETWEEN_WARNINGS.toNanos();
-        getContext().getLog().warn("{}: {}; {}", node, shortage.problem(), shortage.nextStep());
+        ActorLog.always(getContext().getLog()).warn("{}: {}; {}", node, shortage.problem(), shortage.nextStep());
     }
 
     /** Describes the shortage of processor time, if there is one now. */

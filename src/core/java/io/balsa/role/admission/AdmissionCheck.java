@@ -7,6 +7,7 @@ import io.balsa.protocol.RaftMessage;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.link.ArteryLink;
 import io.balsa.protocol.reply.AdminReply;
+import io.balsa.threads.ActorLog;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -136,7 +137,7 @@ public final class AdmissionCheck extends AbstractBehavior<AdmissionCheck.Comman
                 + settings.dataDir().toAbsolutePath();
         publish.accept(Optional.of(refusal));
         if (checks++ % CHECKS_PER_REPORT == 0) {
-            getContext().getLog().error("{}", refusal);
+            ActorLog.always(getContext().getLog()).error("{}", refusal);
         }
     }
 

@@ -11,6 +11,8 @@ import io.balsa.protocol.RaftMessage;
 import io.balsa.protocol.Rpc;
 import io.balsa.protocol.link.Link;
 import io.balsa.protocol.link.ObservedLink;
+import io.balsa.threads.LogLine;
+import io.balsa.threads.QueuedLogger;
 import io.balsa.trace.EventDetails;
 import io.balsa.trace.MessageSummary;
 import io.balsa.trace.PublishedEventDetails;
@@ -26,14 +28,13 @@ import org.apache.pekko.actor.typed.Signal;
 import org.apache.pekko.actor.typed.TypedActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Records what this server does: all events in the trace, some of them as {@link RaftEvent}s for applications, and the
  * number of messages to and from peers. Without a trace an event costs one comparison.
  */
 public final class Recorder {
-    private static final Logger AUDIT = LoggerFactory.getLogger("io.balsa.audit");
+    private static final Logger AUDIT = QueuedLogger.of(LogLine.AUDIT);
     private static final int MAX_AUDIT_LENGTH = 20 * 1024;
 
     private final Trace trace;

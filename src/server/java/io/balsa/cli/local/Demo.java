@@ -4,6 +4,7 @@ import io.balsa.Applied;
 import io.balsa.kv.KvCommand;
 import io.balsa.model.Entries;
 import io.balsa.show.ClusterView;
+import io.balsa.threads.LogQueue;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -58,6 +59,7 @@ public final class Demo implements Callable<Integer> {
         // Before any other thread logs: otherwise slf4j holds its lines back and prints a warning on standard error.
         LoggerFactory.getILoggerFactory();
         int code = new CommandLine(new Demo()).execute(args);
+        LogQueue.shared().flush();
         Runtime.getRuntime().halt(code);
     }
 

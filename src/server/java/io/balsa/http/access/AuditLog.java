@@ -1,23 +1,33 @@
 package io.balsa.http.access;
 
+import io.balsa.threads.LogLine;
+import io.balsa.threads.LogQueue;
+import io.balsa.threads.QueuedLogger;
 import io.balsa.tls.CertificateIdentity;
 import io.balsa.tls.RateLimitedLogger;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Writes one line for each administrative request to the logger {@code io.balsa.audit}: the sender, the request, and
  * the outcome.
  */
 public final class AuditLog {
-    private static final Logger LOG = LoggerFactory.getLogger("io.balsa.audit");
+    private static final Logger LOG = QueuedLogger.of(LogLine.AUDIT);
 
     /** The longest body of an administrative request, in bytes, so that all of it fits into the log. */
     public static final int MAX_BODY = 16 * 1024;
 
-    private final RateLimitedLogger refused = new RateLimitedLogger("io.balsa.audit");
+    private final RateLimitedLogger refused = new RateLimitedLogger(LogLine.AUDIT);
+
+    /** Returns why an administrative request must be refused now: its line might be dropped. */
+    public Optional<String> obstacle() {
+        return LogQueue.shared().hasRoomForAudit()
+                ? Optional.empty()
+                : Optional.of("the log of this node takes no lines, so the request cannot be audited; repair what"
+                        + " reads or stores the log, or ask another node");
+    }
 
     /**
      * Records an administrative request.

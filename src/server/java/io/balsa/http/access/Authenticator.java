@@ -4,24 +4,20 @@ import io.balsa.config.HttpSettings;
 import io.balsa.http.handler.HttpProblem;
 import io.balsa.http.handler.ProblemType;
 import io.balsa.tls.CertificateIdentity;
+import io.balsa.tls.CredentialFiles;
 import io.balsa.tls.PeerCertificate;
 import io.balsa.tls.ReloadedFiles;
 import io.balsa.tls.TokenFile;
 import io.balsa.tls.UnusableFileException;
-import java.nio.file.Path;
 import java.time.InstantSource;
-import java.util.List;
 import java.util.Optional;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.headers.TlsSessionInfo;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Authenticates the sender of a request by token or certificate, and checks the sender's role. Thread-safe. */
 public final class Authenticator {
     private static final String SCHEME = "Bearer ";
-    private static final Logger LOG = LoggerFactory.getLogger(Authenticator.class);
 
     private final HttpSettings.Access access;
     private final InstantSource clock;
@@ -30,21 +26,14 @@ public final class Authenticator {
     /**
      * @throws UnusableFileException when the file of tokens cannot be used
      */
-    public Authenticator(HttpSettings.Access access) {
-        this(access, InstantSource.system());
+    public Authenticator(HttpSettings.Access access, CredentialFiles files) {
+        this(access, files, InstantSource.system());
     }
 
-    public Authenticator(HttpSettings.Access access, InstantSource clock) {
+    public Authenticator(HttpSettings.Access access, CredentialFiles files, InstantSource clock) {
         this.access = access;
         this.clock = clock;
-        this.tokens = access.tokens()
-                .map(file -> new ReloadedFiles<>(access.reload(), List.of(file), before -> read(file, before)));
-    }
-
-    private static TokenFile read(Path file, Optional<TokenFile> before) {
-        TokenFile tokens = TokenFile.read(file);
-        before.ifPresent(old -> LOG.info("the tokens were reloaded"));
-        return tokens;
+        this.tokens = access.tokens().map(file -> files.tokens(file, access.reload()));
     }
 
     /**

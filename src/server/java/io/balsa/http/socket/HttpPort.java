@@ -1,10 +1,11 @@
 package io.balsa.http.socket;
 
 import io.balsa.config.HttpSettings;
+import io.balsa.threads.ActorLog;
 import io.balsa.threads.TimerThread;
+import io.balsa.tls.CredentialFiles;
 import io.balsa.tls.Credentials;
 import io.balsa.tls.RateLimitedLogger;
-import io.balsa.tls.TlsSettings;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.UUID;
@@ -98,7 +99,7 @@ public record HttpPort(ActorSystem<?> system, HttpSettings http, ConnectionTable
                     .run(system);
             return connection.ended();
         } catch (RuntimeException failure) {
-            system.log().warn("An HTTP connection could not be served", failure);
+            ActorLog.always(system.log()).warn("An HTTP connection could not be served", failure);
             socket.tell(TcpMessage.abort(), ActorRef.noSender());
             return CompletableFuture.completedFuture(Done.getInstance());
         }
@@ -111,8 +112,8 @@ public record HttpPort(ActorSystem<?> system, HttpSettings http, ConnectionTable
                     out -> out instanceof SendBytes sent ? sent.bytes() : ByteString.emptyByteString(),
                     in -> new SessionBytes(null, in));
         }
-        TlsSettings tls = TlsSettings.of(system.settings().config());
-        Credentials credentials = new Credentials(tls, new RateLimitedLogger("io.balsa.http.HttpServer"));
+        Credentials credentials = new Credentials(
+                CredentialFiles.of(system.classicSystem()).keys(), new RateLimitedLogger("io.balsa.http.HttpServer"));
         Supplier<SSLEngine> engines = () -> {
             SSLEngine engine = credentials.server();
             engine.setWantClientAuth(true);

@@ -45,10 +45,13 @@ final class TunnelAccess {
         return reading.refusal().isEmpty() && reading.who().equals(writing.who());
     }
 
-    /** Returns the refusal of a request that the client's role does not allow. */
+    /** Returns the refusal of a request that the client's role does not allow, or that cannot be audited. */
     Optional<Frame> refusal(Frame frame) {
         Kind least = leastRole(frame);
         Authenticator.Decision decision = least == Kind.ADMIN ? administering : writing;
+        if (least == Kind.ADMIN && decision.refusal().isEmpty()) {
+            return audit.obstacle().map(why -> new Frame.Failed(frame.id(), false, Optional.of(Refusal.DENIED), why));
+        }
         return decision.refusal().filter(problem -> least != Kind.READ).map(problem -> {
             audit.refused(decision.who(), describe(frame), problem.type().code());
             String reason = decision.who().isPresent()

@@ -16,6 +16,7 @@ import io.balsa.http.socket.ConnectionStage;
 import io.balsa.http.waiting.Turns;
 import io.balsa.http.waiting.WaitingRequests;
 import io.balsa.role.NodeView;
+import io.balsa.tls.CredentialFiles;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -63,7 +64,8 @@ public final class TunnelRoutes {
             SharedQueries watches,
             Semaphore subscriptions) {}
 
-    public TunnelRoutes(Gateway gateway, NodeConfig config, NodeView view, WaitingRequests waiting) {
+    public TunnelRoutes(
+            Gateway gateway, NodeConfig config, NodeView view, WaitingRequests waiting, CredentialFiles files) {
         long bytes = config.client().maxPendingBytes();
         TunnelBacklog backlog = new TunnelBacklog(bytes);
         this.shared = new Shared(
@@ -79,7 +81,7 @@ public final class TunnelRoutes {
                         gateway.waitingTransport().await(query, Consistency.LINEARIZABLE, SharedQueries.WAIT, answer)),
                 new Semaphore(config.settings().subscriptions().max()));
         this.waiting = waiting;
-        this.authenticator = new Authenticator(config.http().access());
+        this.authenticator = new Authenticator(config.http().access(), files);
     }
 
     public List<Route> routes() {

@@ -27,6 +27,7 @@ public record Finding(Kind kind, String where, Optional<Duration> since, String 
         REPLICAS_DIFFER,
         QUOTA_EXCEEDED,
         SESSIONS_FULL,
+        CERTIFICATE_EXPIRED,
         /** An alarm that only a later version knows by its name. */
         ALARM,
         NODE_DOWN,
@@ -38,6 +39,8 @@ public record Finding(Kind kind, String where, Optional<Duration> since, String 
         DISK_FULL,
         STORE_FULL,
         STALLED,
+        CERTIFICATE_EXPIRING,
+        RELOAD_REFUSED,
         QUOTA_WARNING,
         SNAPSHOT_REFUSED,
         SLOW_DISK,

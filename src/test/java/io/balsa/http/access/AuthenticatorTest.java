@@ -2,10 +2,12 @@ package io.balsa.http.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.typesafe.config.ConfigFactory;
 import io.balsa.config.HttpSettings;
 import io.balsa.http.handler.ProblemType;
 import io.balsa.tls.CertificateAuthority;
 import io.balsa.tls.CertificateIdentity;
+import io.balsa.tls.CredentialFiles;
 import io.balsa.tls.Credentials;
 import io.balsa.tls.MemoryHandshake;
 import io.balsa.tls.RateLimitedLogger;
@@ -34,7 +36,7 @@ final class AuthenticatorTest {
     void aCertificateIsGoodUntilItExpires() throws IOException {
         AtomicReference<Instant> now = new AtomicReference<>(Instant.now());
         HttpSettings.Access tls = new HttpSettings.Access(true, Optional.empty(), ANY, false, false);
-        Authenticator authenticator = new Authenticator(tls, now::get);
+        Authenticator authenticator = new Authenticator(tls, new CredentialFiles(ConfigFactory.empty()), now::get);
         HttpRequest request = HttpRequest.create().addHeader(TlsSessionInfo.create(session()));
 
         assertThat(authenticator

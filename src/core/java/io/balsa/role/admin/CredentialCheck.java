@@ -1,0 +1,97 @@
+package io.balsa.role.admin;
+
+import io.balsa.measure.Measures;
+import io.balsa.model.NodeId;
+import io.balsa.protocol.reply.Alarm;
+import io.balsa.threads.QueuedLogger;
+import io.balsa.tls.CertificateEnd;
+import io.balsa.tls.CredentialAlarms;
+import io.balsa.tls.CredentialFiles;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.slf4j.Logger;
+
+/**
+ * Looks at the certificates and tokens of a node every second, and raises their alarms. So a changed file is used or
+ * refused also while no connection is opened. The actor reads files, and needs a dispatcher that may block.
+ */
+public final class CredentialCheck {
+    private static final Logger LOG = QueuedLogger.of(CredentialCheck.class);
+    private static final Duration INTERVAL = Duration.ofSeconds(1);
+    private static final Duration SHORTEST_SILENCE = Duration.ofMinutes(1);
+    private static final Duration LONGEST_SILENCE = Duration.ofHours(1);
+
+    private final NodeId node;
+    private final CredentialFiles files;
+    private final Measures measures;
+    private final Consumer<List<Alarm>> alarms;
+    private final InstantSource clock;
+    private Instant remindedAt;
+
+    /** The only message of the actor. */
+    public enum Tick {
+        DUE
+    }
+
+    /** @param alarms receives all that are raised, after each check */
+    public CredentialCheck(
+            NodeId node, CredentialFiles files, Measures measures, Consumer<List<Alarm>> alarms, InstantSource clock) {
+        this.node = node;
+        this.files = files;
+        this.measures = measures;
+        this.alarms = alarms;
+        this.clock = clock;
+        this.remindedAt = clock.instant();
+    }
+
+    /** Returns the actor that runs this check. */
+    public Behavior<Tick> behavior() {
+        return Behaviors.withTimers(timers -> {
+            timers.startSingleTimer(Tick.DUE, Duration.ZERO);
+            return Behaviors.receive((context, tick) -> {
+                run();
+                timers.startSingleTimer(Tick.DUE, INTERVAL);
+                return Behaviors.same();
+            });
+        });
+    }
+
+    /** Checks once. The replica logs when an alarm begins and ends, and this class repeats it in between. */
+    public void run() {
+        Instant now = clock.instant();
+        List<CertificateEnd> certificates = files.certificates();
+        List<Alarm> raised = CredentialAlarms.of(certificates, files.refusals(), now);
+        measures.certificateEnds(certificates.stream()
+                .collect(Collectors.toMap(one -> one.use().label(), CertificateEnd::until, CredentialCheck::earlier)));
+        alarms.accept(raised);
+        if (raised.isEmpty()) {
+            remindedAt = now;
+        } else if (Duration.between(remindedAt, now).abs().compareTo(silence(certificates, now)) >= 0) {
+            remindedAt = now;
+            raised.forEach(alarm -> LOG.warn(
+                    "{} still has the alarm {}: {}; {}", node, alarm.name(), alarm.problem(), alarm.nextStep()));
+        }
+    }
+
+    private static Instant earlier(Instant one, Instant other) {
+        return one.isBefore(other) ? one : other;
+    }
+
+    /** The nearer an end is, before or after, the more often the log tells of it. */
+    private static Duration silence(List<CertificateEnd> certificates, Instant now) {
+        Stream<Duration> tenths = certificates.stream()
+                .map(one -> Duration.between(now, one.until()).abs().dividedBy(10));
+        Duration shortest = Stream.concat(tenths, Stream.of(LONGEST_SILENCE))
+                .min(Comparator.naturalOrder())
+                .orElseThrow();
+        return shortest.compareTo(SHORTEST_SILENCE) < 0 ? SHORTEST_SILENCE : shortest;
+    }
+}
