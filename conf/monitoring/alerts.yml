@@ -45,6 +45,12 @@ groups:
         annotations:
           summary: "The disk of {{ $labels.instance }} has no room for more of the log"
           description: "Free space in its raft.data-dir. The node continues by itself."
+      - alert: BalsaFolderLost
+        expr: raft_alarm{alarm="folder-lost"} == 1
+        labels: {severity: critical}
+        annotations:
+          summary: "Files of the data folder of {{ $labels.instance }} have vanished"
+          description: "It takes no entries. Before you stop any node, run: client.sh backup save FILE."
       - alert: BalsaStoreFull
         expr: raft_alarm{alarm="store-full"} == 1
         labels: {severity: critical}

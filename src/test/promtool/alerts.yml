@@ -172,6 +172,20 @@ tests:
       - {eval_time: 12m, alertname: BalsaOtherHistory, exp_alerts: []}
       - {eval_time: 12m, alertname: BalsaEmptyFolder, exp_alerts: []}
 
+  - name: a data folder vanishes
+    interval: 1m
+    input_series:
+      - {series: 'raft_alarm{job="balsa",instance="a1",cluster="a",group="main",alarm="folder-lost"}', values: '0x4 1x4'}
+    alert_rule_test:
+      - {eval_time: 3m, alertname: BalsaFolderLost, exp_alerts: []}
+      - eval_time: 6m
+        alertname: BalsaFolderLost
+        exp_alerts:
+          - exp_labels: {severity: critical, job: balsa, cluster: a, group: main, instance: a1, alarm: folder-lost}
+            exp_annotations:
+              summary: 'Files of the data folder of a1 have vanished'
+              description: 'It takes no entries. Before you stop any node, run: client.sh backup save FILE.'
+
   - name: state on disk that is short of room, damaged, or far behind with its compactions
     interval: 1m
     input_series:

@@ -98,6 +98,7 @@
  *                                               journal.Journal#onFlush
  *   conflicting entries are removed             role.Follower#onAppendEntries; on disk storage.Truncation
  *   the disk is full                            journal.Journal, storage.StorageFullException
+ *   files of the data folder vanish             storage.GuardedDisk under a running server, storage.LogEnd at a start
  *   a snapshot is due                           machine.snapshot.SnapshotPolicy#isDue
  *   a snapshot is cut into chunks               storage.SnapshotStore#chunk; role.replication.SnapshotSender
  *                                               asks for each chunk, role.replication.SnapshotTransfer limits those in

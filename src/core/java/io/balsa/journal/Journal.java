@@ -358,6 +358,7 @@ public final class Journal extends AbstractBehavior<Journal.Command> {
             log.sync();
             log.seal();
             log.sync();
+            log.recordEnd();
         } catch (StorageException e) {
             logger.debug("the rest of the log could not be written", e);
         }

@@ -239,6 +239,9 @@ public final class Health {
     }
 
     private Check storage(Status status) {
+        if (status.alarms().stream().anyMatch(alarm -> alarm.name().equals(Alarm.FOLDER_LOST))) {
+            return new Check("storage", false, "the data folder is lost");
+        }
         if (isStoreFull(status)) {
             return new Check("storage", false, "the disk has too little room for the state on disk");
         }

@@ -205,6 +205,7 @@ public final class LocalReplica implements Replica {
         verification.alarm().ifPresent(alarms::add);
         refill.alarm(suspension.reason()).ifPresent(alarms::add);
         alarms.addAll(ofProcess.get());
+        store.folderAlarm().ifPresent(alarms::add);
         store.roomAlarm().ifPresent(alarms::add);
         poison.alarm().ifPresent(alarms::add);
         store.snapshotAlarm().ifPresent(alarms::add);
@@ -227,6 +228,10 @@ public final class LocalReplica implements Replica {
 
     @Override
     public void onFinding(Local.Finding finding) {
+        if (finding instanceof Local.StoreDamaged found
+                && node.workers().storage().isDueToLoss(found.damage())) {
+            return; // no refill can help, and a suspended server would send no backup
+        }
         if (finding instanceof Local.Digested newest && newest.digests().index() > replacedAt) {
             verification.onDigested(newest);
         } else if (finding instanceof Local.Blocked blocked) {

@@ -65,6 +65,20 @@ final class StoreHealth {
         }
     }
 
+    /** It lasts until the process ends. */
+    Optional<Alarm> folderAlarm() {
+        return node.workers()
+                .storage()
+                .loss()
+                .map(loss -> new Alarm(
+                        Alarm.FOLDER_LOST,
+                        true,
+                        node.id() + " takes no entries and does not vote, because its data folder "
+                                + node.settings().dataDir() + " is lost: " + loss,
+                        "run client.sh backup save FILE before you stop any node, then see A lost data folder in"
+                                + " monitoring.md"));
+    }
+
     Optional<Alarm> roomAlarm() {
         if (!full) {
             return Optional.empty();

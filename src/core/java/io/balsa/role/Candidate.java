@@ -40,6 +40,9 @@ final class Candidate extends Role {
      */
     static Behavior<RaftMessage> campaign(Server server, String reason, boolean transfer) {
         Node node = server.node();
+        if (!node.canSaveBallot()) {
+            return Follower.inSameTerm(server, "its data folder is lost");
+        }
         node.vote(node.currentTerm() + 1, node.id());
         node.clock().armElection();
         server.reportRole(NAME, Optional.empty(), reason);

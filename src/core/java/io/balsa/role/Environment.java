@@ -13,6 +13,7 @@ import io.balsa.role.observer.Observer;
 import io.balsa.role.peer.Links;
 import io.balsa.storage.Disk;
 import io.balsa.storage.FileDisk;
+import io.balsa.storage.GuardedDisk;
 import io.balsa.store.Engine;
 import io.balsa.tls.AuthenticatedLink;
 import io.balsa.trace.Fields;
@@ -70,7 +71,7 @@ public record Environment(
     public static Environment production(Settings settings, FileDisk disk, StateMachine machine) {
         return new Environment(
                 settings,
-                disk,
+                new GuardedDisk(disk),
                 new Artery(),
                 System::nanoTime,
                 new SecureRandom(),

@@ -383,6 +383,7 @@ final class Follower extends Role {
         boolean mayCampaign = node.memberStatus().mayCampaign()
                 && node.settings().membership().priority() != 0
                 && server.mayCampaign()
+                && !node.hasLostFolder()
                 && candidacy.isEligible();
         if (!mayCampaign) {
             finishPendingWork();

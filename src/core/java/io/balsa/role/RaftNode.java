@@ -2,6 +2,7 @@ package io.balsa.role;
 
 import io.balsa.LowLevel;
 import io.balsa.config.Settings;
+import io.balsa.journal.FolderWatch;
 import io.balsa.journal.Journal;
 import io.balsa.journal.LogReader;
 import io.balsa.journal.SnapshotReceiver;
@@ -183,11 +184,12 @@ public final class RaftNode {
                     blocking(context, SnapshotWriter.create(snapshots, raft.narrow(), limits), "snapshot-writer");
             ActorRef<SnapshotReceiver.Take> receiver = blocking(
                     context, SnapshotReceiver.create(snapshots, raft.narrow(), limits.keep()), "snapshot-receiver");
+            storage.guard().ifPresent(folder -> blocking(context, FolderWatch.create(folder), "folder-watch"));
             return Behaviors.receive(Object.class)
                     .onMessage(LogRead.class, read -> forward(reader, read))
                     .onMessage(SnapshotWriter.Command.class, command -> forward(writer, command))
                     .onMessage(SnapshotReceiver.Take.class, chunk -> forward(receiver, chunk))
-                    .onSignal(ChildFailed.class, RaftNode::failWith)
+                    .onSignal(ChildFailed.class, child -> afterFailure(child, storage, logger(context)))
                     .build();
         });
     }
@@ -203,7 +205,14 @@ public final class RaftNode {
         return Behaviors.same();
     }
 
-    private static Behavior<Object> failWith(ChildFailed child) {
+    /** A parent fails with the cause of its child, unless the server must stay up for a backup of its lost folder. */
+    static <T> Behavior<T> afterFailure(ChildFailed child, Storage storage, Logger logger) {
+        if (storage.isDueToLoss(child.cause())) {
+            logger.warn(
+                    "The {} has ended because the data folder is lost; the node stays up for a backup",
+                    child.getRef().path().name());
+            return Behaviors.same();
+        }
         throw child.cause() instanceof RuntimeException cause ? cause : new IllegalStateException(child.cause());
     }
 

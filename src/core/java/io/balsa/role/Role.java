@@ -207,6 +207,9 @@ abstract class Role extends AbstractBehavior<RaftMessage> {
     }
 
     private Behavior<RaftMessage> adoptTerm(Rpc rpc) throws Exception {
+        if (!node.canSaveBallot()) {
+            return ignore(rpc); // as if the message were lost
+        }
         finishPendingWork();
         return Follower.ofTerm(server, rpc).receive(node.context(), rpc);
     }
@@ -242,7 +245,8 @@ abstract class Role extends AbstractBehavior<RaftMessage> {
         return granted;
     }
 
-    private void logRefusal(RequestVote.Request request, String reason) {
+    private void logRefusal(RequestVote.Request request, String usual) {
+        String reason = node.hasLostFolder() ? "its data folder is lost" : usual;
         node.logger().info("{} refuses {} its vote in term {}: {}", node.id(), request.from(), request.term(), reason);
     }
 
@@ -342,9 +346,9 @@ abstract class Role extends AbstractBehavior<RaftMessage> {
         return this;
     }
 
-    /** A child actor has failed. The server fails too, with the same cause. */
+    /** A child actor has failed. The server fails too, with the same cause, unless its folder is lost. */
     private Behavior<RaftMessage> onChildFailed(ChildFailed failure) {
-        throw failure.cause() instanceof RuntimeException cause ? cause : new IllegalStateException(failure.cause());
+        return RaftNode.afterFailure(failure, node.workers().storage(), node.logger());
     }
 
     private Behavior<RaftMessage> onStop() {

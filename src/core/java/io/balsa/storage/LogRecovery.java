@@ -20,7 +20,7 @@ import java.util.TreeMap;
  * <p>The log ends at the first byte that is wrong. If the data from there on was never synced, it is a torn tail and is
  * cut off. If it was known to be synced, the log is corrupt. The highest {@link BatchHeader#syncedThrough} of all
  * intact headers decides which of the two it is. Headers after the damage count too, because a power cut may keep later
- * writes and lose earlier ones.
+ * writes and lose earlier ones. So does {@link LogEnd}, by which a log that merely ends too early is corrupt as well.
  *
  * <p>Bytes that can be read may exist only in the system's cache, and after a failed sync even a new sync would not
  * write them to disk. So recovery writes everything above that index again and syncs it.
@@ -36,6 +36,7 @@ final class LogRecovery {
     private long epoch;
     private int chain;
     private long syncedThrough;
+    private long recordedEnd;
     private Damage damage;
     private Storage.TornTail tornTail;
     private boolean finishedTruncation;
@@ -90,6 +91,8 @@ final class LogRecovery {
         Truncation.LogReset.finish(disk, storageId);
         finishedTruncation = Truncation.finish(disk, storageId);
         SegmentPool segmentPool = SegmentPool.find(disk, options);
+        LogEnd logEnd = LogEnd.read(disk, storageId);
+        recordedEnd = logEnd.index();
         openAll();
         for (int i = 0; i < segments.size(); i++) {
             if (mayDefer(i)) {
@@ -101,12 +104,14 @@ final class LogRecovery {
         if (damage != null) {
             cutTornTail();
         }
+        logEnd.requireReachedBy(terms.last().index());
         rewriteUnsynced();
         disk.forceDir(Segment.FOLDER);
         buffer = ByteBuffer.allocate(0);
         Found found = new Found(storageId, segments, terms, configurations, epoch, chain, recordedThrough());
-        SegmentedLog log = new SegmentedLog(disk, options, segmentPool, found);
+        SegmentedLog log = new SegmentedLog(disk, options, segmentPool, logEnd, found);
         log.seal();
+        log.recordEnd();
         return log;
     }
 
@@ -122,7 +127,7 @@ final class LogRecovery {
 
     /** Returns the index up to which the log was known to be synced before recovery. */
     long syncedThrough() {
-        return syncedThrough;
+        return Math.max(syncedThrough, recordedEnd);
     }
 
     /** Returns the highest synced index that a remaining header records. After a cut that header may be gone. */
@@ -268,11 +273,11 @@ final class LogRecovery {
     private void cutTornTail() throws IOException {
         long lost = terms.last().index() + damage.kept().count() + 1;
         Segment tail = damage.segment();
-        if (lost <= syncedThrough) {
+        if (lost <= syncedThrough()) {
             throw new CorruptionException(
                     tail.name(),
                     damage.offset(),
-                    damage.reason() + "; entry " + lost + " is lost, and the log was synced up to " + syncedThrough);
+                    damage.reason() + "; entry " + lost + " is lost, and the log was synced up to " + syncedThrough());
         }
         while (segments.get(segments.size() - 1) != tail) {
             segments.remove(segments.size() - 1).close();

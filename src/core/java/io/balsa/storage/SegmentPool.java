@@ -88,7 +88,7 @@ final class SegmentPool {
         SegmentPool found = new SegmentPool(disk, options);
         for (String plain : disk.list(Segment.FOLDER)) {
             Matcher match = USED.matcher(plain);
-            if (match.matches()) {
+            if (match.matches() && !LogEnd.WITNESS.endsWith(plain)) {
                 found.keepOrDelete(new Used(Segment.FOLDER + "/" + plain, Long.parseLong(match.group(1))));
             }
         }

@@ -29,6 +29,7 @@ public final class SegmentedLog {
     private final StorageOptions options;
     private final long storageId;
     private final SegmentPool segmentPool;
+    private final LogEnd logEnd;
 
     /** The read lock is held while files are read, the write lock while entries or segments are removed. */
     private final ReadWriteLock truncation = new ReentrantReadWriteLock();
@@ -53,9 +54,10 @@ public final class SegmentedLog {
         void run() throws IOException;
     }
 
-    SegmentedLog(Disk disk, StorageOptions options, SegmentPool segmentPool, LogRecovery.Found recovered) {
+    SegmentedLog(Disk disk, StorageOptions options, SegmentPool segmentPool, LogEnd logEnd, LogRecovery.Found recovered) {
         this.disk = disk;
         this.segmentPool = segmentPool;
+        this.logEnd = logEnd;
         this.options = options;
         this.storageId = recovered.storageId();
         this.epoch = recovered.epoch() + 1;
@@ -134,6 +136,21 @@ public final class SegmentedLog {
             attempt("sync the log", tail()::force);
             dirty = false;
             syncedThrough = last.index();
+            recordNewSegment();
+        }
+    }
+
+    /** Records in {@link LogEnd} how far the log is synced, so that a start notices if it has become shorter. */
+    public void recordEnd() {
+        checkWorking();
+        attempt("record the end of the log", () -> logEnd.record(syncedThrough));
+    }
+
+    /** Records the end once for each segment, before any entry of it is acknowledged. */
+    private void recordNewSegment() {
+        long first = Segment.holding(syncedThrough, segments).firstIndex();
+        if (first > firstIndex() && first > logEnd.index()) {
+            recordEnd();
         }
     }
 
@@ -192,6 +209,7 @@ public final class SegmentedLog {
             prepareSpare();
             Truncation.LogReset logReset = new Truncation.LogReset(base, options.segmentBytes());
             exclusively("reset the log", () -> {
+                logEnd.forgetFrom(1);
                 logReset.record(disk, storageId);
                 attempt("reset the log", () -> {
                     List<Segment> gone = segments;
@@ -396,6 +414,7 @@ public final class SegmentedLog {
                         .read(index - 1, index - 1, 1)
                         .last();
         Truncation cut = Truncation.at(index, segments);
+        logEnd.forgetFrom(index);
         cut.record(disk, storageId);
         attempt("truncate the log", () -> {
             dropAfter(cut.segment());
@@ -406,6 +425,7 @@ public final class SegmentedLog {
         dirty = false;
         syncedThrough = options.sync() ? last.index() : Math.min(syncedThrough, last.index());
         recordedThrough = 0; // the header with the highest index may have been removed
+        recordNewSegment();
     }
 
     private void dropAfter(long firstIndex) throws IOException {

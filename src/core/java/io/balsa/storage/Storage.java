@@ -2,6 +2,7 @@ package io.balsa.storage;
 
 import io.balsa.model.EntryId;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -158,6 +159,32 @@ public final class Storage implements AutoCloseable {
     /** Reads the files that a backup needs beside the snapshot and the log. */
     public ReplayFiles replayFiles() {
         return ReplayFiles.of(disk);
+    }
+
+    /** Returns the guard of the folder; empty for a folder that is not in the file system. */
+    public Optional<GuardedDisk> guard() {
+        return disk instanceof GuardedDisk guarded ? Optional.of(guarded) : Optional.empty();
+    }
+
+    /** Returns which file the folder has lost since it was opened, as far as is known. Does not use the disk. */
+    public Optional<String> loss() {
+        return disk instanceof GuardedDisk guarded ? guarded.loss() : Optional.empty();
+    }
+
+    /** Returns whether the folder is still there to take a term or a vote. Looks at the disk. */
+    public boolean takesBallot() {
+        return !(disk instanceof GuardedDisk guarded && guarded.isLostFor(HardStateStore.FILE));
+    }
+
+    /**
+     * Returns whether this is a failure of files, and the folder is lost. The server must outlive such a failure,
+     * because it may hold the only copy of the data. Looks at the disk.
+     */
+    public boolean isDueToLoss(Throwable failure) {
+        boolean ofFiles = failure instanceof StorageException
+                || failure instanceof CorruptionException
+                || failure instanceof UncheckedIOException;
+        return ofFiles && guard().filter(GuardedDisk::checkAll).isPresent();
     }
 
     /** Returns whether the folder was empty. */

@@ -9,6 +9,7 @@
  * ballot                  {@link io.balsa.storage.HardState}: term, vote, and the storage ids of the peers
  * history                 {@link io.balsa.storage.HistoryStore}: the log's history, and how far it is committed
  * unwritten-audit.txt     {@code node.UnwrittenAudit}: audit lines that a hanging log had not taken at the last stop
+ * log-end                 {@code LogEnd}: an index that the log reaches; an empty log/0…0.old says that it is valid
  * log/NUMBER.log          {@code Segment}: a part of the log; NUMBER is the index of its first entry
  * log/spare               the file of the next segment, prepared ahead of time
  * log/NUMBER.old          the file of a dropped segment, kept to be reused
@@ -45,6 +46,8 @@
  *   <li>A crash leaves no gap in the log, and no half of a truncation: {@code Truncation}.
  *   <li>Old content of a reused file is never read as part of the log: {@code BatchHeader}.
  *   <li>Damage to entries that are known to be synced is reported, and never cut off: {@code LogRecovery}.
+ *   <li>A log that has lost its newest segments is not taken for a shorter one: {@code LogEnd}.
+ *   <li>Files that vanish under a running server are noticed: {@link io.balsa.storage.GuardedDisk}.
  *   <li>No entry is missing between the newest snapshot and the log: {@link io.balsa.storage.Storage}.
  * </ul>
  *

@@ -3,8 +3,10 @@ package io.balsa.cli;
 import io.balsa.client.BackupDownload;
 import io.balsa.client.RefusedException;
 import io.balsa.client.UnavailableException;
+import io.balsa.protocol.reply.Alarm;
 import io.balsa.show.ClusterView;
 import java.util.Iterator;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -34,7 +36,15 @@ record BackupPieces(BackupDownload download) implements Iterator<byte[]> {
         ClusterView view = LeaderWait.forAny(client);
         Supplier<Failure> noLeader = () ->
                 Failure.unavailable(view.whyNoLeader()).alsoHinting("without a leader, stop a node and add --data DIR");
+        Optional<ClusterView.Node> lastCopy =
+                view.mostUpToDate().filter(node -> view.leading().isEmpty() && hasLostFolder(node));
         try {
+            if (lastCopy.isPresent()) {
+                return new BackupDownload(
+                        client.cluster().nodes(),
+                        lastCopy.get().status().orElseThrow(),
+                        lastCopy.get().address());
+            }
             return new BackupDownload(
                     client.cluster().nodes(),
                     view.leading().orElseThrow(noLeader),
@@ -42,6 +52,12 @@ record BackupPieces(BackupDownload download) implements Iterator<byte[]> {
         } catch (RefusedException | UnavailableException refused) {
             throw Failure.of(refused).withHint("client.sh diagnose shows the versions and alarms of the nodes");
         }
+    }
+
+    /** Such a node sends a backup without leading, because it must not be stopped for one. */
+    private static boolean hasLostFolder(ClusterView.Node node) {
+        return node.status().orElseThrow().alarms().stream()
+                .anyMatch(alarm -> alarm.name().equals(Alarm.FOLDER_LOST));
     }
 
     @Override

@@ -34,6 +34,9 @@ public record Alarm(String name, boolean critical, String problem, String nextSt
     /** The disk has too little room for the state on disk, so this server takes no more entries. */
     public static final String STORE_FULL = "store-full";
 
+    /** Files of the data folder have vanished under this server. It takes no entries, and does not vote. */
+    public static final String FOLDER_LOST = "folder-lost";
+
     /** The state of a typed machine would not come back from a snapshot, so this server keeps its whole log. */
     public static final String SNAPSHOT_REFUSED = "snapshot-refused";
 
@@ -66,5 +69,6 @@ public record Alarm(String name, boolean critical, String problem, String nextSt
             CERTIFICATE_EXPIRED,
             RELOAD_REFUSED,
             STORE_FULL,
+            FOLDER_LOST,
             SNAPSHOT_REFUSED);
 }

@@ -18,8 +18,17 @@ public record BackupAwaitingIndex(Node node, AdminRequest.GetBackup request) imp
         node.workers().reader().tell(new LogRead.BeginBackup(request, node.currentTerm(), committed));
     }
 
+    /**
+     * A server whose folder is lost may hold the last copy, and may never have a leader again. It sends its whole log,
+     * like a backup from the folder of a stopped server.
+     */
     @Override
     public void refuse() {
+        if (node.hasLostFolder()) {
+            EntryId last = node.workers().storage().log().last();
+            node.workers().reader().tell(new LogRead.BeginBackup(request, node.currentTerm(), last));
+            return;
+        }
         String reason = node.id() + " does not lead, or a majority has not confirmed that it does; try again";
         request.replyTo().tell(AdminReply.BackupPiece.refused(request.request(), reason));
     }

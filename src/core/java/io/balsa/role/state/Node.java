@@ -197,7 +197,9 @@ public final class Node {
     public void saveStorageId(NodeId voter, long storageId) {
         NavigableMap<NodeId, Long> storageIds = new TreeMap<>(storageIds());
         storageIds.put(voter, storageId);
-        storage.hardStateStore().save(new HardState(currentTerm(), votedFor(), storageIds));
+        if (canSaveBallot()) {
+            storage.hardStateStore().save(new HardState(currentTerm(), votedFor(), storageIds));
+        }
     }
 
     public long commitIndex() {
@@ -222,7 +224,7 @@ public final class Node {
      */
     public boolean mayVote(boolean transfer) {
         boolean alone = memberStatus().isAlone();
-        return memberStatus().mayGrant() && (alone || !voterLease.binds(clock.now(), transfer));
+        return memberStatus().mayGrant() && (alone || !voterLease.binds(clock.now(), transfer)) && canSaveBallot();
     }
 
     /** Promises the current leader to vote for no other server for the minimum election timeout. */
@@ -245,8 +247,19 @@ public final class Node {
         return new MemberStatus(log.configuration(), log.undecidedAfter(commitIndex()), id(), storageId(), joined);
     }
 
+    /** Whether this server takes no entries, for lack of room or of its data folder. */
     public boolean isStorageFull() {
-        return storageFull || stateFull;
+        return storageFull || stateFull || hasLostFolder();
+    }
+
+    /** Whether files of the data folder are known to be gone. Nothing that this server writes would be durable. */
+    public boolean hasLostFolder() {
+        return storage.loss().isPresent();
+    }
+
+    /** Whether a new term or a vote would survive a restart. Ask just before saving one: this looks at the disk. */
+    public boolean canSaveBallot() {
+        return storage.takesBallot();
     }
 
     /** Notes whether the state machine lacks room. The server then takes no entries, as with a full log. */
@@ -255,6 +268,9 @@ public final class Node {
     }
 
     public void storageFull(boolean full) {
+        if (hasLostFolder()) {
+            return; // a lost folder refuses files like a full disk, and has an alarm of its own
+        }
         storageFull = full;
         recorder.storageFull(full);
         String what = full
@@ -285,12 +301,12 @@ public final class Node {
     }
 
     /**
-     * Notes how far the journal has synced the log.
+     * Notes how far the journal has synced the log. A sync in a lost folder does not count.
      *
      * @return whether the durable part of the log grew
      */
     public boolean persisted(Local.Persisted persisted) {
-        boolean grew = log.persisted(persisted);
+        boolean grew = !hasLostFolder() && log.persisted(persisted);
         if (grew) {
             recorder.persisted();
             logCompaction.persisted();

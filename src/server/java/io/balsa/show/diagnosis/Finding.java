@@ -20,6 +20,7 @@ public record Finding(Kind kind, String where, Optional<Duration> since, String 
     public enum Kind {
         OTHER_HISTORY,
         EMPTY_FOLDER,
+        FOLDER_LOST,
         NO_QUORUM,
         NO_LEADER,
         POISON_COMMAND,

@@ -1,0 +1,33 @@
+package io.balsa.journal;
+
+import io.balsa.storage.GuardedDisk;
+import java.time.Duration;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+
+/**
+ * The actor that looks at intervals whether the data folder still has its files, so that an idle server notices their
+ * loss too. The raft actor reads the result from the storage. Spawn it on the dispatcher for blocking work.
+ */
+public final class FolderWatch {
+    private static final Duration INTERVAL = Duration.ofSeconds(1);
+
+    private FolderWatch() {}
+
+    /** The only message, which the actor sends to itself. */
+    public enum Tick {
+        LOOK
+    }
+
+    public static Behavior<Tick> create(GuardedDisk folder) {
+        return Behaviors.withTimers(timers -> {
+            timers.startSingleTimer(Tick.LOOK, INTERVAL);
+            return Behaviors.receiveMessage(look -> {
+                if (!folder.checkAll()) {
+                    timers.startSingleTimer(Tick.LOOK, INTERVAL);
+                }
+                return Behaviors.same();
+            });
+        });
+    }
+}

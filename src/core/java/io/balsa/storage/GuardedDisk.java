@@ -1,0 +1,280 @@
+package io.balsa.storage;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.regex.Pattern;
+
+/**
+ * The data folder of a running server, which notices when the files that a restart needs are removed, moved, unmounted
+ * or replaced by anything but the server. The system lets a process go on writing to such files without an error.
+ *
+ * <p>It knows these files while the folder is locked, and holds them open. It looks at the newest segment after each
+ * sync of the log, at the identity before it uses any name, and at all of them in {@link #checkAll}.
+ *
+ * <p>The first miss makes the folder <em>lost</em> for the rest of the process. From then on no name is created or
+ * changed, because the path may lead to another folder or disk: such calls fail as on a full disk. The known files can
+ * still be read, which is all that a backup needs. Any thread may use this class.
+ */
+public final class GuardedDisk implements Disk {
+    /** Each of these files gets its name by a rename, and keeps its size afterwards. */
+    private static final Pattern NEEDED =
+            Pattern.compile("identity\\.json|ballot|log/\\d+\\.log|snapshot/[-\\d]+\\.snapshot|store/files/\\p{XDigit}+");
+
+    private static final List<String> FOLDERS = List.of("", Segment.FOLDER, SnapshotFile.FOLDER, FilePool.FOLDER);
+    private static final String LOG = Segment.FOLDER + "/";
+    private static final String AFTER_SEGMENTS = LOG + "~";
+
+    private final FileDisk disk;
+    private final Path folder;
+    private final NavigableMap<String, KnownFile> known = new ConcurrentSkipListMap<>();
+    private final AtomicReference<Optional<String>> loss = new AtomicReference<>(Optional.empty());
+    private volatile long lastRoom;
+
+    private interface Change {
+        void run() throws IOException;
+    }
+
+    public GuardedDisk(FileDisk disk) {
+        this.disk = disk;
+        this.folder = disk.path().orElseThrow();
+    }
+
+    /** Returns which file was missed first, if any. Does not use the disk. */
+    public Optional<String> loss() {
+        return loss.get();
+    }
+
+    /** Looks at all known files, and returns whether the folder is lost. */
+    public boolean checkAll() {
+        return check(StorageIdentity.FILE) || known.keySet().stream().anyMatch(this::check);
+    }
+
+    /** Looks at the identity and at this file, and returns whether the folder is lost. */
+    boolean isLostFor(String name) {
+        return check(StorageIdentity.FILE) || check(name);
+    }
+
+    private boolean check(String name) {
+        KnownFile file = known.get(name);
+        if (file != null && loss().isEmpty()) {
+            // Another thread of this server may have renamed or deleted it meanwhile.
+            file.fate().filter(fate -> file.equals(known.get(name))).ifPresent(fate -> lose(name + " " + fate));
+        }
+        return loss().isPresent();
+    }
+
+    private void lose(String how) {
+        loss.updateAndGet(first -> first.or(() -> Optional.of(how)));
+    }
+
+    private void requireFolder(String name) throws StorageFullException {
+        if (isLostFor(name)) {
+            throw refusal();
+        }
+    }
+
+    private StorageFullException refusal() {
+        return new StorageFullException("the data folder is lost: " + loss().orElseThrow());
+    }
+
+    @Override
+    public List<String> list(String dir) throws IOException {
+        String prefix = prefix(dir);
+        if (!isLostFor(dir)) {
+            return disk.list(dir);
+        }
+        return known.keySet().stream()
+                .filter(name -> name.startsWith(prefix) && name.indexOf('/', prefix.length()) < 0)
+                .map(name -> name.substring(prefix.length()))
+                .toList();
+    }
+
+    private static String prefix(String dir) {
+        return dir.isEmpty() ? "" : dir + "/";
+    }
+
+    @Override
+    public boolean exists(String name) {
+        return isLostFor(name) ? known.containsKey(name) : disk.exists(name);
+    }
+
+    @Override
+    public long room() throws IOException {
+        if (!check(StorageIdentity.FILE)) {
+            lastRoom = disk.room();
+        }
+        return lastRoom;
+    }
+
+    @Override
+    public File open(String name) throws IOException {
+        if (isLostFor(name)) {
+            return Optional.ofNullable(known.get(name))
+                    .flatMap(KnownFile::content)
+                    .orElseThrow(this::refusal);
+        }
+        File file = disk.open(name);
+        return name.startsWith(LOG) ? new LogFile(file) : file;
+    }
+
+    @Override
+    public void rename(String from, String to) throws IOException {
+        requireFolder(from);
+        requireFolder(to);
+        unnaming(from, () -> unnaming(to, () -> disk.rename(from, to)));
+        learn(to);
+    }
+
+    @Override
+    public void delete(String name) throws IOException {
+        requireFolder(name);
+        unnaming(name, () -> disk.delete(name));
+    }
+
+    /** Makes a change by which the server itself takes this name from its file. */
+    private void unnaming(String name, Change change) throws IOException {
+        KnownFile file = known.remove(name);
+        if (file == null) {
+            change.run();
+            return;
+        }
+        try {
+            change.run();
+        } catch (IOException failure) {
+            known.put(name, file);
+            throw failure;
+        }
+        file.close();
+    }
+
+    /** The log holds its segments open itself. */
+    private void learn(String name) throws IOException {
+        if (NEEDED.matcher(name).matches()) {
+            try {
+                known.put(name, new KnownFile(folder.resolve(name), !name.startsWith(LOG)));
+            } catch (NoSuchFileException gone) {
+                lose(name + " is gone");
+                throw refusal();
+            }
+        }
+    }
+
+    @Override
+    public void link(String from, String to) throws IOException {
+        requireFolder(from);
+        disk.link(from, to);
+    }
+
+    @Override
+    public Optional<Path> path() {
+        return disk.path();
+    }
+
+    @Override
+    public void forceDir(String dir) throws IOException {
+        requireFolder(dir);
+        disk.forceDir(dir);
+    }
+
+    @Override
+    public Lock lock() throws IOException {
+        Lock lock = new GuardedLock(disk.lock());
+        try {
+            for (String dir : FOLDERS) {
+                learnAll(dir);
+            }
+        } catch (IOException failure) {
+            lock.close();
+            throw failure;
+        }
+        return lock;
+    }
+
+    private void learnAll(String dir) throws IOException {
+        for (String plain : disk.list(dir)) {
+            if (disk.exists(prefix(dir) + plain)) { // not a link that leads nowhere
+                learn(prefix(dir) + plain);
+            }
+        }
+    }
+
+    @Override
+    public String toString() {
+        return disk.toString();
+    }
+
+    /** The lock on the folder. The files are known until it is closed. */
+    private final class GuardedLock implements Lock {
+        private final Lock lock;
+
+        GuardedLock(Lock lock) {
+            this.lock = lock;
+        }
+
+        @Override
+        public Duration held() {
+            return lock.held();
+        }
+
+        @Override
+        public void close() throws IOException {
+            try (lock) {
+                for (String name : known.keySet()) {
+                    unnaming(name, () -> {});
+                }
+            }
+        }
+    }
+
+    /** A file of the log. It can be written after the loss, so that a backup has all that the server has taken. */
+    private final class LogFile implements File {
+        private final File file;
+
+        LogFile(File file) {
+            this.file = file;
+        }
+
+        @Override
+        public long size() throws IOException {
+            return file.size();
+        }
+
+        @Override
+        public int read(ByteBuffer target, long position) throws IOException {
+            return file.read(target, position);
+        }
+
+        @Override
+        public void write(ByteBuffer source, long position) throws IOException {
+            file.write(source, position);
+        }
+
+        /** A sync proves nothing about a file without a name, so the loss is known before the sync is reported. */
+        @Override
+        public void force() throws IOException {
+            file.force();
+            String newest = known.floorKey(AFTER_SEGMENTS);
+            if (newest != null) {
+                check(newest);
+            }
+        }
+
+        @Override
+        public void truncate(long size) throws IOException {
+            file.truncate(size);
+        }
+
+        @Override
+        public void close() throws IOException {
+            file.close();
+        }
+    }
+}
