@@ -85,6 +85,7 @@
  *   a peer has another history                  role.history has the overview; role.admission.HistoryAdmission
  *   an empty node founds no second cluster      discovery.Founding
  *   a peer falls silent                         role.peer.PeerLink; transport.LinkWatch replaces its connections
+ *   a member moves to another address           role.peer.MemberAddresses; role.membership.Reconfiguration records it
  *   timeouts grow on a slow machine             role.peer.LinkDelay measures, role.time.ElectionTimeout follows
  *   a program changes members or the leader     client.Admin
  *   a learner joins and gets its vote           role.membership.Reconfiguration; role.membership.CatchUp says when it

@@ -210,6 +210,7 @@ public final class LocalReplica implements Replica {
         poison.alarm().ifPresent(alarms::add);
         store.snapshotAlarm().ifPresent(alarms::add);
         alarms.addAll(node.otherHistories().alarms(node.settings().membership().join()));
+        node.peers().addresses().alarm().ifPresent(alarms::add);
         return alarms;
     }
 

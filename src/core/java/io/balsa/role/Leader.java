@@ -295,6 +295,9 @@ final class Leader extends Role implements Replica.Proposer {
         leadershipTransfer.expire();
         leadershipTransfer.proceed();
         upkeep.tick();
+        if (!leadershipTransfer.isUnderWay()) {
+            reconfiguration.recordAddresses();
+        }
         return leadershipTransfer.mustStepDown() ? stepDown("it is suspended") : reconfigure();
     }
 

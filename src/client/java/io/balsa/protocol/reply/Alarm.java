@@ -37,6 +37,9 @@ public record Alarm(String name, boolean critical, String problem, String nextSt
     /** Files of the data folder have vanished under this server. It takes no entries, and does not vote. */
     public static final String FOLDER_LOST = "folder-lost";
 
+    /** This server's settings, or a member itself, name another address of that member than the cluster's data. */
+    public static final String ADDRESS_DIFFERS = "address-differs";
+
     /** The state of a typed machine would not come back from a snapshot, so this server keeps its whole log. */
     public static final String SNAPSHOT_REFUSED = "snapshot-refused";
 
@@ -70,5 +73,6 @@ public record Alarm(String name, boolean critical, String problem, String nextSt
             RELOAD_REFUSED,
             STORE_FULL,
             FOLDER_LOST,
+            ADDRESS_DIFFERS,
             SNAPSHOT_REFUSED);
 }

@@ -206,6 +206,7 @@ public final class PeerAdmission {
             noteHeard(sender);
             joining.onHello(hello);
             founding.onGreeting();
+            node.peers().follow(hello);
         }
         if (mayIntroduceItself(sender) && node.peers().knows(sender.from())) {
             node.peers().link(sender.from()).acceptPass(hello.offer(), greetings::greeting);

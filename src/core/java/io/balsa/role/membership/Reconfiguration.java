@@ -102,6 +102,19 @@ public final class Reconfiguration {
         append(change.next(node.log().configuration(), storageIds()));
     }
 
+    /** Appends the new addresses of members that have moved. Votes and data folders stay as they are. */
+    public void recordAddresses() {
+        SortedMap<NodeId, String> moved = node.peers().addresses().moved();
+        if (moved.isEmpty() || !isIdle()) {
+            return;
+        }
+        Configuration now = node.configuration();
+        SortedMap<NodeId, String> members = new TreeMap<>(now.members());
+        members.putAll(moved);
+        append(new Configuration(
+                members, now.voters(), now.outgoing(), now.leaving(), now.storageIds(), now.formatLevel(), now.decisions()));
+    }
+
     /** Whether a configuration may be appended for another reason than an operator's change of members. */
     public boolean isIdle() {
         return isSettled()

@@ -9,9 +9,11 @@ import io.balsa.protocol.link.Link;
 import io.balsa.role.time.Clock;
 import io.balsa.role.time.ElectionTimeout;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
+import java.util.stream.Stream;
 
 /**
  * A link to one peer that remembers when the peer was last heard, and how slow it has been. A quiet link carries no
@@ -25,7 +27,12 @@ public final class PeerLink {
 
     private final NodeId peer;
     private Sender self;
-    private final Link link;
+    private Link link;
+    private List<Link> alternatives = List.of();
+
+    /** The pass that the peer must show. It stays when the peer moves. */
+    private final long pass;
+
     private final Clock clock;
     private final Function<LongPredicate, HistoryTag> tags;
     private final LinkDelay delay;
@@ -49,6 +56,7 @@ public final class PeerLink {
         this.peer = peer;
         this.self = self;
         this.link = link;
+        this.pass = link.pass();
         this.clock = clock;
         this.delay = new LinkDelay(clock.timing(), clock.now());
         this.quietAfter = clock.timing().quietAfter();
@@ -58,6 +66,16 @@ public final class PeerLink {
 
     public NodeId peer() {
         return peer;
+    }
+
+    /** Sends everything to another address from now on. */
+    void moveTo(Link moved) {
+        link = moved;
+    }
+
+    /** Sets the links to other addresses of the peer. They carry only greetings, and only while it is silent. */
+    void alsoTry(List<Link> others) {
+        alternatives = others;
     }
 
     public void heard() {
@@ -172,32 +190,36 @@ public final class PeerLink {
     public void greet(Function<Sender, Hello> greeting, long majorityDelay) {
         Duration interval = clock.timing().hello();
         if (!isQuiet()) {
-            link.tell(greeting(greeting, delay.stamp(clock.now(), interval, majorityDelay)));
+            link.tell(greeting(greeting, link, delay.stamp(clock.now(), interval, majorityDelay)));
         } else if (isProbeDue()) {
             probes++;
             lastProbe = clock.now();
-            link.probe(greeting(greeting, delay.stamp(clock.now(), interval.plus(probePause()), majorityDelay)));
+            Hello.Stamp stamp = delay.stamp(clock.now(), interval.plus(probePause()), majorityDelay);
+            probed().forEach(way -> way.probe(greeting(greeting, way, stamp)));
         }
     }
 
+    private Stream<Link> probed() {
+        return Stream.concat(Stream.of(link), isQuiet() ? alternatives.stream() : Stream.empty());
+    }
+
     /** Puts the passes into the greeting, but only on a link that no other server can read. */
-    private Hello greeting(Function<Sender, Hello> greeting, Hello.Stamp stamp) {
-        boolean proven = link.isProven();
-        return greeting.apply(proven ? sender() : sender().withPass(0))
-                .onLink(proven ? link.pass() : 0, Optional.of(stamp));
+    private Hello greeting(Function<Sender, Hello> greeting, Link way, Hello.Stamp stamp) {
+        boolean proven = way.isProven();
+        return greeting.apply(proven ? sender() : sender().withPass(0)).onLink(proven ? pass : 0, Optional.of(stamp));
     }
 
     /** Whether this is the pass that the peer must show. */
-    public boolean isValidPass(long pass) {
-        return pass == link.pass();
+    public boolean isValidPass(long shown) {
+        return shown == pass;
     }
 
     /**
      * Whether this may be a pass that the peer was given earlier, as by this server before a restart. The peer shows
      * that until both connections are up and greetings have been exchanged, which an old address in DNS can delay.
      */
-    public boolean mayBeOldPass(long pass) {
-        return pass != 0
+    public boolean mayBeOldPass(long shown) {
+        return shown != 0
                 && clock.isWithin(LONGEST_MEETING, openedAt)
                 && (firstHelloAt == NEVER || clock.isWithin(clock.timing().firstWord(), firstHelloAt));
     }
@@ -207,8 +229,8 @@ public final class PeerLink {
      * the echo proves to the peer who this server is.
      */
     public void echoPass(long offer, Function<Sender, Hello> greeting) {
-        if (offer != 0 && link.isProven()) {
-            link.probe(greeting.apply(sender().withPass(offer)).onLink(link.pass(), Optional.empty()));
+        if (offer != 0) {
+            probed().filter(Link::isProven).forEach(way -> way.probe(greeting.apply(sender().withPass(offer)).onLink(pass, Optional.empty())));
         }
     }
 
@@ -222,7 +244,7 @@ public final class PeerLink {
 
     /** Whether nothing may be sent, because the peer would not accept it yet or another process might read it. */
     private boolean isSendingBlocked() {
-        return link.pass() != 0 && (self.pass() == 0 || !link.isProven());
+        return pass != 0 && (self.pass() == 0 || !link.isProven());
     }
 
     /**

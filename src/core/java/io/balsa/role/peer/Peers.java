@@ -1,14 +1,18 @@
 package io.balsa.role.peer;
 
+import io.balsa.config.Settings;
 import io.balsa.model.Configuration;
-import io.balsa.model.HostName;
 import io.balsa.model.NodeId;
 import io.balsa.model.Sender;
 import io.balsa.protocol.Hello;
 import io.balsa.protocol.RaftMessage;
+import io.balsa.protocol.link.Link;
 import io.balsa.role.observer.Recorder;
+import io.balsa.role.time.Clock;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -31,24 +35,32 @@ import org.slf4j.Logger;
 public final class Peers {
     private final NavigableMap<NodeId, PeerLink> links = new TreeMap<>();
     private final Map<NodeId, String> unknownAddresses = new TreeMap<>();
-    private final Map<NodeId, String> memberAddresses = new TreeMap<>();
+    private final MemberAddresses memberAddresses;
     private final Set<NodeId> sought = new TreeSet<>();
     private final NodeId self;
     private final int maxUnknownPeers;
+    private final BiFunction<NodeId, String, Link> connect;
     private final BiFunction<NodeId, String, PeerLink> open;
     private final Consumer<SortedMap<NodeId, String>> expect;
     private SortedMap<NodeId, String> members = Collections.emptySortedMap();
     private SortedMap<NodeId, String> seeds = Collections.emptySortedMap();
     private long majorityDelay;
 
+    /**
+     * @param connect opens a link to a peer at an address
+     * @param wrap makes the {@link PeerLink} of such a link
+     */
     public Peers(
-            NodeId self,
-            int maxUnknownPeers,
-            BiFunction<NodeId, String, PeerLink> open,
+            Settings settings,
+            Clock clock,
+            BiFunction<NodeId, String, Link> connect,
+            BiFunction<NodeId, Link, PeerLink> wrap,
             Consumer<SortedMap<NodeId, String>> expect) {
-        this.self = self;
-        this.maxUnknownPeers = maxUnknownPeers;
-        this.open = open;
+        this.self = settings.nodeId();
+        this.maxUnknownPeers = settings.membership().maxUnknownNodes();
+        this.memberAddresses = new MemberAddresses(settings, clock);
+        this.connect = connect;
+        this.open = (peer, address) -> wrap.apply(peer, connect.apply(peer, address));
         this.expect = expect;
     }
 
@@ -73,16 +85,58 @@ public final class Peers {
         if (newMembers == members) {
             return; // the common case, and this runs after every append
         }
-        expect.accept(newMembers);
-        newMembers.forEach((member, address) -> {
-            if (!member.equals(self) && !address.equals(members.get(member))) {
-                memberAddresses.put(member, address);
-                replace(open.apply(member, address));
+        memberAddresses.apply(configuration);
+        List<NodeId> others =
+                newMembers.keySet().stream().filter(member -> !member.equals(self)).toList();
+        List<NodeId> relinked = new ArrayList<>();
+        for (NodeId member : others) {
+            if (!newMembers.get(member).equals(members.get(member))) {
+                Optional<String> kept = addressToKeep(member, newMembers.get(member));
+                memberAddresses.use(member, kept.orElse(newMembers.get(member)));
+                kept.ifPresentOrElse(address -> {}, () -> relinked.add(member));
             }
-        });
+        }
+        expect.accept(memberAddresses.exclusive());
+        relinked.forEach(member -> replace(open.apply(member, memberAddresses.of(member))));
+        others.forEach(this::search);
         members = newMembers;
-        memberAddresses.keySet().retainAll(members.keySet());
         unknownAddresses.keySet().removeAll(members.keySet());
+    }
+
+    /**
+     * Returns the address at which a link works, if a configuration must not end that link. The configuration may
+     * record the very move, or be older than it: a server that catches up passes through old ones, and would lose its
+     * leader.
+     */
+    private Optional<String> addressToKeep(NodeId member, String configured) {
+        String current = isMember(member) ? memberAddresses.of(member) : unknownAddresses.get(member);
+        return lastHello(member)
+                .map(Hello::address)
+                .filter(address -> address.equals(current) && !isQuiet(member))
+                .filter(address -> MemberAddresses.isSame(address, configured)
+                        ? isMember(member)
+                        : memberAddresses.mayFollow(member));
+    }
+
+    private void search(NodeId member) {
+        link(member).alsoTry(memberAddresses.alternatives(member).stream()
+                .map(address -> connect.apply(member, address))
+                .toList());
+    }
+
+    /** Follows a member that has moved. Call it only with a greeting that was admitted. */
+    public void follow(Hello hello) {
+        NodeId member = hello.sender().from();
+        if (isMember(member) && memberAddresses.movesTo(member, hello.address())) {
+            memberAddresses.use(member, hello.address());
+            expect.accept(memberAddresses.exclusive());
+            link(member).moveTo(connect.apply(member, hello.address()));
+            search(member);
+        }
+    }
+
+    public MemberAddresses addresses() {
+        return memberAddresses;
     }
 
     /**
@@ -91,13 +145,12 @@ public final class Peers {
      * silent.
      */
     private void changeSpelling(NodeId member, String address) {
-        String before = memberAddresses.get(member);
+        String before = memberAddresses.of(member);
         boolean differs = !address.equals(before);
-        if (differs
-                && HostName.canonicalIn(address).equals(HostName.canonicalIn(before))
-                && mayChangeSpelling(member)) {
-            memberAddresses.put(member, address);
+        if (differs && MemberAddresses.isSame(address, before) && mayChangeSpelling(member)) {
+            memberAddresses.use(member, address);
             replace(open.apply(member, address));
+            search(member);
         }
     }
 

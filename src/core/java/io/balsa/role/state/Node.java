@@ -82,9 +82,10 @@ public final class Node {
         this.history = new OwnHistory(storage.historyStore(), log, commitIndex(), workers.journal(), clock);
         this.otherHistories = new OtherHistories(history, clock);
         this.peers = new Peers(
-                id(),
-                settings.membership().maxUnknownNodes(),
-                (peer, address) -> open(peer, links.open(peer, address, context)),
+                settings,
+                clock,
+                (peer, address) -> recorder.observe(peer, links.open(peer, address, context)),
+                this::open,
                 members -> links.expect(members, context));
         peers.openSeedLinks(
                 settings.membership().join() ? settings.bootstrap().members() : Collections.emptySortedMap());
@@ -361,7 +362,7 @@ public final class Node {
     }
 
     private PeerLink open(NodeId peer, Link link) {
-        return new PeerLink(peer, sender(peer), recorder.observe(peer, link), clock, history::tag);
+        return new PeerLink(peer, sender(peer), link, clock, history::tag);
     }
 
     private HardState hardState() {

@@ -31,6 +31,7 @@ public record Finding(Kind kind, String where, Optional<Duration> since, String 
         CERTIFICATE_EXPIRED,
         /** An alarm that only a later version knows by its name. */
         ALARM,
+        ADDRESS_DIFFERS,
         NODE_DOWN,
         SHORT_OF_CPU,
         NO_ANSWER,
