@@ -51,6 +51,13 @@ groups:
         annotations:
           summary: "Files of the data folder of {{ $labels.instance }} have vanished"
           description: "It takes no entries. Before you stop any node, run: client.sh backup save FILE."
+      - alert: BalsaAddressDiffers
+        expr: raft_alarm{alarm="address-differs"} == 1
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} knows two addresses of one member"
+          description: "Complete the move, or correct raft.peers. Run: client.sh diagnose."
       - alert: BalsaStoreFull
         expr: raft_alarm{alarm="store-full"} == 1
         labels: {severity: critical}

@@ -186,6 +186,20 @@ tests:
               summary: 'Files of the data folder of a1 have vanished'
               description: 'It takes no entries. Before you stop any node, run: client.sh backup save FILE.'
 
+  - name: a move to other addresses is not completed
+    interval: 1m
+    input_series:
+      - {series: 'raft_alarm{job="balsa",instance="a1",cluster="a",group="main",alarm="address-differs"}', values: '0x4 1x20'}
+    alert_rule_test:
+      - {eval_time: 10m, alertname: BalsaAddressDiffers, exp_alerts: []}
+      - eval_time: 22m
+        alertname: BalsaAddressDiffers
+        exp_alerts:
+          - exp_labels: {severity: warning, job: balsa, cluster: a, group: main, instance: a1, alarm: address-differs}
+            exp_annotations:
+              summary: 'a1 knows two addresses of one member'
+              description: 'Complete the move, or correct raft.peers. Run: client.sh diagnose.'
+
   - name: state on disk that is short of room, damaged, or far behind with its compactions
     interval: 1m
     input_series:

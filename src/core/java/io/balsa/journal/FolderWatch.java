@@ -22,12 +22,14 @@ public final class FolderWatch {
     public static Behavior<Tick> create(GuardedDisk folder) {
         return Behaviors.withTimers(timers -> {
             timers.startSingleTimer(Tick.LOOK, INTERVAL);
-            return Behaviors.receiveMessage(look -> {
-                if (!folder.checkAll()) {
-                    timers.startSingleTimer(Tick.LOOK, INTERVAL);
-                }
-                return Behaviors.same();
-            });
+            return Behaviors.receive(Tick.class)
+                    .onMessage(Tick.class, look -> {
+                        if (!folder.checkAll()) {
+                            timers.startSingleTimer(Tick.LOOK, INTERVAL);
+                        }
+                        return Behaviors.same();
+                    })
+                    .build();
         });
     }
 }

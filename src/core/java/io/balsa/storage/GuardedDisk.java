@@ -25,8 +25,8 @@ import java.util.regex.Pattern;
  */
 public final class GuardedDisk implements Disk {
     /** Each of these files gets its name by a rename, and keeps its size afterwards. */
-    private static final Pattern NEEDED =
-            Pattern.compile("identity\\.json|ballot|log/\\d+\\.log|snapshot/[-\\d]+\\.snapshot|store/files/\\p{XDigit}+");
+    private static final Pattern NEEDED = Pattern.compile(
+            "identity\\.json|ballot|history|log/\\d+\\.log|snapshot/[-\\d]+\\.snapshot|store/files/\\p{XDigit}+");
 
     private static final List<String> FOLDERS = List.of("", Segment.FOLDER, SnapshotFile.FOLDER, FilePool.FOLDER);
     private static final String LOG = Segment.FOLDER + "/";

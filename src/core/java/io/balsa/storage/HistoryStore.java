@@ -86,15 +86,20 @@ public final class HistoryStore {
     }
 
     /**
-     * Replaces all but the committed entry. It is durable on return.
+     * Replaces all but the committed entry. It is durable on return, unless the folder is lost: the server then stores
+     * no entry and no vote that could depend on it, and must stay up for a backup.
      *
      * @throws StorageException when it could not be written
      */
     public synchronized void save(History history, Lineage followed, Lineage stale) {
+        Content next = new Content(history, followed, stale, current.committed());
         try {
-            write(new Content(history, followed, stale, current.committed()));
+            write(next);
         } catch (IOException e) {
-            throw new StorageException("cannot save the history", e);
+            if (!(disk instanceof GuardedDisk guarded && guarded.checkAll())) {
+                throw new StorageException("cannot save the history", e);
+            }
+            current = next;
         }
     }
 

@@ -2,7 +2,6 @@ package io.balsa.storage;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.zip.CRC32C;
 
 /**
  * The file {@code log-end}: an index up to which the log is synced. The log itself cannot show that its newest segments
@@ -12,8 +11,7 @@ import java.util.zip.CRC32C;
  * #WITNESS} exists. They take that for a reusable segment of the wrong size, and delete it when they open the folder.
  *
  * <pre>
- * int   magic
- * int   checksum   CRC32C of what follows
+ * ...   the header of a {@link CheckedFile}
  * long  storage id
  * long  index
  * </pre>
@@ -24,9 +22,8 @@ final class LogEnd {
     /** No segment begins at index 0, so no reusable file has this name. */
     static final String WITNESS = Segment.FOLDER + "/00000000000000000000.old";
 
-    private static final int MAGIC = 0x42454E44;
-    private static final int CHECKED_FROM = 8;
-    private static final int SIZE = 24;
+    private static final CheckedFile FORMAT = new CheckedFile(FILE, 0x42454E44);
+    private static final int SIZE = 2 * Long.BYTES;
 
     private final Disk disk;
     private final long storageId;
@@ -47,14 +44,20 @@ final class LogEnd {
     static LogEnd read(Disk disk, long storageId) throws IOException {
         LogEnd end = new LogEnd(disk, storageId);
         if (disk.exists(WITNESS) && disk.exists(FILE)) {
-            ByteBuffer in = disk.content(FILE);
-            if (in.limit() != SIZE || in.getInt(0) != MAGIC || in.getInt(4) != checksum(in)) {
-                throw new CorruptionException(FILE, 0, "the file is damaged; delete it if no file of the log is lost");
-            }
-            end.index = in.getLong(CHECKED_FROM) == storageId ? in.getLong(16) : 0;
+            ByteBuffer in = content(disk);
+            end.index = in.remaining() >= SIZE && in.getLong() == storageId ? in.getLong() : 0;
             end.highest = end.index;
         }
         return end;
+    }
+
+    private static ByteBuffer content(Disk disk) throws IOException {
+        try {
+            return FORMAT.read(disk);
+        } catch (CorruptionException damage) {
+            throw new CorruptionException(
+                    FILE, damage.offset(), damage.reason() + "; delete it if no file of the log is lost");
+        }
     }
 
     /** Returns the index; 0 when none is recorded. */
@@ -63,12 +66,13 @@ final class LogEnd {
     }
 
     /** @throws CorruptionException when a log that ends with this index lacks entries */
-    void requireReachedBy(long last) {
+    void requireReachedBy(long last, Segment tail) {
         if (last < index) {
             throw new CorruptionException(
-                    Segment.name(last + 1),
-                    0,
-                    "the log ends at entry " + last + ", but was synced up to " + index + " at least: its newest files"
+                    tail.name(),
+                    tail.end(),
+                    "the log ends here at entry " + last + ", but was synced up to " + index
+                            + " at least: its newest files"
                             + " are missing or were set back. Put them back, or see Missing files in backup.md");
         }
     }
@@ -78,11 +82,11 @@ final class LogEnd {
         if (synced == 0) {
             return;
         }
-        ByteBuffer out = ByteBuffer.allocate(SIZE);
-        out.putInt(MAGIC).putInt(0).putLong(storageId).putLong(synced).flip();
+        ByteBuffer out =
+                ByteBuffer.allocate(SIZE).putLong(storageId).putLong(synced).flip();
         highest = Math.max(highest, synced);
         try {
-            disk.replace(FILE, out.putInt(4, checksum(out)));
+            FORMAT.write(disk, out);
             witness(); // afterwards, so that it never vouches for an outdated file
             index = synced;
         } catch (StorageFullException full) {
@@ -108,11 +112,5 @@ final class LogEnd {
             disk.forceDir("");
             highest = 0;
         }
-    }
-
-    private static int checksum(ByteBuffer bytes) {
-        CRC32C crc = new CRC32C();
-        crc.update(bytes.slice(CHECKED_FROM, SIZE - CHECKED_FROM));
-        return (int) crc.getValue();
     }
 }

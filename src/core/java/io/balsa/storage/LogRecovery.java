@@ -104,7 +104,7 @@ final class LogRecovery {
         if (damage != null) {
             cutTornTail();
         }
-        logEnd.requireReachedBy(terms.last().index());
+        logEnd.requireReachedBy(terms.last().index(), segments.get(segments.size() - 1));
         rewriteUnsynced();
         disk.forceDir(Segment.FOLDER);
         buffer = ByteBuffer.allocate(0);

@@ -54,7 +54,8 @@ public final class SegmentedLog {
         void run() throws IOException;
     }
 
-    SegmentedLog(Disk disk, StorageOptions options, SegmentPool segmentPool, LogEnd logEnd, LogRecovery.Found recovered) {
+    SegmentedLog(
+            Disk disk, StorageOptions options, SegmentPool segmentPool, LogEnd logEnd, LogRecovery.Found recovered) {
         this.disk = disk;
         this.segmentPool = segmentPool;
         this.logEnd = logEnd;

@@ -1,6 +1,7 @@
 package io.balsa.journal;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.measure.Measures;
 import io.balsa.measure.Stopwatch;
@@ -152,7 +153,7 @@ final class JournalTest {
         KIT.<Void>createTestProbe().awaitAssert(() -> {
             assertThat(disk.list("log"))
                     .doesNotContain("00000000000000000001.log")
-                    .anyMatch(name -> name.endsWith("old"));
+                    .contains("00000000000000000001.old");
             return null;
         });
         journal.tell(new Journal.Compact(300, 0));
@@ -320,6 +321,19 @@ final class JournalTest {
         settle();
         assertThat(disk.count(Operation.WRITE)).isEqualTo(writes + 1);
         assertThat(disk.count(Operation.FORCE)).isEqualTo(syncs);
+    }
+
+    @Test
+    void anOrderlyStopRecordsWhereTheLogEnds() {
+        byte[] empty = disk.bytes("log/00000000000000000001.log");
+        append(1, 3, 1);
+        expectPersisted(3, 1);
+        KIT.stop(journal);
+        disk.crashProcess();
+
+        disk.put("log/00000000000000000001.log", empty);
+
+        assertThatThrownBy(this::open).hasMessageContaining("was synced up to 3");
     }
 
     @Test

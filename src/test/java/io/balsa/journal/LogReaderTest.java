@@ -126,12 +126,16 @@ final class LogReaderTest {
             }
         }
         new SnapshotFolder(covered).publish(990, 1);
-        covered.list("log").subList(1, 3).forEach(name -> covered.flip("log/" + name, 200, 1));
+        segments(covered).subList(1, 3).forEach(name -> covered.flip("log/" + name, 200, 1));
         return Storage.open(covered, options);
     }
 
+    private static List<String> segments(SimDisk of) {
+        return of.list("log").stream().filter(name -> name.endsWith(".log")).toList();
+    }
+
     private static long firstOfSegment(SimDisk of, int position) {
-        String name = of.list("log").get(position);
+        String name = segments(of).get(position);
         return Long.parseLong(name.substring(0, name.indexOf('.')));
     }
 

@@ -86,6 +86,7 @@ final class ServerHarness implements AutoCloseable {
     private final Map<NodeId, Hello.Formats> formats = new TreeMap<>();
     private final Map<NodeId, Hello.Replica> replicas = new TreeMap<>();
     private final Map<RaftMessage, Boolean> inBulk = Collections.synchronizedMap(new IdentityHashMap<>());
+    private final Map<RaftMessage, String> addresses = Collections.synchronizedMap(new IdentityHashMap<>());
     private final boolean demandsPasses;
     private final boolean hasKeyValues;
     private volatile boolean proven;
@@ -210,7 +211,7 @@ final class ServerHarness implements AutoCloseable {
                         voiceOf(peer),
                         0,
                         false,
-                        "pekko://raft@127.0.0.1:7999/user/raft",
+                        addressInSettings(peer),
                         1,
                         0,
                         reads,
@@ -295,6 +296,15 @@ final class ServerHarness implements AutoCloseable {
     /** Makes something in the state machine expire at a log time in ms. The server learns it with the next entry. */
     void expireAt(long logTime) {
         machine.expiry = logTime;
+    }
+
+    /** The address to which a message was sent. */
+    String addressOf(RaftMessage message) {
+        return addresses.get(message);
+    }
+
+    static String addressInSettings(NodeId member) {
+        return "pekko://raft@127.0.0.1:700" + member.name().substring(1) + "/user/raft";
     }
 
     /** Whether a message arrived over the connection for large messages. */
@@ -410,6 +420,7 @@ final class ServerHarness implements AutoCloseable {
         return new Link() {
             @Override
             public void tell(RaftMessage message) {
+                addresses.put(message, address);
                 peers.get(peer).getRef().tell(message);
             }
 

@@ -141,7 +141,7 @@ final class DamageTest {
     void aTurnedBitInABegunTruncationIsRefused() {
         String name = "log/truncation";
         Storage storage = TestFolder.open(disk);
-        disk.crashAt(disk.operations() + 5);
+        disk.crashAt(disk.operations() + 7);
         assertThatThrownBy(() -> storage.log().truncateFrom(9, LAST_INDEX - 2)).isInstanceOf(SimDisk.Crash.class);
         disk.crashProcess();
 

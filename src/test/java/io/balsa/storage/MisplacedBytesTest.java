@@ -10,6 +10,7 @@ import io.balsa.sim.disk.SimDisk;
 import io.balsa.sim.fixture.FileDamage;
 import io.balsa.store.Pairs;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -40,7 +41,7 @@ final class MisplacedBytesTest {
             publish(storage, 250);
             storage.log().compact(250, 0);
             while (storage.log().removeOneDropped()) {
-                assertThat(disk.names()).anyMatch(name -> name.endsWith(".old"));
+                assertThat(TestFolder.logFiles(disk)).anyMatch(name -> name.endsWith(".old"));
             }
             append(storage, 301, LAST);
             publish(storage, 350);
@@ -103,7 +104,10 @@ final class MisplacedBytesTest {
             throws IOException {
         List<String> segments = Segment.names(disk);
         disk.damage(segments.get(segments.size() - 1), bytes -> {
-            Arrays.fill(bytes, Segment.BODY, bytes.length, filling);
+            int secondBatch = Segment.BODY
+                    + BatchHeader.SIZE
+                    + BatchHeader.readAt(ByteBuffer.wrap(bytes), Segment.BODY).bytes();
+            Arrays.fill(bytes, secondBatch, bytes.length, filling);
             return bytes;
         });
 

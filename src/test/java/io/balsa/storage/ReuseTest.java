@@ -30,13 +30,17 @@ final class ReuseTest {
     @Test
     void aDroppedSegmentBecomesTheNextWithoutAnyZeroBeingWritten() throws IOException {
         liveUntilSomethingIsDropped();
-        assertThat(disk.list("log")).filteredOn(name -> name.endsWith(".old")).hasSize(4);
+        assertThat(TestFolder.logFiles(disk))
+                .filteredOn(name -> name.endsWith(".old"))
+                .hasSize(4);
         int writes = disk.count(Operation.WRITE);
 
         storage.log().prepareSpare();
 
         assertThat(disk.count(Operation.WRITE)).isEqualTo(writes);
-        assertThat(disk.list("log")).filteredOn(name -> name.endsWith(".old")).hasSize(3);
+        assertThat(TestFolder.logFiles(disk))
+                .filteredOn(name -> name.endsWith(".old"))
+                .hasSize(3);
     }
 
     @Test
@@ -45,10 +49,12 @@ final class ReuseTest {
         storage.close();
 
         Storage.open(disk, options(TestFolder.SEGMENT, 2 * TestFolder.SEGMENT)).close();
-        assertThat(disk.list("log")).filteredOn(name -> name.endsWith(".old")).hasSize(2);
+        assertThat(TestFolder.logFiles(disk))
+                .filteredOn(name -> name.endsWith(".old"))
+                .hasSize(2);
 
         Storage.open(disk, options(2 * TestFolder.SEGMENT, TestFolder.REUSE)).close();
-        assertThat(disk.list("log")).noneMatch(name -> name.endsWith(".old"));
+        assertThat(TestFolder.logFiles(disk)).noneMatch(name -> name.endsWith(".old"));
     }
 
     /** Snapshots and other programs may need the room. */
@@ -60,15 +66,15 @@ final class ReuseTest {
         compact(350);
         disk.reportRoom(reuse);
         storage.log().prepareSpare();
-        assertThat(disk.list("log")).anyMatch(name -> name.endsWith(".old"));
+        assertThat(TestFolder.logFiles(disk)).anyMatch(name -> name.endsWith(".old"));
         disk.reportRoom(reuse - 1);
 
         storage.log().prepareSpare();
 
-        assertThat(disk.list("log")).noneMatch(name -> name.endsWith(".old"));
+        assertThat(TestFolder.logFiles(disk)).noneMatch(name -> name.endsWith(".old"));
         append(200, 1);
         compact(550);
-        assertThat(disk.list("log")).noneMatch(name -> name.endsWith(".old"));
+        assertThat(TestFolder.logFiles(disk)).noneMatch(name -> name.endsWith(".old"));
     }
 
     /** Repairing the folder of a stopped server keeps the reusable files. */
@@ -80,7 +86,9 @@ final class ReuseTest {
 
         FolderCheck.open(disk).close();
 
-        assertThat(disk.list("log")).filteredOn(name -> name.endsWith(".old")).hasSize(4);
+        assertThat(TestFolder.logFiles(disk))
+                .filteredOn(name -> name.endsWith(".old"))
+                .hasSize(4);
     }
 
     @Test
@@ -90,7 +98,7 @@ final class ReuseTest {
         append(200, 1);
         compact(150);
 
-        assertThat(disk.list("log")).allMatch(name -> name.endsWith(".log"));
+        assertThat(TestFolder.logFiles(disk)).allMatch(name -> name.endsWith(".log"));
     }
 
     /** Recovery also works with such segments, after a crash or power cut at any operation. */
@@ -367,7 +375,7 @@ final class ReuseTest {
         storage.snapshots().publish(last, 2);
         storage.log().compact(index, 0);
         while (storage.log().removeOneDropped()) {
-            assertThat(disk.list("log")).anyMatch(name -> name.endsWith(".log"));
+            assertThat(TestFolder.logFiles(disk)).anyMatch(name -> name.endsWith(".log"));
         }
     }
 

@@ -38,7 +38,7 @@ final class SegmentedLogModelTest {
             step();
             assertThat(storage.log().last()).as("step %s", step).isEqualTo(last());
             assertThat(disk.exists("log/truncation")).isFalse();
-            mostSegments = Math.max(mostSegments, disk.list("log").size());
+            mostSegments = Math.max(mostSegments, TestFolder.logFiles(disk).size());
         }
 
         readsAll();

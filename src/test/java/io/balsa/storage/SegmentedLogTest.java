@@ -58,8 +58,8 @@ final class SegmentedLogTest {
 
         append(from, 45);
 
-        assertThat(disk.list("log")).hasSize(2).doesNotContain("spare");
-        assertThat(disk.count(Operation.WRITE)).isEqualTo(writes + 2);
+        assertThat(TestFolder.logFiles(disk)).hasSize(2).doesNotContain("spare");
+        assertThat(disk.count(Operation.WRITE)).as("header, batch and log-end").isEqualTo(writes + 3);
     }
 
     /**
@@ -80,7 +80,7 @@ final class SegmentedLogTest {
         append(91, 20);
         preparing.join();
 
-        assertThat(disk.list("log")).contains("spare").hasSize(3);
+        assertThat(TestFolder.logFiles(disk)).contains("spare").hasSize(3);
         assertThat(log().read(91, 110, 1 << 20).count()).isEqualTo(20);
         reopen();
         assertThat(log().last().index()).isEqualTo(110);
@@ -145,7 +145,7 @@ final class SegmentedLogTest {
 
         assertThatThrownBy(() -> log().append(1, more)).isInstanceOf(StorageFullException.class);
         assertThat(log().last()).isEqualTo(last);
-        assertThat(disk.list("log")).hasSize(1);
+        assertThat(TestFolder.logFiles(disk)).hasSize(1);
         disk.full(false);
         log().append(1, more);
         log().sync();

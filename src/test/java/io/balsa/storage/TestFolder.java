@@ -5,6 +5,7 @@ import io.balsa.model.EntryId;
 import io.balsa.model.LogEntry;
 import io.balsa.model.NodeId;
 import io.balsa.model.Payload;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.LongStream;
@@ -20,6 +21,19 @@ final class TestFolder {
 
     static Storage open(Disk disk) {
         return Storage.open(disk, OPTIONS);
+    }
+
+    /** Returns the names of the segments, and of the files for future ones. */
+    static List<String> logFiles(Disk disk) throws IOException {
+        return disk.list(Segment.FOLDER).stream()
+                .filter(plain -> !LogEnd.WITNESS.endsWith(plain))
+                .toList();
+    }
+
+    /** Writes a small snapshot, which replaces all earlier ones. */
+    static void publish(Storage storage, long index, long term) throws IOException {
+        storage.snapshots().write(SnapshotStoreTest.snapshot(index, term), out -> out.write(1), out -> out.write(2));
+        storage.snapshots().publish(new EntryId(index, term), 1);
     }
 
     /** Returns entries of one term as one block. Each contains its own id and some more bytes. */

@@ -112,7 +112,13 @@ public final class Reconfiguration {
         SortedMap<NodeId, String> members = new TreeMap<>(now.members());
         members.putAll(moved);
         append(new Configuration(
-                members, now.voters(), now.outgoing(), now.leaving(), now.storageIds(), now.formatLevel(), now.decisions()));
+                members,
+                now.voters(),
+                now.outgoing(),
+                now.leaving(),
+                now.storageIds(),
+                now.formatLevel(),
+                now.decisions()));
     }
 
     /** Whether a configuration may be appended for another reason than an operator's change of members. */

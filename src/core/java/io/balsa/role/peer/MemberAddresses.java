@@ -142,10 +142,11 @@ public final class MemberAddresses {
     /** The alarm while the settings, or a member itself, name another address than the configuration. */
     public Optional<Alarm> alarm() {
         List<String> differences = new ArrayList<>();
-        differing.forEach((member, address) ->
-                differences.add(inData(member) + ", but the settings of " + settings.nodeId() + " say " + shown(address)));
+        differing.forEach((member, address) -> differences.add(
+                inData(member) + ", but the settings of " + settings.nodeId() + " say " + shown(address)));
         fromElsewhere.forEach((member, greeting) -> {
-            if (isRecent(greeting) && !isSame(greeting.address(), configuration.members().get(member))) {
+            if (isRecent(greeting)
+                    && !isSame(greeting.address(), configuration.members().get(member))) {
                 differences.add(inData(member) + ", but it also greets from " + shown(greeting.address()));
             }
         });

@@ -230,7 +230,9 @@ public final class PeerLink {
      */
     public void echoPass(long offer, Function<Sender, Hello> greeting) {
         if (offer != 0) {
-            probed().filter(Link::isProven).forEach(way -> way.probe(greeting.apply(sender().withPass(offer)).onLink(pass, Optional.empty())));
+            probed().filter(Link::isProven)
+                    .forEach(way ->
+                            way.probe(greeting.apply(sender().withPass(offer)).onLink(pass, Optional.empty())));
         }
     }
 

@@ -86,8 +86,9 @@ public final class Peers {
             return; // the common case, and this runs after every append
         }
         memberAddresses.apply(configuration);
-        List<NodeId> others =
-                newMembers.keySet().stream().filter(member -> !member.equals(self)).toList();
+        List<NodeId> others = newMembers.keySet().stream()
+                .filter(member -> !member.equals(self))
+                .toList();
         List<NodeId> relinked = new ArrayList<>();
         for (NodeId member : others) {
             if (!newMembers.get(member).equals(members.get(member))) {
@@ -119,9 +120,10 @@ public final class Peers {
     }
 
     private void search(NodeId member) {
-        link(member).alsoTry(memberAddresses.alternatives(member).stream()
-                .map(address -> connect.apply(member, address))
-                .toList());
+        link(member)
+                .alsoTry(memberAddresses.alternatives(member).stream()
+                        .map(address -> connect.apply(member, address))
+                        .toList());
     }
 
     /** Follows a member that has moved. Call it only with a greeting that was admitted. */
