@@ -105,7 +105,8 @@ public final class Connection implements BalsaClient, AutoCloseable {
      * Applies a command at most once for this session and sequence, even if other clients send the same pair at any
      * time.
      *
-     * @param session from {@link #openSession}
+     * @param session from {@link #openSession}; or 0 for none, and then the client never repeats a command that may
+     *     have been applied
      * @param sequence from 1 on
      */
     @LowLevel

@@ -53,6 +53,16 @@ public abstract class PendingRequest {
         return 0;
     }
 
+    /** Returns whether a copy does no harm. The cluster applies every copy of a command without a session. */
+    boolean isRepeatable() {
+        return true;
+    }
+
+    /** Returns whether another attempt may be sent. If not, the request only waits for its answer. */
+    final boolean mayBeSent() {
+        return isRepeatable() || !mayBeApplied();
+    }
+
     /** Returns the number of commands in the message; 1 for another request. */
     int commands() {
         return 1;
@@ -107,7 +117,7 @@ public abstract class PendingRequest {
 
     /** Returns whether the client gives the request up. */
     boolean isOver(long now) {
-        return deadline <= now;
+        return deadline <= now || (!mayBeSent() && unanswered == 0);
     }
 
     final boolean isWaiting() {

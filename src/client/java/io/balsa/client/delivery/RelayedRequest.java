@@ -85,6 +85,11 @@ public final class RelayedRequest extends PendingRequest {
     }
 
     @Override
+    boolean isRepeatable() {
+        return !(request instanceof Request.Submit submit && submit.session() == 0);
+    }
+
+    @Override
     long callersSession() {
         return request instanceof Request.Submit submit ? submit.session() : 0;
     }

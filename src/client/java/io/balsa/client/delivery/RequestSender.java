@@ -95,7 +95,8 @@ final class RequestSender implements CommandBatch.Origin {
     }
 
     void sendToLeader(Endpoint leader, Context context) {
-        List<PendingRequest> unsent = inFlight.select(pending -> !pending.isForAnyServer() && !pending.isWith(leader));
+        List<PendingRequest> unsent =
+                inFlight.select(pending -> !pending.isForAnyServer() && !pending.isWith(leader) && pending.mayBeSent());
         hasMoreToSend = false;
         if (!unsent.isEmpty()) {
             sendInOrder(unsent, leader, context);

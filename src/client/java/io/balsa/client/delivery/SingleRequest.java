@@ -114,6 +114,11 @@ public final class SingleRequest<T> extends PendingRequest {
     }
 
     @Override
+    boolean isRepeatable() {
+        return !(message instanceof Request.Submit submit && submit.session() == 0);
+    }
+
+    @Override
     long callersSession() {
         return message instanceof Request.Submit submit ? submit.session() : 0;
     }
