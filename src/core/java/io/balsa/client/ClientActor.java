@@ -72,7 +72,7 @@ final class ClientActor {
         Client client = new Client(context.messageAdapter(ClientReply.class, Replied::new), bulk.narrow());
         Endpoints<ActorEndpoint> endpoints = new Endpoints<>(
                 address -> new ActorEndpoint(address, setup.dialer().dial(address, context), client));
-        setup.endpoints().forEach(endpoints::at);
+        endpoints.configure(setup.endpoints());
         AdminRequests.Inbound inbound =
                 new AdminRequests.Inbound(context.messageAdapter(AdminReply.class, AdminReplied::new), bulk.narrow());
         this.adminRequests = new AdminRequests(setup, endpoints, inbound);

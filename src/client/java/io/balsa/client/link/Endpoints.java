@@ -3,8 +3,11 @@ package io.balsa.client.link;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 
 /**
@@ -18,7 +21,7 @@ import java.util.function.Function;
 public final class Endpoints<E extends Endpoint> {
     /**
      * Largest number of servers to remember. It is more than any cluster has members, and limits memory if servers name
-     * wrong addresses.
+     * wrong addresses. A further one takes the place of the server that has not been named for the longest time.
      */
     static final int MOST = 64;
 
@@ -27,6 +30,9 @@ public final class Endpoints<E extends Endpoint> {
 
     private final Function<String, E> dial;
     private final Map<String, E> known = new LinkedHashMap<>();
+    /** The addresses that the client may forget, in the order in which they were last named. */
+    private final Set<String> learned = new LinkedHashSet<>();
+
     private Optional<Endpoint> leader = Optional.empty();
     private long leaderTerm;
     private int redirects;
@@ -35,16 +41,37 @@ public final class Endpoints<E extends Endpoint> {
         this.dial = dial;
     }
 
-    /** Returns the server at an address, and remembers it if there is room. */
-    public E at(String address) {
-        E endpoint = known.get(address);
-        if (endpoint == null) {
-            endpoint = dial.apply(address);
-            if (known.size() < MOST) {
-                known.put(address, endpoint);
+    /** Remembers the servers that the client was given. It never forgets them, as far as they leave room for others. */
+    public void configure(List<String> addresses) {
+        for (String address : addresses) {
+            at(address);
+            if (known.size() <= MOST / 2) {
+                learned.remove(address);
             }
         }
-        return endpoint;
+    }
+
+    /** Returns the server at an address, and remembers it. */
+    public E at(String address) {
+        if (!known.containsKey(address)) {
+            makeRoom();
+            known.put(address, dial.apply(address));
+            learned.add(address);
+        } else if (learned.remove(address)) {
+            learned.add(address);
+        }
+        return known.get(address);
+    }
+
+    private void makeRoom() {
+        if (known.size() >= MOST) {
+            String oldest = learned.stream()
+                    .filter(address -> !isLeader(known.get(address)))
+                    .findFirst()
+                    .orElseThrow();
+            learned.remove(oldest);
+            known.remove(oldest);
+        }
     }
 
     public Collection<E> all() {
