@@ -159,7 +159,10 @@ public final class Watch implements AutoCloseable {
             keys.context().remove(activity);
             return;
         }
-        keys.awaitTogether(query(), WAIT).whenComplete((answer, failure) -> {
+        // A shared answer could be older than the part of the state that the listener knows.
+        CompletionStage<Applied> asked =
+                after == PRESENT ? keys.await(query(), Duration.ZERO) : keys.awaitTogether(query(), WAIT);
+        asked.whenComplete((answer, failure) -> {
             if (!closed) {
                 THREADS.execute(() -> onAnswer(answer, failure));
             }
@@ -206,6 +209,7 @@ public final class Watch implements AutoCloseable {
     private boolean deliver(Applied answer) {
         KvReply.Changes page = changes(KeyClient.checked(answer));
         if (page.gap()) {
+            after = PRESENT; // If only a part can be read, older changes from another leader must not follow it.
             deliverState(page);
         } else {
             page.changes().stream()

@@ -22,6 +22,8 @@ import java.util.TreeSet;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -43,6 +45,7 @@ public final class InMemoryMachines {
     private final Semaphore applied = new Semaphore(0);
     private final Semaphore refused = new Semaphore(0);
     private Optional<Outcome.Refusal> refusal = Optional.empty();
+    private Predicate<Asked> interceptor = request -> false;
     private boolean letsNoneWait;
     private Optional<Outcome<Applied>> underLease = Optional.empty();
     private boolean losesNextAnswer;
@@ -53,6 +56,9 @@ public final class InMemoryMachines {
     private int failingRenewals;
     private Outcome<Applied> renewalFailure;
     private Optional<List<Runnable>> heldBack = Optional.empty();
+
+    /** A waiting query that the test may answer. */
+    public record Asked(byte[] query, Duration atMost, Consumer<Outcome<Applied>> answer) {}
 
     private record Waiting(BooleanSupplier ready, RaftClient.Await request) {}
 
@@ -93,6 +99,11 @@ public final class InMemoryMachines {
     /** From now on the leader answers waiting queries at once, as if too many of them waited. */
     public synchronized void letNoneWait() {
         letsNoneWait = true;
+    }
+
+    /** From now on the test itself answers the waiting queries for which this returns true. */
+    public synchronized void intercept(Predicate<Asked> taken) {
+        interceptor = taken;
     }
 
     /** From now on waiting queries that rely on the leader's lease end in this way. */
@@ -195,6 +206,9 @@ public final class InMemoryMachines {
     }
 
     private void onAwait(RaftClient.Await request) {
+        if (interceptor.test(new Asked(request.query(), request.atMost(), request.answer()::accept))) {
+            return;
+        }
         if (request.consistency() == Consistency.LEASE && underLease.isPresent()) {
             request.answer().accept(underLease.get());
         } else {
@@ -275,7 +289,8 @@ public final class InMemoryMachines {
         answerWaiting();
     }
 
-    private Outcome<Applied> answer(byte[] query) {
+    /** Answers a query from the present state. */
+    public synchronized Outcome<Applied> answer(byte[] query) {
         return new Outcome.Done<>(new Applied(index, machines.query(query)));
     }
 }
