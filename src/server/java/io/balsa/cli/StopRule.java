@@ -2,9 +2,11 @@ package io.balsa.cli;
 
 import io.balsa.client.Survey;
 import io.balsa.protocol.reply.AdminReply.Peer;
+import io.balsa.protocol.reply.Alarm;
 import io.balsa.show.ClusterView;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
@@ -84,10 +86,11 @@ record StopRule(ClusterView view, long committed, Map<String, Long> stopping) {
         return count > voters.size() / 2 && voters.stream().noneMatch(ClusterView.Node::isOutgoing);
     }
 
-    /** Returns the voters that have caught up, stay, and hear enough of their kind. */
+    /** Returns the voters that have caught up, may lead, stay, and hear enough of their kind. */
     private List<String> remaining(String id, List<ClusterView.Node> voters, Predicate<String> stays) {
         List<ClusterView.Node> fit = voters.stream()
-                .filter(voter -> !voter.id().equals(id) && hasCaughtUp(voter) && stays.test(voter.id()))
+                .filter(voter -> !voter.id().equals(id) && hasCaughtUp(voter) && !isSuspended(voter))
+                .filter(voter -> stays.test(voter.id()))
                 .toList();
         int needed = Math.min(fit.size(), voters.size() / 2 + 1);
         return fit.stream()
@@ -103,6 +106,12 @@ record StopRule(ClusterView view, long committed, Map<String, Long> stopping) {
                 && voter.seen().map(Peer::matchIndex).orElse(0L) >= committed;
     }
 
+    private static boolean isSuspended(ClusterView.Node voter) {
+        return voter.status().stream()
+                .flatMap(status -> status.alarms().stream())
+                .anyMatch(alarm -> alarm.name().equals(Alarm.REPLICA_SUSPENDED));
+    }
+
     private static boolean isUp(ClusterView.Node voter) {
         return voter.seen().filter(Survey::isHeard).isPresent();
     }
@@ -115,6 +124,14 @@ record StopRule(ClusterView view, long committed, Map<String, Long> stopping) {
     private static String obstacle(String id, List<ClusterView.Node> voters, List<String> others) {
         if (voters.stream().anyMatch(ClusterView.Node::isOutgoing)) {
             return "the voters are being changed";
+        }
+        Optional<String> suspended = voters.stream()
+                .filter(voter -> !voter.id().equals(id) && isSuspended(voter))
+                .map(ClusterView.Node::id)
+                .findFirst();
+        if (suspended.isPresent()) {
+            return "the majority needs it. " + suspended.get() + " is suspended and cannot lead: run client.sh refill "
+                    + suspended.get();
         }
         List<String> missing = voters.stream()
                 .map(ClusterView.Node::id)

@@ -3,6 +3,7 @@ package io.balsa.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.cli.StopRule.When;
+import io.balsa.client.ScriptedMembers;
 import io.balsa.model.EntryId;
 import io.balsa.protocol.reply.AdminReply.Peer;
 import io.balsa.protocol.reply.AdminReply.Status;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.Test;
 final class StopRuleTest {
     private final Set<String> down = new HashSet<>();
     private final Set<String> behind = new HashSet<>();
+    private final Set<String> suspended = new HashSet<>();
     private final Set<String> learners = new HashSet<>();
     private final Set<String> outgoing = new HashSet<>();
     private final Map<String, Long> stopping = new HashMap<>(Map.of("c", 5L));
@@ -175,6 +177,18 @@ final class StopRuleTest {
         assertThat(judge("a").when()).isEqualTo(When.NOW);
     }
 
+    /** It votes, but cannot lead, so the other one would be the last that can. */
+    @Test
+    void itWaitsWhileAnotherIsSuspendedWhichItselfMayStop() {
+        suspended.add("b");
+        assertThat(judge("c").when()).isEqualTo(When.NOT_YET);
+        assertThat(judge("c").reason()).contains("client.sh refill b");
+
+        stopping.clear();
+        stopping.put("b", 5L);
+        assertThat(judge("b").when()).isEqualTo(When.NOW);
+    }
+
     private StopRule.Verdict judge(String id) {
         Map<String, Status> answers = members.stream()
                 .filter(member -> !down.contains(member) && (leaderAnswers || !member.equals("a")))
@@ -203,7 +217,8 @@ final class StopRuleTest {
                 "id",
                 members.stream().map(member -> peer(node, member)).toList(),
                 Optional.empty(),
-                Optional.empty());
+                Optional.of(ScriptedMembers.raising(ScriptedMembers.SUSPENDED))
+                        .filter(any -> suspended.contains(node)));
     }
 
     private Peer peer(String of, String id) {
