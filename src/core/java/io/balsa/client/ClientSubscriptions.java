@@ -4,12 +4,10 @@ import io.balsa.client.delivery.Outcome;
 import io.balsa.client.link.ActorEndpoint;
 import io.balsa.client.link.Endpoints;
 import io.balsa.model.Entries;
-import io.balsa.protocol.AdminQuestion.Plain;
 import io.balsa.protocol.Client;
 import io.balsa.protocol.ClientRequest;
 import io.balsa.protocol.Subscription.Deliver;
 import io.balsa.protocol.Subscription.Processed;
-import io.balsa.protocol.reply.AdminReply;
 import io.balsa.protocol.reply.ClientReply;
 import io.balsa.protocol.reply.ClientReply.Reason;
 import java.time.Duration;
@@ -46,18 +44,10 @@ final class ClientSubscriptions {
     static final Duration PAUSE = Duration.ofMillis(50);
 
     /**
-     * After so many empty deliveries in a row the client asks the other servers. A server that is cut off from the
-     * leader looks the same as one of an idle cluster.
-     */
-    private static final int MOST_EMPTY = 3;
-
-    /**
      * How many times in a row all servers must reject a subscriber before it fails. A server that lags behind may have
      * the entry later.
      */
     private static final int ROUNDS = 3;
-
-    private static final long STATUS_TIMEOUT = Duration.ofSeconds(2).toNanos();
 
     /** Names of subscriber actors begin with this. They receive entries on the connection for large messages too. */
     private static final String SUBSCRIBER = "feed-";
@@ -67,6 +57,7 @@ final class ClientSubscriptions {
     private final Endpoints<ActorEndpoint> endpoints;
     private final Client client;
     private final AdminRequests adminRequests;
+    private final AppliedIndexes appliedIndexes;
     private final Map<ActorRef<Deliver>, State> subscriptions = new LinkedHashMap<>();
 
     /** The last request number. It counts down from 0, and those of other requests count up, so they never collide. */
@@ -97,11 +88,9 @@ final class ClientSubscriptions {
         private OptionalLong generation = OptionalLong.empty();
         private long next;
         private long request;
-        private long appliedElsewhere;
         private boolean begun;
         private boolean needsServer;
         private boolean lost;
-        private int emptyInARow;
         private int refusals;
         private String problem = "";
 
@@ -124,6 +113,7 @@ final class ClientSubscriptions {
         this.endpoints = endpoints;
         this.client = client;
         this.adminRequests = adminRequests;
+        this.appliedIndexes = new AppliedIndexes(endpoints, adminRequests);
     }
 
     /**
@@ -209,8 +199,7 @@ final class ClientSubscriptions {
         Processed confirmation = new Processed(state.next - 1, state.subscriber);
         state.processed.thenRun(() -> received.feed().tell(confirmation));
         expectWithin(state, SILENCE);
-        state.emptyInARow = entries.isEmpty() ? (state.emptyInARow + 1) % MOST_EMPTY : 0;
-        if (entries.isEmpty() && state.emptyInARow == 0) {
+        if (entries.isEmpty()) {
             onIdle(state);
         }
     }
@@ -236,21 +225,14 @@ final class ClientSubscriptions {
         state.refusals = 0;
     }
 
-    /**
-     * Leaves a server that still lacks an entry which another one had at the last call. The subscriber then hears
-     * nothing, and tries the next server.
-     */
+    /** Leaves a server that still lacks an entry which another one had at the last empty delivery. */
     private void onIdle(State state) {
-        if (state.appliedElsewhere >= state.next) {
-            state.server.ifPresent(server -> unsubscribe(server, state));
+        Optional<ActorEndpoint> ahead = appliedIndexes.otherWith(state.next, state.server);
+        if (ahead.isPresent()) {
+            state.feed = Optional.empty();
+            subscribe(state, List.of(ahead.get()));
         }
-        Consumer<Outcome<AdminReply>> answer = outcome -> {
-            if (outcome instanceof Outcome.Done<AdminReply> done && done.value() instanceof AdminReply.Status status) {
-                state.appliedElsewhere = Math.max(state.appliedElsewhere, status.applied());
-            }
-        };
-        long deadline = adminRequests.nanos() + STATUS_TIMEOUT;
-        servers().forEach(server -> adminRequests.ask(server, Plain.STATUS, deadline, answer));
+        appliedIndexes.askIfDue();
     }
 
     private void resume(State state) {

@@ -363,8 +363,10 @@ final class Follower extends Role {
         return Candidate.campaign(server, "asked by the leader " + request.from(), true);
     }
 
+    /** Only the leader lets a query wait for a change, because a follower may cease to get entries at any time. */
     private boolean asksLeader(ClientRequest.Query query) {
-        boolean linearizable = query.consistency() == Consistency.LINEARIZABLE;
+        boolean linearizable = query.consistency() == Consistency.LINEARIZABLE
+                && query.waitMillis().orElse(0L) <= 0;
         return leader.isPresent() && (linearizable || !QueryAwaitingIndex.isFreshEnough(node, query));
     }
 

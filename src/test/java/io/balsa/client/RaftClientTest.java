@@ -314,20 +314,24 @@ final class RaftClientTest {
 
     /** Returns the status of a leader. */
     static AdminReply.Status status(AdminRequest question, String cluster) {
+        return status(question, cluster, "Leader", 0);
+    }
+
+    static AdminReply.Status status(AdminRequest question, String cluster, String role, long applied) {
         return new AdminReply.Status(
                 question.request(),
                 cluster,
                 "main",
                 "node-1",
-                "Leader",
+                role,
                 1,
                 Optional.empty(),
-                Optional.of("node-1"),
+                Optional.of("node-1").filter(self -> role.equals("Leader")),
                 true,
                 EntryId.NONE,
                 EntryId.NONE,
-                0,
-                0,
+                applied,
+                applied,
                 1,
                 0,
                 "",

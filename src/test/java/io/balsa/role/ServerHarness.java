@@ -4,6 +4,7 @@ import com.typesafe.config.ConfigFactory;
 import io.balsa.config.NodeConfig;
 import io.balsa.kv.KeyValueMachine;
 import io.balsa.machine.SessionMachine;
+import io.balsa.machine.Watchable;
 import io.balsa.measure.Measures;
 import io.balsa.model.Entries;
 import io.balsa.model.EntryId;
@@ -40,6 +41,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.ManualTime;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
@@ -453,7 +455,7 @@ final class ServerHarness implements AutoCloseable {
     }
 
     /** A state machine without replies, which can be made slow. One thing in it can expire. */
-    private static final class NoMachine implements SessionMachine {
+    private static final class NoMachine implements SessionMachine, Watchable {
         private final Semaphore turns = new Semaphore(1);
         private volatile long expiry = NEVER;
 
@@ -485,6 +487,11 @@ final class ServerHarness implements AutoCloseable {
             turns.acquireUninterruptibly();
             turns.release();
             return new byte[0];
+        }
+
+        @Override
+        public BooleanSupplier readyFor(byte[] query) {
+            return () -> false;
         }
 
         @Override

@@ -1,6 +1,7 @@
 package io.balsa.client.delivery;
 
 import io.balsa.client.link.Endpoint;
+import io.balsa.client.link.Endpoints;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.ClientReply;
 import io.balsa.protocol.reply.WaitingListReply;
@@ -22,13 +23,15 @@ final class LostQueryCheck {
     /** How many questions may be unanswered. The oldest one is forgotten then. */
     private static final int MOST_OPEN = 8;
 
+    private final Endpoints<?> endpoints;
     private final InFlightRequests inFlight;
     private final Deque<Question> open = new ArrayDeque<>();
     private Optional<Question> last = Optional.empty();
 
     private record Question(long request, Endpoint server, long sentAt) {}
 
-    LostQueryCheck(InFlightRequests inFlight) {
+    LostQueryCheck(Endpoints<?> endpoints, InFlightRequests inFlight) {
+        this.endpoints = endpoints;
         this.inFlight = inFlight;
     }
 
@@ -46,15 +49,27 @@ final class LostQueryCheck {
         }
     }
 
-    /** Marks the queries that a list lacks to be sent again. Ignores replies to other requests. */
+    /**
+     * Marks the queries that a list lacks to be sent again, and all queries at a server that no longer leads. Ignores
+     * replies to other requests.
+     */
     void onReply(ClientReply reply, long now) {
         for (Question question : open) {
             if (question.request() == reply.request()) {
                 open.remove(question);
                 question.server().heard(now);
                 WaitingListReply.in(reply).ifPresent(waiting -> repeatMissing(question, waiting));
+                leaveIfDeposed(question, reply, now);
                 return;
             }
+        }
+    }
+
+    /** A server of an earlier release keeps its waiting queries when it steps down. */
+    private void leaveIfDeposed(Question question, ClientReply reply, long now) {
+        if (reply instanceof ClientReply.Rejected rejected && rejected.reason() == ClientReply.Reason.NOT_LEADER) {
+            waitingAt(question.server(), question.sentAt()).forEach(PendingRequest::markUnsent);
+            endpoints.leadershipDenied(question.server(), rejected.leader(), now);
         }
     }
 

@@ -55,7 +55,7 @@ public final class RequestDispatcher {
             Endpoints<?> endpoints, InFlightRequests inFlight, ClientSettings settings, LongConsumer release) {
         this.endpoints = endpoints;
         this.inFlight = inFlight;
-        this.lostQueryCheck = new LostQueryCheck(inFlight);
+        this.lostQueryCheck = new LostQueryCheck(endpoints, inFlight);
         this.slowQueryCheck = new SlowQueryCheck(inFlight);
         this.silenceCheck = new SilenceCheck(endpoints, inFlight, lostQueryCheck);
         this.settings = settings;

@@ -117,6 +117,9 @@ public final class Applier extends AbstractBehavior<ApplierMessage> implements S
     /** Says whether the state is known to be wrong, so that no query may be answered. */
     public record Suspended(boolean suspended) implements ApplierMessage {}
 
+    /** This server no longer leads and may get no more entries, so the queries that wait for a change are refused. */
+    public record LeadershipEnded() implements ApplierMessage {}
+
     private Applier(ActorContext<ApplierMessage> actor, TimerScheduler<ApplierMessage> timers, ApplierParts parts) {
         super(actor);
         ApplierContext context = new ApplierContext(parts, actor, timers, ActorLog.unlessOff(actor.getLog(), actor));
@@ -172,6 +175,7 @@ public final class Applier extends AbstractBehavior<ApplierMessage> implements S
                 .onMessage(SnapshotEnded.class, ended -> run(() -> snapshots.ended(ended.size())))
                 .onMessage(Skip.class, this::onSkip)
                 .onMessage(Suspended.class, replica -> run(() -> queries.setSuspended(replica.suspended())))
+                .onMessage(LeadershipEnded.class, ended -> run(queries::refuseWaitingForChange))
                 .onMessage(Digester.GetHash.class, get -> run(() -> digester.answer(get, lastApplied)))
                 .onSignal(PostStop.class, stop -> run(this::close))
                 .build();

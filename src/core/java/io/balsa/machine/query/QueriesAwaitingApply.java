@@ -18,6 +18,7 @@ import io.balsa.protocol.reply.ClientReply.Reason;
 import io.balsa.protocol.reply.WaitingListReply;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Set;
@@ -106,6 +107,18 @@ public final class QueriesAwaitingApply {
     /** While the replica is suspended, the queries that already wait are refused instead of answered. */
     public void setSuspended(boolean now) {
         suspended = now;
+    }
+
+    /** Sends the clients that wait for a change to the next leader, also those whose read index is not applied yet. */
+    public void refuseWaitingForChange() {
+        Predicate<PendingQuery> mayWait = asked -> asked.query().waitMillis().orElse(0L) > 0;
+        List<PendingQuery> early = waiting.stream().filter(mayWait).toList();
+        waiting.removeIf(mayWait);
+        for (PendingQuery asked : early) {
+            QueryAnswers.reject(asked.query(), Reason.NOT_LEADER);
+            open.answered(asked.query());
+        }
+        waitingForChange.refuseAll();
     }
 
     /** Returns whether no query waits, except a few for locks. Then {@link #serve} is quick, without user's code. */

@@ -4,6 +4,7 @@ import io.balsa.machine.context.UnansweredQueries;
 import io.balsa.model.MachineAddress;
 import io.balsa.protocol.Client;
 import io.balsa.protocol.ClientRequest;
+import io.balsa.protocol.reply.ClientReply;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -55,6 +56,9 @@ final class QueriesAwaitingChange {
     private final Map<Budget, Spent> spent = new HashMap<>();
     private final Map<Address, Integer> sent = new HashMap<>();
     private List<Waiting> waiting = new ArrayList<>();
+    /** The queries that are refused as soon as their process has room for the answer. */
+    private final List<Waiting> refused = new ArrayList<>();
+
     private long ticks;
     private int checksLeft = CHECKS_PER_TICK;
     private boolean changed;
@@ -101,7 +105,7 @@ final class QueriesAwaitingChange {
     }
 
     boolean isEmpty() {
-        return waiting.isEmpty();
+        return waiting.isEmpty() && refused.isEmpty();
     }
 
     /** Returns whether at most a few wait, and all of them are queries of the lock machine. */
@@ -147,7 +151,29 @@ final class QueriesAwaitingChange {
         checksLeft = CHECKS_PER_TICK;
         sent.clear();
         spent.values().removeIf(Spent::recover);
+        sendRefusals();
         check();
+    }
+
+    /** Tells the clients of all waiting queries that this server does not lead. */
+    void refuseAll() {
+        refused.addAll(waiting);
+        waiting = new ArrayList<>();
+        sendRefusals();
+    }
+
+    private void sendRefusals() {
+        List<Waiting> due = List.copyOf(refused);
+        refused.clear();
+        for (Waiting one : due) {
+            if (takeRoom(
+                    one.process(), spent.computeIfAbsent(new Budget(one.machine(), false), first -> new Spent()))) {
+                forget(one.query());
+                QueryAnswers.reject(one.query(), ClientReply.Reason.NOT_LEADER);
+            } else {
+                refused.add(one);
+            }
+        }
     }
 
     /** Returns true also when the condition fails: the query then fails likewise, and is refused. */
@@ -185,7 +211,8 @@ final class QueriesAwaitingChange {
             return false;
         }
         used.answers++;
-        used.bytes += end(one.query());
+        forget(one.query());
+        used.bytes += answer.applyAsLong(one.query());
         return true;
     }
 
@@ -203,12 +230,11 @@ final class QueriesAwaitingChange {
         return true;
     }
 
-    private long end(ClientRequest.Query query) {
+    private void forget(ClientRequest.Query query) {
         requests.computeIfPresent(query.client(), (client, numbers) -> {
             numbers.remove(query.request());
             return numbers.isEmpty() ? null : numbers;
         });
         open.endWaiting(query);
-        return answer.applyAsLong(query);
     }
 }

@@ -1,5 +1,6 @@
 package io.balsa.role.read;
 
+import io.balsa.machine.apply.Applier;
 import io.balsa.model.NodeId;
 import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.ClientRequest;
@@ -34,6 +35,7 @@ public final class LeaderReads {
     private List<ReadAwaitingIndex> confirming = new ArrayList<>();
     private long round = NONE;
     private long readIndex;
+    private boolean anyMayWaitForChange;
 
     /**
      * @param since when the read arrived, ns
@@ -47,6 +49,7 @@ public final class LeaderReads {
     }
 
     public void onQuery(QueryAwaitingIndex pendingQuery) {
+        anyMayWaitForChange |= pendingQuery.query().waitMillis().isPresent();
         if (log.hasCommittedFirst() && isLeadershipRecentlyConfirmed(pendingQuery.query())) {
             pendingQuery.read(node.commitIndex());
         } else {
@@ -115,8 +118,14 @@ public final class LeaderReads {
         }
     }
 
-    /** Refuses all reads, because this server no longer leads, and keeps what its last round proves of its state. */
+    /**
+     * Refuses all reads, also those that wait for a change, because this server no longer leads. Keeps what its last
+     * round proves of its state.
+     */
     public void end() {
+        if (anyMayWaitForChange) {
+            node.workers().applier().tell(new Applier.LeadershipEnded());
+        }
         confirming.addAll(gather());
         confirming.forEach(ReadAwaitingIndex::refuse);
         confirming = new ArrayList<>();

@@ -12,6 +12,7 @@ import io.balsa.protocol.reply.ClientReply.Reason;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -189,6 +190,25 @@ final class QueryAwaitingChangeTest {
         dispatcherHarness.call(Call.Kind.LINEARIZABLE_QUERY, 1);
 
         assertThat(dispatcherHarness.countFor(S1)).isEqualTo(1);
+    }
+
+    /** A released server keeps its waiting queries when it steps down. */
+    @Test
+    void aServerThatRefusesTheCheckBecauseItNoLongerLeadsIsLeft() {
+        long check = nextCheck();
+
+        dispatcherHarness.replies(new ClientReply.Rejected(check, Reason.NOT_LEADER, Optional.empty()));
+
+        assertThat(dispatcherHarness.asked()).contains(S2);
+        assertThat(dispatcherHarness.leads(S2).countFor(S2)).isEqualTo(1);
+        assertThat(dispatcherHarness.countFor(S1)).isZero();
+    }
+
+    @Test
+    void aLeaderThatIsTooBusyForTheCheckKeepsItsQueries() {
+        dispatcherHarness.replies(new ClientReply.Rejected(nextCheck(), Reason.BUSY, Optional.empty()));
+
+        assertThat(dispatcherHarness.leads(S1).countFor(S1)).isZero();
     }
 
     /** Lets time pass while the leader answers probes. */

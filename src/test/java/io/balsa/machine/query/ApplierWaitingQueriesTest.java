@@ -4,12 +4,14 @@ import static io.balsa.machine.apply.ApplierHarness.commands;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.machine.WatchedMachine;
+import io.balsa.machine.apply.Applier;
 import io.balsa.machine.apply.ApplierHarness;
 import io.balsa.protocol.ClientRequest;
 import io.balsa.protocol.reply.ClientReply;
 import io.balsa.protocol.reply.ClientReply.Reason;
 import io.balsa.protocol.reply.WaitingListReply;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Set;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.junit.jupiter.api.AfterAll;
@@ -183,6 +185,19 @@ final class ApplierWaitingQueriesTest {
         assertThat(machine.checks()).isEqualTo(before);
         harness.commit(2, commands(2, 2));
         assertAnswered(1, "22", 2);
+    }
+
+    @Test
+    void theEndOfTheLeadershipRefusesThemAlsoBeforeTheirReadIndex() {
+        harness.askAndWait(0, 1, WAIT, "2");
+        harness.askAndWait(5, 2, WAIT, "2");
+
+        harness.applier.tell(new Applier.LeadershipEnded());
+
+        assertThat(harness.client.receiveSeveralMessages(2))
+                .containsExactlyInAnyOrder(
+                        new ClientReply.Rejected(1, Reason.NOT_LEADER, Optional.empty()),
+                        new ClientReply.Rejected(2, Reason.NOT_LEADER, Optional.empty()));
     }
 
     private void assertAnswered(long request, String answer, long appliedIndex) {
