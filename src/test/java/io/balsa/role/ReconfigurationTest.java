@@ -345,6 +345,79 @@ final class ReconfigurationTest {
         assertThat(answer().refusal()).isEmpty();
     }
 
+    @Test
+    void aRemovalThatWasMadeSucceedsAgainButNotThatOfAStranger() {
+        follow(N2, 2);
+        tell(remove(1, "n3"));
+        follow(N2, 3);
+        follow(N2, 4);
+        answer();
+
+        tell(remove(2, "n3"));
+        assertThat(answer()).isEqualTo(new MembersChanged(2, 4, Optional.empty()));
+
+        tell(remove(3, "n33"));
+        assertThat(answer().refusal()).contains(Refusal.NOT_A_MEMBER);
+        tell(promote(4, "n3"));
+        assertThat(answer().refusal()).contains(Refusal.NOT_A_MEMBER);
+    }
+
+    @Test
+    void aRemovalSucceedsAgainAfterARestart() {
+        addN4();
+        follow(N2, 3);
+        tell(remove(2, "n4"));
+        follow(N2, 4);
+        operator.receiveSeveralMessages(2);
+        server.restart();
+        lead();
+        follow(N2, server.status().last().index());
+
+        tell(remove(3, "n4"));
+
+        assertThat(answer().refusal()).isEmpty();
+    }
+
+    /** The first client has timed out. The second must not hear that the change is not made, when it then is. */
+    @Test
+    void aChangeThatIsAskedForAgainWhileItIsUnderWayIsAnsweredAtItsEnd() {
+        follow(N2, 2);
+        tell(remove(1, "n3"));
+        tell(remove(2, "n3"));
+        follow(N2, 3);
+        follow(N2, 4);
+
+        assertThat(operator.receiveSeveralMessages(2))
+                .containsExactly(
+                        new MembersChanged(1, 4, Optional.empty()), new MembersChanged(2, 4, Optional.empty()));
+    }
+
+    @Test
+    void aFormerMemberIsLeftOutOfTheRemovalOfAVoter() {
+        addN4();
+        follow(N2, 3);
+        tell(remove(2, "n4"));
+        follow(N2, 4);
+
+        tell(new ChangeMembers(TARGET, 3, operator.ref(), Members.removing("n3", "n4")));
+
+        assertThat(configuration(5).leaving()).containsExactly(N3);
+    }
+
+    @Test
+    void aRemovalSucceedsAgainAfterASnapshotHasReplacedIt() {
+        follow(N2, 2);
+        tell(remove(1, "n3"));
+        follow(N2, 3);
+        follow(N2, 4);
+        answer();
+        tell(new Local.Compacted(new EntryId(4, term)));
+
+        tell(remove(2, "n3"));
+
+        assertThat(answer().refusal()).isEmpty();
+    }
+
     private long match(NodeId node) {
         return server.status().peers().stream()
                 .filter(peer -> peer.node().equals(node.name()))

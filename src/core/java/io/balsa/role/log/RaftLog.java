@@ -6,6 +6,7 @@ import io.balsa.model.Configuration;
 import io.balsa.model.Entries;
 import io.balsa.model.EntryId;
 import io.balsa.model.Invariant;
+import io.balsa.model.NodeId;
 import io.balsa.model.Snapshot;
 import io.balsa.model.TermRanges;
 import io.balsa.protocol.Local;
@@ -31,6 +32,7 @@ public final class RaftLog {
     private TermRanges terms;
     private final LogTail tail = new LogTail();
     private final NavigableMap<Long, Configuration> configurations = new TreeMap<>();
+    private final FormerMembers formerMembers = new FormerMembers();
     private final SegmentedLog files;
     private final ActorRef<Journal.Command> journal;
     private final Settings.Storage limits;
@@ -131,6 +133,13 @@ public final class RaftLog {
                 .values();
     }
 
+    /** Whether a configuration names this server: one in the log, or one that was dropped since this server's start. */
+    public boolean wasMember(NodeId server) {
+        return formerMembers.contains(server)
+                || configurations.values().stream()
+                        .anyMatch(one -> one.members().containsKey(server));
+    }
+
     /** The configuration before the newest one, if the newest is not committed and may still be truncated. */
     public Optional<Configuration> undecidedAfter(long commitIndex) {
         boolean decided = configurationIndex() <= commitIndex;
@@ -179,9 +188,7 @@ public final class RaftLog {
     public void compacted(EntryId newBase) {
         if (newBase.index() > base().index()) {
             terms.compact(newBase);
-            configurations
-                    .headMap(configurations.floorKey(newBase.index()), false)
-                    .clear();
+            drop(configurations.headMap(configurations.floorKey(newBase.index()), false));
         }
     }
 
@@ -196,7 +203,7 @@ public final class RaftLog {
         if (!keepsLaterEntries) {
             terms = new TermRanges(last);
             tail.truncateFrom(0);
-            configurations.tailMap(0L, false).clear();
+            drop(configurations.tailMap(0L, false));
             durable = last;
             epoch++;
             files.announceTruncation(epoch, 0);
@@ -205,6 +212,11 @@ public final class RaftLog {
         putConfiguration(snapshot);
         durable = durable.index() < last.index() ? last : durable;
         unsyncedBytes = tail.bytesAfter(durable.index());
+    }
+
+    private void drop(Map<Long, Configuration> replaced) {
+        replaced.values().forEach(formerMembers::add);
+        replaced.clear();
     }
 
     private void putConfiguration(Snapshot snapshot) {

@@ -17,6 +17,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /**
  * A membership change that an operator has asked for, and the configurations that lead to it (§6).
@@ -77,6 +78,15 @@ public record MembershipChange(
 
     /** The reason why the change is impossible with the present members; empty when it is possible. */
     public Optional<Refusal> refusal(Configuration now) {
+        return refusal(now, server -> false);
+    }
+
+    /**
+     * The same, but the removal of a former member is possible, and changes nothing.
+     *
+     * @param wasMember tells a server that was removed before from a name that is mistyped
+     */
+    public Optional<Refusal> refusal(Configuration now, Predicate<NodeId> wasMember) {
         if (contradictsItself() || votersAfter(now).isEmpty()) {
             return Optional.of(Refusal.SENSELESS);
         }
@@ -85,7 +95,8 @@ public record MembershipChange(
         }
         Set<NodeId> named = new TreeSet<>(promote);
         named.removeAll(add.keySet());
-        List.of(demote, remove, renew).forEach(named::addAll);
+        List.of(demote, renew).forEach(named::addAll);
+        remove.stream().filter(wasMember.negate()).forEach(named::add);
         return now.members().keySet().containsAll(named) ? Optional.empty() : Optional.of(Refusal.NOT_A_MEMBER);
     }
 
@@ -130,7 +141,9 @@ public record MembershipChange(
         }
         SortedSet<NodeId> voters = votersAfter(now);
         if (!voters.equals(now.voters())) {
-            return joint(now, voters, remove, storageIds);
+            SortedSet<NodeId> leaving = new TreeSet<>(remove);
+            leaving.retainAll(now.members().keySet());
+            return joint(now, voters, leaving, storageIds);
         }
         SortedMap<NodeId, String> members = new TreeMap<>(now.members());
         members.keySet().removeAll(remove);

@@ -5,6 +5,7 @@ import io.balsa.model.Configuration;
 import io.balsa.model.NodeId;
 import io.balsa.model.Payload;
 import io.balsa.protocol.AdminRequest.ChangeMembers;
+import io.balsa.protocol.AdminRequest.Members;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.protocol.reply.AdminReply.MembersChanged;
 import io.balsa.protocol.reply.AdminReply.MembersChanged.Refusal;
@@ -14,6 +15,8 @@ import io.balsa.role.replication.LeaderLog;
 import io.balsa.role.replication.Progress;
 import io.balsa.role.state.CompletedAdminRequests;
 import io.balsa.role.state.Node;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,6 +34,8 @@ import java.util.stream.Stream;
  * followed by the new one. Steps that are not in the log yet are not taken.
  */
 public final class Reconfiguration {
+    private static final int MOST_EQUAL_REQUESTS = 64;
+
     private final Node node;
     private final Followers followers;
     private final LeaderLog log;
@@ -49,28 +54,48 @@ public final class Reconfiguration {
     /**
      * A change that an operator has asked for.
      *
+     * @param requests the first request, and the equal ones that have come since
      * @param change what of it is still to be done
      * @param newcomers the catch-up of the servers that are to become voters
      */
-    private record PendingChange(ChangeMembers request, MembershipChange change, Map<NodeId, CatchUp> newcomers) {}
+    private record PendingChange(
+            Deque<ChangeMembers> requests, MembershipChange change, Map<NodeId, CatchUp> newcomers) {
+        Members members() {
+            return requests.getFirst().members();
+        }
 
-    /** An operator asks for other members. Repeating a request is idempotent. */
+        /** Lets another request wait for the end. The oldest one gets no answer when there are too many. */
+        void join(ChangeMembers request) {
+            if (requests.stream().noneMatch(earlier -> CompletedAdminRequests.isSame(earlier, request))) {
+                requests.addLast(request);
+            }
+            if (requests.size() > MOST_EQUAL_REQUESTS) {
+                requests.removeFirst();
+            }
+        }
+    }
+
+    /** An operator asks for other members. A change that is under way, or was made, succeeds again. */
     public void request(ChangeMembers request) {
         node.recorder().adminRequested(request, request.members().toString());
-        if (pending.filter(pendingChange -> CompletedAdminRequests.isSame(pendingChange.request(), request))
-                .isPresent()) {
-            return;
-        }
         Optional<AdminReply> before = node.completedAdminRequests().repeatedAnswer(request);
-        Optional<MembershipChange> change =
-                before.isPresent() ? Optional.empty() : MembershipChange.parse(request.members());
-        Optional<Refusal> refusal = change.map(this::refusal).orElse(Optional.of(Refusal.SENSELESS));
         if (before.isPresent()) {
             request.replyTo().tell(before.get());
-        } else if (refusal.isPresent()) {
+        } else if (pending.isPresent() && pending.get().members().equals(request.members())) {
+            pending.get().join(request);
+        } else {
+            begin(request);
+        }
+    }
+
+    private void begin(ChangeMembers request) {
+        Optional<MembershipChange> change = MembershipChange.parse(request.members());
+        Optional<Refusal> refusal = change.map(this::refusal).orElse(Optional.of(Refusal.SENSELESS));
+        if (refusal.isPresent()) {
             node.completedAdminRequests().refuse(request, answer(request, refusal));
         } else {
-            pending = change.map(accepted -> new PendingChange(request, accepted, new TreeMap<>()));
+            Deque<ChangeMembers> requests = new ArrayDeque<>(List.of(request));
+            pending = change.map(accepted -> new PendingChange(requests, accepted, new TreeMap<>()));
         }
     }
 
@@ -171,7 +196,7 @@ public final class Reconfiguration {
         boolean noLeaderLeft = change.votersAfter(node.configuration()).stream()
                 .allMatch(voter -> !voter.equals(node.id())
                         && !node.replica().eligibility(voter).mayLead());
-        return change.refusal(node.log().configuration())
+        return change.refusal(node.log().configuration(), node.log()::wasMember)
                 .or(() -> noLeaderLeft ? Optional.of(Refusal.SENSELESS) : Optional.empty())
                 .or(() -> objection(change).map(reason -> Refusal.NOT_CAUGHT_UP));
     }
@@ -187,7 +212,7 @@ public final class Reconfiguration {
     private void advance(PendingChange pendingChange, Configuration now) {
         Configuration next = pendingChange.change().next(now, storageIds());
         Verdict verdict = judge(pendingChange, now);
-        boolean noQuorum = !pendingChange.request().members().withoutQuorum()
+        boolean noQuorum = !pendingChange.members().withoutQuorum()
                 && !pendingChange.change().hasQuorum(now, followers.reachableMembers());
         if (next.equals(now)) {
             complete(pendingChange, Optional.empty());
@@ -197,7 +222,7 @@ public final class Reconfiguration {
             complete(pendingChange, Optional.of(Refusal.NO_QUORUM));
         } else if (!noQuorum && verdict == Verdict.CAUGHT_UP) {
             pending = Optional.of(new PendingChange(
-                    pendingChange.request(), pendingChange.change().renewed(now), pendingChange.newcomers()));
+                    pendingChange.requests(), pendingChange.change().renewed(now), pendingChange.newcomers()));
             append(next);
         }
     }
@@ -257,7 +282,9 @@ public final class Reconfiguration {
 
     private void complete(PendingChange pendingChange, Optional<Refusal> refusal) {
         pending = Optional.empty();
-        node.completedAdminRequests().complete(pendingChange.request(), answer(pendingChange.request(), refusal));
+        for (ChangeMembers request : pendingChange.requests()) {
+            node.completedAdminRequests().complete(request, answer(request, refusal));
+        }
     }
 
     private MembersChanged answer(ChangeMembers request, Optional<Refusal> refusal) {

@@ -138,9 +138,6 @@ final class MembershipIT {
         for (int tries = 0; result.code() != 0 && tries < 20; tries++) {
             TimeUnit.SECONDS.sleep(1);
             result = ask(nodes, verb);
-            if (result.err().contains("is not a member")) {
-                return; // the first attempt has removed it
-            }
         }
         assertThat(result.code()).as(result.err()).isZero();
     }

@@ -50,6 +50,11 @@ final class HttpMembersIT {
         assertThat(roles(demoted)).containsExactly("voter", "voter", "voter", "learner");
         assertProblem(nodes.post(1, MEMBERS, "{\"demote\":[\"node-1\",\"node-2\",\"node-3\"]}"), 409, "conflict");
         assertProblem(nodes.post(1, MEMBERS, "{\"renew\":[\"node-9\"]}"), 404, "no-such-member");
+
+        for (int attempt = 0; attempt < 2; attempt++) {
+            assertThat(roles(nodes.delete(2, MEMBERS + "/node-4"))).containsExactly("voter", "voter", "voter");
+        }
+        assertProblem(nodes.delete(2, MEMBERS + "/node-44"), 404, "no-such-member");
     }
 
     @Test
