@@ -20,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /**
@@ -66,7 +67,8 @@ public final class Admin {
         return change(Members.demoting(ids));
     }
 
-    /** Removes members. Stop their nodes afterwards. A repetition is refused once they are no longer members. */
+    /** Removes members. Stop their nodes afterwards. A repetition succeeds, as long as the leader remembers them as
+     * former members; any other id is refused. */
     public CompletionStage<Void> remove(String... ids) {
         return change(Members.removing(ids));
     }
@@ -82,7 +84,7 @@ public final class Admin {
                     answer.refusal().flatMap(why -> failure(why, id)).ifPresent(Admin::raise);
                     return before.leader().equals(Optional.of(id))
                             ? CompletableFuture.completedFuture(before)
-                            : unknownIfUnanswered(awaitLeader(before.term() + 1, deadline()));
+                            : afterAcceptance(awaitLeader(before.term() + 1, deadline()));
                 })
                 .thenAccept(after -> after.leader()
                         .filter(leader -> !leader.equals(id))
@@ -193,8 +195,8 @@ public final class Admin {
     }
 
     /**
-     * @param isRemoval whether the request removes nodes that were members just before. The client may have sent it
-     *     twice, and the first one may be the reason why they are none now
+     * @param isRemoval whether the request removes nodes that were members just before. A node of an earlier release
+     *     may have passed it on twice, and the first copy may be the reason why they are none now
      */
     private static RuntimeException failure(MembersChanged.Refusal refusal, boolean isRemoval) {
         return switch (refusal) {
@@ -216,7 +218,7 @@ public final class Admin {
         };
     }
 
-    /** The client may have repeated the request after the leader had stepped down. The next leader shows the result. */
+    /** If the leader has stepped down before it got the request, the next leader shows the result. */
     private static Optional<RuntimeException> failure(Transferred.Refusal refusal, String id) {
         return switch (refusal) {
             case NOT_LEADER -> Optional.empty();
@@ -265,10 +267,31 @@ public final class Admin {
     }
 
     private static <T> CompletionStage<T> unknownIfUnanswered(CompletionStage<T> sent, UnaryOperator<String> explain) {
-        return sent.exceptionallyCompose(failure -> {
+        return unknownIf(
+                sent,
+                cause -> cause instanceof UnavailableException || cause instanceof OutcomeUnknownException,
+                explain);
+    }
+
+    /** Another node may have accepted the request before this one was sought in vain. */
+    static <T> CompletionStage<T> unknownIfUnavailable(CompletionStage<T> next) {
+        return unknownIf(next, UnavailableException.class::isInstance, UnaryOperator.identity());
+    }
+
+    /** A node has accepted the request, so no failure of a later step may say that it was not done. */
+    static <T> CompletionStage<T> afterAcceptance(CompletionStage<T> step) {
+        return unknownIf(
+                step,
+                cause -> cause instanceof UnavailableException || cause instanceof RefusedException,
+                UnaryOperator.identity());
+    }
+
+    private static <T> CompletionStage<T> unknownIf(
+            CompletionStage<T> stage, Predicate<Throwable> isDoubtful, UnaryOperator<String> explain) {
+        return stage.exceptionallyCompose(failure -> {
             Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
             return CompletableFuture.failedFuture(
-                    cause instanceof UnavailableException ? unknown(explain.apply(cause.getMessage())) : cause);
+                    isDoubtful.test(cause) ? unknown(explain.apply(cause.getMessage())) : cause);
         });
     }
 

@@ -58,9 +58,9 @@ record ConnectionNodeAdmin(Connection connection) implements NodeAdmin {
         String node = PeerAddress.checked(address);
         Consumer<OutcomeFuture<T>> send =
                 answer -> connection.runtime().transport().ask(node, question, expecting(kind, node, answer));
-        return question.changesCluster()
-                ? connection.runtime().change(send)
-                : connection.runtime().inquire(send);
+        return question.isRepeatable()
+                ? connection.runtime().inquire(send)
+                : connection.runtime().change(send);
     }
 
     /** Passes an outcome on, unless the node has answered with another kind of reply. */
@@ -71,6 +71,8 @@ record ConnectionNodeAdmin(Connection connection) implements NodeAdmin {
                 answer.accept(new Outcome.Refused<>(refused.refusal(), refused.reason()));
             } else if (outcome instanceof Outcome.Unavailable<AdminReply> unavailable) {
                 answer.accept(new Outcome.Unavailable<>(unavailable.reason()));
+            } else if (outcome instanceof Outcome.Unknown<AdminReply> unknown) {
+                answer.accept(new Outcome.Unknown<>(unknown.reason()));
             } else if (outcome instanceof Outcome.Done<AdminReply> done && kind.isInstance(done.value())) {
                 answer.accept(new Outcome.Done<>(kind.cast(done.value())));
             } else {

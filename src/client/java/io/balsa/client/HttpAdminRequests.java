@@ -33,6 +33,14 @@ final class HttpAdminRequests {
         public void fail(Frame.Failed failure) {
             answer.accept(failure.<AdminReply>outcome());
         }
+
+        /** Ends a request that was sent and has no answer. */
+        void giveUp(Frame.Failed failure) {
+            answer.accept(
+                    question.isRepeatable()
+                            ? failure.<AdminReply>outcome()
+                            : new Outcome.Unknown<AdminReply>(failure.reason()));
+        }
     }
 
     /** Waits for a tunnel, to learn the address of its node. */
@@ -80,7 +88,12 @@ final class HttpAdminRequests {
         if (frame instanceof Frame.Answered answered && sent.containsKey(frame.id())) {
             sent.remove(frame.id()).answer().accept(new Outcome.Done<>(answered.reply()));
         } else if (frame instanceof Frame.Failed failed && sent.containsKey(frame.id())) {
-            sent.remove(frame.id()).fail(failed);
+            Question asked = sent.remove(frame.id());
+            if (failed.doubt() && failed.refusal().isEmpty()) {
+                asked.giveUp(failed);
+            } else {
+                asked.fail(failed);
+            }
         }
     }
 
@@ -90,7 +103,7 @@ final class HttpAdminRequests {
             if (asked.question().isRepeatable()) {
                 unsent.add(asked);
             } else {
-                asked.fail(unavailable("the connection has ended before " + asked.address() + " has answered"));
+                asked.giveUp(unavailable("the connection has ended before " + asked.address() + " has answered"));
             }
         }
         sent.clear();
@@ -106,7 +119,7 @@ final class HttpAdminRequests {
                 .toList();
         for (long id : unanswered) {
             Question asked = sent.remove(id);
-            asked.fail(unavailable(asked.address() + " does not answer"));
+            asked.giveUp(unavailable(asked.address() + " does not answer"));
         }
     }
 
@@ -119,8 +132,9 @@ final class HttpAdminRequests {
     }
 
     private void failAll(Frame.Failed failure) {
-        unsent.addAll(sent.values());
+        List<Question> unanswered = List.copyOf(sent.values());
         sent.clear();
+        unanswered.forEach(asked -> asked.giveUp(failure));
         unsent.forEach(open -> open.fail(failure));
         unsent.clear();
     }

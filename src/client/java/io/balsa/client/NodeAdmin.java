@@ -12,7 +12,8 @@ import java.util.concurrent.CompletionStage;
 /**
  * The requests behind {@link Admin}: each goes to the node at one address, and returns that node's whole answer. A
  * stage fails with an {@link UnavailableException} when the node does not answer within {@code raft.client.timeout},
- * although it may have received the request. Programs do not implement this interface.
+ * and nothing was changed. A request that changes something is sent once; if the node may have received it, its stage
+ * fails with an {@link OutcomeUnknownException} instead. Programs do not implement this interface.
  */
 @LowLevel
 public interface NodeAdmin {

@@ -80,10 +80,11 @@ public final class ReplicaAdmin {
         return toLeader(AdminQuestion.Plain.VERIFY, end).thenCompose(accepted -> {
             Predicate<Collection<Status>> complete = answers ->
                     !Verification.of(answers, accepted.index()).omitted().containsValue(Verification.Omission.LATE);
-            return poll(complete.or(answers -> Survey.newest(answers).term() > accepted.term()), end)
-                    .thenCompose(answers -> complete.test(answers) || end.hasPassed()
-                            ? repeatedIfBusy(meaningful(Verification.of(answers, accepted.index())), end)
-                            : verify(end));
+            return Admin.afterAcceptance(
+                    poll(complete.or(answers -> Survey.newest(answers).term() > accepted.term()), end)
+                            .thenCompose(answers -> complete.test(answers) || end.hasPassed()
+                                    ? repeatedIfBusy(meaningful(Verification.of(answers, accepted.index())), end)
+                                    : verify(end)));
         });
     }
 
@@ -121,8 +122,7 @@ public final class ReplicaAdmin {
             Status status =
                     ended.apply(answers).orElseThrow(() -> Admin.unknown(id + " has not been refilled in time"));
             if (hasGivenUp(status, before)) {
-                throw new UnavailableException(
-                        id + " has given up the refill, because it lost its leader or was restarted; repeat it");
+                throw Admin.unknown(id + " has given up the refill, because it lost its leader or was restarted");
             }
             return status.applied();
         });
@@ -195,8 +195,8 @@ public final class ReplicaAdmin {
                 }
                 CompletionStage<Accepted> next =
                         again.apply(end.hasPassed() && ready.hasPassed(), passingReason(node, answer));
-                // The client may have sent the request twice, and the node may have accepted it while it led.
-                return answer.refusal().get() == Begun.Refusal.NOT_LEADER ? Admin.unknownIfUnanswered(next) : next;
+                // A node of an earlier release may have passed it on twice, and the leader may have accepted one.
+                return answer.refusal().get() == Begun.Refusal.NOT_LEADER ? Admin.unknownIfUnavailable(next) : next;
             });
         });
     }
@@ -223,7 +223,7 @@ public final class ReplicaAdmin {
 
     /** Returns the first answers that meet the condition, or the last ones before the deadline. */
     private CompletionStage<Collection<Status>> poll(Predicate<Collection<Status>> done, Deadline end) {
-        return Admin.unknownIfUnanswered(members.survey())
+        return Admin.afterAcceptance(members.survey())
                 .thenCompose(answers -> done.test(answers) || end.hasPassed()
                         ? CompletableFuture.completedFuture(answers)
                         : TimerThread.pause(PAUSE).thenCompose(later -> poll(done, end)));

@@ -4,11 +4,13 @@ import io.balsa.InternalApi;
 import io.balsa.machine.codec.ByteReader;
 import io.balsa.machine.codec.ByteWriter;
 import io.balsa.protocol.AdminRequest.Members;
+import io.balsa.protocol.reply.AdminReply.MembersChanged;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The list of what an operator can ask of one server: each question with who may ask it, whether it may be repeated,
@@ -23,16 +25,11 @@ public sealed interface AdminQuestion {
     }
 
     /**
-     * Returns whether it does no harm when the server gets it twice, as two requests. Whatever this says, the actor
-     * client sends a request again under the same number until it is answered, so every rule must bear that.
+     * Returns whether it changes nothing, so that the client may send it again. Any other question is sent once, and
+     * without an answer its outcome is unknown. Clients up to version 1.0.0 repeat every question under its number.
      */
     default boolean isRepeatable() {
         return !isPrivileged();
-    }
-
-    /** Returns whether its outcome is unknown when the client is closed before the answer. */
-    default boolean changesCluster() {
-        return !isRepeatable();
     }
 
     /** Returns whether the answer needs the connection for large messages. */
@@ -72,11 +69,6 @@ public sealed interface AdminQuestion {
         @Override
         public boolean isPrivileged() {
             return this != STATUS && this != CONDITION && this != SNAPSHOTS;
-        }
-
-        @Override
-        public boolean changesCluster() {
-            return isPrivileged() && this != TAKE_SNAPSHOT;
         }
 
         @Override
@@ -149,6 +141,18 @@ public sealed interface AdminQuestion {
             List.of(add.keySet(), add.values(), members.promote(), members.demote(), members.remove(), members.renew())
                     .forEach(texts -> out.list(texts, ByteWriter::text));
             out.flag(members.withoutQuorum());
+        }
+
+        /**
+         * Returns whether a part of the change may have been made in spite of this refusal. The leader adds members and
+         * takes the vote from a lost folder first, and may give the rest up later.
+         */
+        public boolean mayBeMadeInPart(MembersChanged.Refusal refusal) {
+            boolean changesRoles = Stream.of(members.promote(), members.demote(), members.remove())
+                    .anyMatch(ids -> !ids.isEmpty());
+            boolean hasSteps = !members.renew().isEmpty() || (!members.add().isEmpty() && changesRoles);
+            return hasSteps
+                    && (refusal == MembersChanged.Refusal.NO_QUORUM || refusal == MembersChanged.Refusal.NOT_CAUGHT_UP);
         }
 
         private static ChangeMembers read(ByteReader<RuntimeException> in) {

@@ -27,10 +27,19 @@ final class AdminRequests implements RequestDispatcher.Context {
     /** How long the client waits for an answer when it asks a server for the leader. */
     private static final long LEADER_TIMEOUT = Duration.ofSeconds(15).toNanos();
 
+    /** The messages of the questions that are {@link AdminQuestion#isRepeatable repeatable}. */
+    private static final Set<Class<? extends AdminRequest>> REPEATABLE = Set.of(
+            GetStatus.class,
+            AdminRequest.GetCondition.class,
+            AdminRequest.GetLog.class,
+            AdminRequest.ListSnapshots.class,
+            AdminRequest.GetBackup.class);
+
     private final Endpoints<ActorEndpoint> endpoints;
     private final LongSupplier nanos;
     private final Inbound inbound;
     private final PendingAdminRequests pendingAdminRequests;
+    private final PendingAdminChanges changes;
     private final Set<Endpoint> asked = new LinkedHashSet<>();
     private Target target;
     private boolean learnsMembers;
@@ -48,6 +57,7 @@ final class AdminRequests implements RequestDispatcher.Context {
         this.nanos = setup.nanos();
         this.inbound = inbound;
         this.pendingAdminRequests = new PendingAdminRequests(setup.numbers());
+        this.changes = new PendingAdminChanges(pendingAdminRequests, this::statusRequest);
     }
 
     @Override
@@ -66,12 +76,13 @@ final class AdminRequests implements RequestDispatcher.Context {
         long now = nanos();
         if (endpoint.mayBeProbed(now) && asked.add(endpoint)) {
             Inquiry inquiry = new Inquiry(
-                    endpoint,
-                    now + LEADER_TIMEOUT,
-                    request -> new GetStatus(target, request, inbound.small()),
-                    reply -> onWhoLeads(endpoint, reply));
+                    endpoint, now + LEADER_TIMEOUT, this::statusRequest, reply -> onWhoLeads(endpoint, reply));
             pendingAdminRequests.probe(inquiry, now);
         }
+    }
+
+    private AdminRequest statusRequest(long number) {
+        return new GetStatus(target, number, inbound.small());
     }
 
     static RaftClient.Ask asQuestion(RaftClient.AskStatus ask) {
@@ -96,22 +107,32 @@ final class AdminRequests implements RequestDispatcher.Context {
 
     void ask(String address, AdminQuestion question, long deadline, Consumer<? super Outcome<AdminReply>> answer) {
         ActorRef<AdminReply> replyTo = question.hasLargeAnswer() ? inbound.bulk() : inbound.small();
-        send(address, request -> AdminRequest.of(question, target, request, replyTo), deadline, answer);
+        LongFunction<AdminRequest> message = request -> AdminRequest.of(question, target, request, replyTo);
+        send(address, message, question.isRepeatable(), deadline, answer);
     }
 
     /** Sends a message that a program creates itself. */
     void ask(RaftClient.AskServer ask, long deadline, Consumer<? super Outcome<AdminReply>> answer) {
-        send(ask.endpoint(), request -> ask.question().of(target, request, inbound.small()), deadline, answer);
+        LongFunction<AdminRequest> message = request -> ask.question().of(target, request, inbound.small());
+        send(ask.endpoint(), message, REPEATABLE.contains(message.apply(0).getClass()), deadline, answer);
     }
 
     private void send(
             String address,
             LongFunction<AdminRequest> message,
+            boolean repeatable,
             long deadline,
             Consumer<? super Outcome<AdminReply>> answer) {
         ActorEndpoint endpoint = endpoints.at(PeerAddress.expand(address));
-        pendingAdminRequests.ask(
-                new Inquiry(endpoint, deadline, message, reply -> answer.accept(outcome(endpoint, reply))), nanos());
+        if (repeatable) {
+            pendingAdminRequests.ask(
+                    new Inquiry(endpoint, deadline, message, reply -> answer.accept(outcome(endpoint, reply))),
+                    nanos());
+        } else {
+            Consumer<Outcome<AdminReply>> checked = end -> answer.accept(
+                    end instanceof Outcome.Done<AdminReply> done ? outcome(endpoint, Optional.of(done.value())) : end);
+            changes.ask(new PendingAdminChanges.Change(endpoint, deadline, message, checked), nanos());
+        }
     }
 
     void learnMembers() {
@@ -119,19 +140,23 @@ final class AdminRequests implements RequestDispatcher.Context {
     }
 
     void onReply(AdminReply reply) {
-        pendingAdminRequests.answered(checkCluster(reply), nanos());
+        AdminReply checked = checkCluster(reply);
+        changes.answered(checked, nanos());
+        pendingAdminRequests.answered(checked, nanos());
     }
 
     void tick() {
+        changes.tick(nanos());
         pendingAdminRequests.tick(nanos());
     }
 
     boolean isIdle() {
-        return pendingAdminRequests.isEmpty();
+        return pendingAdminRequests.isEmpty() && changes.isEmpty();
     }
 
     /** Ends all open requests without an answer. */
     void close() {
+        changes.tick(Long.MAX_VALUE);
         pendingAdminRequests.tick(Long.MAX_VALUE);
     }
 

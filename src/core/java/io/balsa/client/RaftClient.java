@@ -123,8 +123,8 @@ public final class RaftClient extends AbstractBehavior<RaftClient.Command> {
             implements Command {
 
         /**
-         * Creates the message. The client may send it again with the same request number, and the server carries it out
-         * only once.
+         * Creates the message. The client may call this several times. It repeats a message that only reads, and sends
+         * any other once.
          */
         @FunctionalInterface
         public interface Question {

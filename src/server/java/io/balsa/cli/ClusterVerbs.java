@@ -228,27 +228,30 @@ final class ClusterVerbs {
         answer.reason().ifPresent(reason -> {
             throw new Failure(ClientExitCode.UNSAFE, reason, "client.sh diagnose shows the state of each member");
         });
-        // The client may have repeated the request after the leader had stepped down. The next leader shows the
-        // outcome.
+        // If the leader has stepped down before it got the request, the next leader shows the outcome.
         answer.refusal().filter(why -> why != Refusal.NOT_LEADER).ifPresent(why -> {
             throw failure(why, leader.node(), target.orElse("the next leader"));
         });
         boolean leadsAlready = target.equals(Optional.of(leader.node()));
         ClusterView after = leadsAlready
                 ? view
-                : Verb.duringChange(() -> LeaderWait.forOneAfter(leader.term(), client), unknown)
+                : Verb.afterChange(() -> LeaderWait.forOneAfter(leader.term(), client), failure -> unknown)
                         .orElseThrow(() -> unknown);
         LeaderShow.show(client, after);
         target.filter(id -> !after.leader().equals(target)).ifPresent(id -> {
-            throw Failure.unavailable(after.leader().orElseThrow() + " leads instead of " + id);
+            throw unknown(after.leader().orElseThrow() + " leads instead of " + id);
         });
     }
 
     /** The leader may have accepted the transfer, or has lost its leadership by it. */
     private static Failure unseenEnd(String leader) {
+        return unknown("no member has taken over from " + leader + " in time; one may still do so");
+    }
+
+    private static Failure unknown(String message) {
         return new Failure(
                 ClientExitCode.OUTCOME_UNKNOWN,
-                "no member has taken over from " + leader + " in time; one may still do so",
+                message,
                 "client.sh leader shows which member leads; repeating this is safe");
     }
 
@@ -265,8 +268,8 @@ final class ClusterVerbs {
                         leader + " is the only voter",
                         "client.sh member list shows which members vote");
             case IN_VAIN ->
-                Failure.unavailable("no member took over from " + leader + " within an election timeout; " + leader
-                        + " still leads");
+                unknown("no member took over from " + leader + " within an election timeout; " + leader
+                        + " still leads, but one that it has asked may yet do so");
             case UNDER_WAY -> Failure.unavailable("another transfer is under way");
             case NOT_LEADER -> Failure.unavailable(leader + " has just stepped down");
         };

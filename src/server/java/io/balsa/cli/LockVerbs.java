@@ -205,7 +205,7 @@ final class LockVerbs {
                         name + " has no holder" + (fence == null ? "" : " with the fence " + fence),
                         "client.sh locks shows the holders");
             }
-            holders.forEach(holder -> await(client.cluster().closeSession(holder.id())));
+            SessionVerbs.close(client, holders.stream().map(SessionList.Row::id).toList());
             client.print(SessionTable.of(holders));
         }
     }

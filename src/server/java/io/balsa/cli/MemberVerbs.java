@@ -2,6 +2,7 @@ package io.balsa.cli;
 
 import io.balsa.config.PeerList;
 import io.balsa.model.PeerAddress;
+import io.balsa.protocol.AdminQuestion;
 import io.balsa.protocol.AdminRequest.Members;
 import io.balsa.protocol.reply.AdminReply.MembersChanged;
 import io.balsa.show.Answer;
@@ -65,9 +66,12 @@ final class MemberVerbs {
             Attempt last = LeaderWait.until(client, () -> attempt(client, members), Attempt::foundReadyLeader);
             MembersChanged answer = last.answer();
             answer.refusal().ifPresent(why -> {
-                throw answer.reason()
+                Failure refused = answer.reason()
                         .map(reason -> new Failure(ClientExitCode.UNSAFE, reason, VERSIONS))
                         .orElseGet(() -> new RefusedChange(last.before(), members).failure(why));
+                throw new AdminQuestion.ChangeMembers(members).mayBeMadeInPart(why)
+                        ? RefusedChange.inPart(refused)
+                        : refused;
             });
             return answer;
         }
@@ -90,9 +94,9 @@ final class MemberVerbs {
         }
 
         static ClusterView viewAfterChange(ClientMain client) {
-            return duringChange(
+            return afterChange(
                     client.cluster()::view,
-                    new Failure(
+                    failure -> new Failure(
                             ClientExitCode.OUTCOME_UNKNOWN,
                             "the change is committed, but no member answers any more",
                             "client.sh member list shows the members; repeating it is safe"));
@@ -174,7 +178,9 @@ final class MemberVerbs {
         void run(ClientMain client) {
             ClusterView before = LeaderWait.forAny(client);
             ClusterView.Node member = before.nodes().get(old);
-            if (member == null) {
+            // After a replacement OLD is gone and NEW is there. The leader knows whether this is its repetition.
+            boolean mayBeMade = address != null && before.nodes().containsKey(id);
+            if (member == null && !mayBeMade) {
                 throw Failure.notAMember(old);
             } else if (id == null) {
                 boolean discovery =
@@ -186,7 +192,7 @@ final class MemberVerbs {
                         "the address of " + id + " is missing",
                         "client.sh member replace " + old + " " + id + " HOST:PORT");
             } else {
-                List<String> promote = member.isVoter() ? List.of(id) : List.of();
+                List<String> promote = member != null && member.isVoter() ? List.of(id) : List.of();
                 Map<String, String> add = Map.of(id, checkedAddress(id, address));
                 client.print(MemberList.of(
                         change(client, new Members(add, promote, List.of(), List.of(old), List.of(), false))));

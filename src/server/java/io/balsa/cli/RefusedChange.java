@@ -58,6 +58,15 @@ record RefusedChange(ClusterView before, Members wanted) {
                                 + " this with --timeout 60s is safe");
     }
 
+    /** Returns the failure for a change that the leader has given up, perhaps after its first step. */
+    static Failure inPart(Failure refused) {
+        return new Failure(
+                        ClientExitCode.OUTCOME_UNKNOWN,
+                        refused.getMessage() + "; the first step of the change may have been made",
+                        refused.hint())
+                .alsoHinting(LIST);
+    }
+
     private static Failure unknown(String message) {
         return new Failure(
                 ClientExitCode.OUTCOME_UNKNOWN,

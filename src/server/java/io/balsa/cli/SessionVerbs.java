@@ -57,6 +57,24 @@ final class SessionVerbs {
         return rows;
     }
 
+    /** Closes sessions one by one. After the first, a failure no longer means that nothing was done. */
+    static void close(ClientMain client, List<Long> sessions) {
+        List<Long> closed = new ArrayList<>();
+        for (long session : sessions) {
+            Verb.afterChange(
+                    () -> Verb.await(client.cluster().closeSession(session)),
+                    failure -> closed.isEmpty() ? failure : closedInPart(closed, failure));
+            closed.add(session);
+        }
+    }
+
+    private static Failure closedInPart(List<Long> closed, Failure failure) {
+        return new Failure(
+                ClientExitCode.OUTCOME_UNKNOWN,
+                "only the sessions " + closed + " are certainly closed: " + failure.getMessage(),
+                "client.sh session list shows the open sessions; closing one again is safe");
+    }
+
     @Command(name = "close", description = "Ends sessions, releases what they hold, and discards their stored replies.")
     static final class Close extends Verb {
         @Parameters(index = "0", paramLabel = "SESSION", description = "An id from session open or session list.")
@@ -72,7 +90,7 @@ final class SessionVerbs {
             if (sessions.stream().anyMatch(session -> session < 1)) {
                 throw Failure.usage("the session must be 1 or more", "client.sh session open gives one");
             }
-            sessions.forEach(session -> await(client.cluster().closeSession(session)));
+            close(client, sessions);
             client.print(Answer.of(Map.of("ok", true), "OK"));
         }
     }

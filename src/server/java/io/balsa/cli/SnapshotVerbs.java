@@ -38,14 +38,31 @@ final class SnapshotVerbs {
             record Taken(String node, long index, long term) {}
             List<Taken> taken = new ArrayList<>();
             asked.forEach((id, stage) -> {
-                SnapshotTaken snapshot = await(stage);
-                snapshot.refusal().ifPresent(why -> {
-                    throw Failure.unavailable(id + " took no snapshot: " + why);
-                });
+                SnapshotTaken snapshot = asked.size() == 1
+                        ? answerOf(id, stage)
+                        : afterChange(
+                                () -> answerOf(id, stage),
+                                failure -> unknown(failure.getMessage() + "; the other members were asked too"));
                 table.row(id, snapshot.last().index(), snapshot.last().term());
                 taken.add(new Taken(id, snapshot.last().index(), snapshot.last().term()));
             });
             client.print(Answer.of(Map.of("snapshots", taken), table));
+        }
+
+        private static SnapshotTaken answerOf(String id, CompletionStage<SnapshotTaken> stage) {
+            SnapshotTaken snapshot = duringChange(
+                    () -> await(stage), unknown(id + " has not confirmed its snapshot in time, and may still take it"));
+            snapshot.refusal().ifPresent(why -> {
+                throw Failure.unavailable(id + " took no snapshot: " + why);
+            });
+            return snapshot;
+        }
+
+        private static Failure unknown(String message) {
+            return new Failure(
+                    ClientExitCode.OUTCOME_UNKNOWN,
+                    message,
+                    "client.sh snapshot list shows the snapshots; repeating this with --timeout 60s is safe");
         }
     }
 

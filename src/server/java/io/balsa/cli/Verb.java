@@ -14,6 +14,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -77,15 +78,29 @@ abstract class Verb implements Callable<Integer> {
     }
 
     /**
-     * Runs a step after which a change of the cluster may have been made.
+     * Runs the step that sends a change of the cluster.
      *
-     * @param unknown is thrown when no node answers, because the exit code for that says that nothing was done
+     * @param unknown is thrown when the node does not answer
      */
     static <T> T duringChange(Supplier<T> step, Failure unknown) {
         try {
             return step.get();
         } catch (Failure failure) {
-            throw failure.exitCode() == ClientExitCode.UNAVAILABLE ? unknown : failure;
+            ClientExitCode code = failure.exitCode();
+            throw code == ClientExitCode.UNAVAILABLE || code == ClientExitCode.OUTCOME_UNKNOWN ? unknown : failure;
+        }
+    }
+
+    /**
+     * Runs a step after a part of the verb's work was done, so that no exit code for "not done" would be true.
+     *
+     * @param unknown returns what is thrown instead of the step's failure
+     */
+    static <T> T afterChange(Supplier<T> step, UnaryOperator<Failure> unknown) {
+        try {
+            return step.get();
+        } catch (Failure failure) {
+            throw failure.exitCode() == ClientExitCode.INTERNAL ? failure : unknown.apply(failure);
         }
     }
 

@@ -64,6 +64,12 @@ final class InMemoryCluster implements Cluster, NodeAdmin {
     /** Whether the leader says that it uses {@code raft.discovery}. */
     Optional<Boolean> discovery = Optional.empty();
 
+    /** The member that leads after a transfer, if it is not the one that was asked for. */
+    Optional<String> winner = Optional.empty();
+
+    /** The first session that cannot be closed, because the cluster does not answer. */
+    long unclosable = Long.MAX_VALUE;
+
     private final Map<String, Applied> answered = new HashMap<>();
     private final Queue<Runnable> events = new ArrayDeque<>();
     private final ScriptedMembers scripted = new ScriptedMembers();
@@ -84,7 +90,7 @@ final class InMemoryCluster implements Cluster, NodeAdmin {
     private Optional<MembersChanged.Refusal> changeRefusal = Optional.empty();
     private Optional<SnapshotFiles> snapshotFiles = Optional.empty();
     private boolean slow;
-    private boolean endsAfterChange;
+    private Optional<RuntimeException> afterChange = Optional.empty();
     private boolean silent;
     private boolean closed;
 
@@ -233,6 +239,9 @@ final class InMemoryCluster implements Cluster, NodeAdmin {
 
     @Override
     public CompletionStage<Void> closeSession(long session) {
+        if (session >= unclosable) {
+            return CompletableFuture.failedFuture(new UnavailableException("no leader is known"));
+        }
         append(new Payload.CloseSession(session));
         return answer(null);
     }
@@ -318,7 +327,7 @@ final class InMemoryCluster implements Cluster, NodeAdmin {
     public CompletionStage<Transferred> transfer(String address, Optional<String> to) {
         transferRequests.add(address + " → " + to.orElse("any"));
         if (refusal.isEmpty() || unheard) {
-            leader = to.orElse("n2");
+            leader = winner.or(() -> to).orElse("n2");
             term++;
         }
         return answerChange(address, new Transferred(1, term, refusal, refusalReason));
@@ -346,15 +355,17 @@ final class InMemoryCluster implements Cluster, NodeAdmin {
 
     /** Makes all members fall silent when the leader has answered the next change. */
     void endAfterChange() {
-        this.endsAfterChange = true;
+        failAfterChange(new UnavailableException("no member answers"));
+    }
+
+    void failAfterChange(RuntimeException withThis) {
+        this.afterChange = Optional.of(withThis);
     }
 
     private <T> CompletionStage<T> answerChange(String address, T value) {
         UnavailableException silence = new UnavailableException(address + " does not answer");
         CompletionStage<T> answer = slow ? CompletableFuture.failedFuture(silence) : answer(value);
-        if (endsAfterChange) {
-            fail(silence);
-        }
+        afterChange.ifPresent(this::fail);
         return answer;
     }
 
@@ -368,7 +379,7 @@ final class InMemoryCluster implements Cluster, NodeAdmin {
 
     @Override
     public CompletionStage<SnapshotTaken> snapshot(String address) {
-        return answer(new SnapshotTaken(1, last(), Optional.empty()));
+        return answerChange(address, new SnapshotTaken(1, last(), Optional.empty()));
     }
 
     @Override

@@ -101,7 +101,7 @@ final class TransferVerbsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"NOT_A_VOTER, 7", "NOBODY_ELSE, 7", "IN_VAIN, 3", "UNDER_WAY, 3"})
+    @CsvSource({"NOT_A_VOTER, 7", "NOBODY_ELSE, 7", "IN_VAIN, 4", "UNDER_WAY, 3"})
     void aRefusalHasAReasonAndAHint(Refusal refusal, int code) {
         cluster.refuseTransfers(refusal);
 

@@ -38,6 +38,7 @@ final class AdminTest {
     private volatile Optional<String> nextLeader = Optional.of("n1");
     private volatile Optional<Transferred.Refusal> transferRefusal = Optional.empty();
     private volatile long term = 4;
+    private volatile boolean deniesStatusAfterTransfer;
 
     @AfterAll
     static void stop() {
@@ -154,6 +155,20 @@ final class AdminTest {
         assertThat(asked).containsExactly(address("n1"));
     }
 
+    @Test
+    void aTransferIsNotRefusedBecauseTheQuestionForItsResultIs() {
+        deniesStatusAfterTransfer = true;
+
+        assertFails(admin(LIMIT).transferLeadership("n1"), "OutcomeUnknownException");
+    }
+
+    @Test
+    void aSingleNodeThatWasSentAChangeAndIsSilentLeavesItUnknown() {
+        answers.add(new Outcome.Unknown<>("n1 has not answered"));
+
+        assertFails(admin(LIMIT).nodes().snapshot(address("n1")), "OutcomeUnknownException");
+    }
+
     private static void assertFails(CompletionStage<?> stage, String exception) {
         assertThat(stage)
                 .failsWithin(LIMIT)
@@ -201,6 +216,9 @@ final class AdminTest {
     }
 
     private Outcome<AdminReply> status(String address) {
+        if (deniesStatusAfterTransfer && !asked.isEmpty()) {
+            return new Outcome.Refused<>(Outcome.Refusal.DENIED, "the token is no longer accepted");
+        }
         if (address.equals(address("n3"))) {
             return new Outcome.Unavailable<>("n3 does not answer");
         }

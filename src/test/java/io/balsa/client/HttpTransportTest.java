@@ -232,7 +232,9 @@ final class HttpTransportTest {
 
         node.next().line().close();
 
-        assertThat(failureOf(change)).hasMessageContaining("the connection has ended");
+        assertThat(failureOf(change))
+                .isInstanceOf(OutcomeUnknownException.class)
+                .hasMessageContaining("the connection has ended");
         Received again = node.next();
         assertThat(((Frame.Ask) again.frame()).question()).isEqualTo(AdminQuestion.Plain.STATUS);
         again.line().send(new Frame.Answered(again.id(), ScriptedMembers.status("n1")));
@@ -324,6 +326,16 @@ final class HttpTransportTest {
             thread.join(LIMIT.toMillis());
         }
         assertThat(threads).isNotEmpty().noneMatch(Thread::isAlive);
+    }
+
+    @Test
+    void aChangeThatTheNodeHasPassedOnWithoutAnAnswerIsUnknown() throws Exception {
+        CompletionStage<?> change = client.admin().nodes().snapshot(ScriptedNode.ADDRESS);
+        Received asked = node.next();
+
+        asked.line().send(new Frame.Failed(asked.id(), true, Optional.empty(), "n1 does not answer"));
+
+        assertThat(failureOf(change)).isInstanceOf(OutcomeUnknownException.class);
     }
 
     /** Opens the client's session, and returns the request after that. */

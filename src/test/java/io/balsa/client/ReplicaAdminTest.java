@@ -86,7 +86,7 @@ final class ReplicaAdminTest {
     void oneReplicaOfThreeProvesNothing() {
         members.accept(10).report(digested(10, 7), raising());
 
-        assertFails(admin.verify(Duration.ZERO), UnavailableException.class, "nothing was compared: n2, n3");
+        assertFails(admin.verify(Duration.ZERO), OutcomeUnknownException.class, "nothing was compared: n2, n3");
     }
 
     @Test
@@ -195,14 +195,14 @@ final class ReplicaAdminTest {
     void aRefillThatLeavesTheMemberSuspendedWasGivenUp() {
         members.accept(19).report(raising(), raising(SUSPENDED));
 
-        assertFails(admin.refill("n2", FOR_EVER), UnavailableException.class, "n2 has given up");
+        assertFails(admin.refill("n2", FOR_EVER), OutcomeUnknownException.class, "n2 has given up");
     }
 
     @Test
     void aRefillWithoutANewerStateWasGivenUp() {
         members.accept(20);
 
-        assertFails(admin.refill("n2", FOR_EVER), UnavailableException.class, "n2 has given up");
+        assertFails(admin.refill("n2", FOR_EVER), OutcomeUnknownException.class, "n2 has given up");
     }
 
     @Test
@@ -240,6 +240,13 @@ final class ReplicaAdminTest {
         members.accept(11).report(List.of(status("n3", 1, 7, Optional.of(raising()))));
 
         assertFails(admin.skip(8, Duration.ZERO), OutcomeUnknownException.class, "has passed command 8");
+    }
+
+    @Test
+    void aVerificationThatOnlyTheNextLeaderRefusesHasBegun() {
+        members.accept(10).refuse(Refusal.REFUSED, "its machine fails").reportIn(2, raising(), raising());
+
+        assertFails(admin.verify(FOR_EVER), OutcomeUnknownException.class, "its machine fails");
     }
 
     private Verification verified(Duration wait) throws Exception {

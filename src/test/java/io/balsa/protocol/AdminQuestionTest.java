@@ -63,9 +63,6 @@ final class AdminQuestionTest {
         assertThat(ALL)
                 .filteredOn(AdminQuestion::isRepeatable)
                 .containsExactly(Plain.STATUS, Plain.CONDITION, Plain.SNAPSHOTS, LOG, BACKUP);
-        assertThat(ALL)
-                .filteredOn(AdminQuestion::changesCluster)
-                .containsExactly(Plain.VERIFY, Plain.REFILL, SKIP, TRANSFER, MEMBERS);
     }
 
     private static Optional<AdminQuestion> read(ByteWriter written) {

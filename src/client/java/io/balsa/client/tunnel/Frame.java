@@ -76,8 +76,11 @@ public sealed interface Frame {
      * @param refusal empty if sending it again may help
      */
     record Failed(long id, boolean doubt, Optional<Refusal> refusal, String reason) implements Frame {
-        /** Returns the frame for an outcome that is refused or unavailable. */
+        /** Returns the frame for any outcome but success. An unknown one is an unavailable one with doubt. */
         public static Failed of(long id, boolean doubt, Outcome<?> outcome) {
+            if (outcome instanceof Outcome.Unknown<?> unknown) {
+                return new Failed(id, true, Optional.empty(), unknown.reason());
+            }
             return outcome instanceof Outcome.Refused<?> refused
                     ? new Failed(id, doubt, Optional.of(refused.refusal()), refused.reason())
                     : new Failed(id, doubt, Optional.empty(), ((Outcome.Unavailable<?>) outcome).reason());

@@ -14,8 +14,8 @@ import java.util.function.Consumer;
 import java.util.function.LongFunction;
 
 /**
- * Admin requests to single servers that are not answered yet. A server carries out each request number only once, so
- * the client repeats a request until it is answered or its time is up.
+ * Admin requests to single servers that change nothing and are not answered yet. The client repeats each until it is
+ * answered or its time is up. {@code PendingAdminChanges} has the others.
  */
 public final class PendingAdminRequests {
     /**
@@ -61,6 +61,11 @@ public final class PendingAdminRequests {
 
     public boolean isEmpty() {
         return open.isEmpty();
+    }
+
+    /** Returns a number that no other request of this client has. */
+    public long nextNumber() {
+        return ++requests;
     }
 
     /** Sends a request at once if the server answers or may be probed; otherwise {@link #tick} sends it later. */

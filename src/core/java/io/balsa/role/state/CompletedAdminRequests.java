@@ -9,9 +9,9 @@ import java.util.stream.Stream;
 
 /**
  * The answers to the last transfer and the last membership change that an operator asked this server for while it was
- * leader. They are kept after it has stepped down: an answer may be lost, and the operator's client then sends the same
- * request again, with the same number. The last refusals are kept too, because a copy that is still on its way must not
- * be carried out after the operator was told that nothing has happened.
+ * leader. They are kept after it has stepped down: an answer may be lost, and a client of version 1.0.0 or earlier then
+ * sends the same request again, with the same number. The last refusals are kept too, because a copy that is still on
+ * its way must not be carried out after the operator was told that nothing has happened.
  */
 public final class CompletedAdminRequests {
     private final Map<Class<? extends AdminRequest>, Completed> last = new HashMap<>();

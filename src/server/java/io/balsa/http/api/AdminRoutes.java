@@ -8,6 +8,7 @@ import io.balsa.http.handler.Responses;
 import io.balsa.http.handler.Route;
 import io.balsa.http.handler.RoutedRequest;
 import io.balsa.model.PeerAddress;
+import io.balsa.protocol.AdminQuestion;
 import io.balsa.protocol.AdminRequest.Members;
 import io.balsa.protocol.reply.AdminReply.MembersChanged;
 import io.balsa.protocol.reply.AdminReply.SnapshotTaken;
@@ -84,11 +85,12 @@ public record AdminRoutes(Gateway gateway, Duration timeout) {
                         nodes.changeMembers(view.leaderAddress().orElseThrow(ClusterRoutes.noLeader(view)), members))))
                 .thenCompose(answer -> {
                     answer.refusal().ifPresent(why -> {
+                        boolean inPart = new AdminQuestion.ChangeMembers(members).mayBeMadeInPart(why);
                         throw answer.reason()
-                                .map(reason -> HttpProblem.of(ProblemType.CONFLICT, reason))
-                                .orElseGet(() -> problem(why, members));
+                                .map(reason -> refusedUnless(inPart, reason))
+                                .orElseGet(() -> problem(why, inPart));
                     });
-                    return unavailableIsUnknown(gateway.view());
+                    return viewAfterChange();
                 })
                 .thenApply(view -> Responses.json(MemberList.of(view).json()));
     }
@@ -99,7 +101,15 @@ public record AdminRoutes(Gateway gateway, Duration timeout) {
     private static <T> CompletionStage<T> unavailableIsUnknown(CompletionStage<T> answer) {
         return answer.exceptionally(failure -> {
             HttpProblem problem = HttpProblem.of(failure);
-            throw problem.type() == ProblemType.UNAVAILABLE ? unknown(problem.getMessage()) : problem;
+            boolean silent = problem.type() == ProblemType.UNAVAILABLE || problem.type() == ProblemType.OUTCOME_UNKNOWN;
+            throw silent ? unknown(problem.getMessage()) : problem;
+        });
+    }
+
+    /** The leader has accepted the change, so no failure may say that nothing was done. */
+    private CompletionStage<ClusterView> viewAfterChange() {
+        return gateway.view().exceptionally(failure -> {
+            throw unknown(HttpProblem.of(failure).getMessage());
         });
     }
 
@@ -108,7 +118,7 @@ public record AdminRoutes(Gateway gateway, Duration timeout) {
         return HttpProblem.of(ProblemType.OUTCOME_UNKNOWN, detail).repeatable();
     }
 
-    private static HttpProblem problem(MembersChanged.Refusal refusal, Members members) {
+    private static HttpProblem problem(MembersChanged.Refusal refusal, boolean inPart) {
         return switch (refusal) {
             case NOT_LEADER, LEADERSHIP_LOST -> unknown("the leader stepped down");
             case NOT_READY -> HttpProblem.unavailable("the leader was just elected and has committed nothing yet");
@@ -120,22 +130,19 @@ public record AdminRoutes(Gateway gateway, Duration timeout) {
             case TAKEN -> HttpProblem.of(ProblemType.CONFLICT, "that name or address belongs to a member already");
             case SENSELESS ->
                 HttpProblem.of(ProblemType.CONFLICT, "no voter would be left, or a name or an address is invalid");
-            case NO_QUORUM -> withoutQuorum(members);
+            case NO_QUORUM ->
+                refusedUnless(
+                        inPart,
+                        "no majority of the new voters answers, so the cluster could stop working; start their nodes"
+                                + " first; withoutQuorum makes the change anyway");
             case NOT_CAUGHT_UP ->
                 unknown("the member to promote does not answer or does not keep up, and still has no vote");
         };
     }
 
-    /**
-     * Returns the problem for a missing majority of voters. A request that adds or renews members has done that part
-     * already, so its outcome is unknown.
-     */
-    private static HttpProblem withoutQuorum(Members members) {
-        String why =
-                "no majority of the new voters answers, so the cluster could stop working; start their nodes first;"
-                        + " withoutQuorum makes the change anyway";
-        boolean begun = !members.add().isEmpty() || !members.renew().isEmpty();
-        return begun ? unknown(why) : HttpProblem.of(ProblemType.CONFLICT, why);
+    /** @param inPart whether the leader may have made the first step of the change */
+    private static HttpProblem refusedUnless(boolean inPart, String reason) {
+        return inPart ? unknown(reason) : HttpProblem.of(ProblemType.CONFLICT, reason);
     }
 
     private CompletionStage<HttpResponse> transfer(RoutedRequest routed) {
@@ -158,8 +165,7 @@ public record AdminRoutes(Gateway gateway, Duration timeout) {
                     answer.reason().ifPresent(reason -> {
                         throw HttpProblem.of(ProblemType.CONFLICT, reason);
                     });
-                    // The client may have repeated the request after the leader had stepped down. The next leader shows
-                    // the outcome.
+                    // If the leader has stepped down before it got the request, the next leader shows the outcome.
                     answer.refusal()
                             .filter(why -> why != Transferred.Refusal.NOT_LEADER)
                             .ifPresent(why -> {
@@ -174,7 +180,7 @@ public record AdminRoutes(Gateway gateway, Duration timeout) {
         return switch (refusal) {
             case NOT_A_VOTER -> HttpProblem.of(ProblemType.CONFLICT, target + " has no vote and cannot lead");
             case NOBODY_ELSE -> HttpProblem.of(ProblemType.CONFLICT, "the leader is the only voter");
-            case IN_VAIN -> HttpProblem.unavailable("no member took over within an election timeout");
+            case IN_VAIN -> unknown("no member took over within an election timeout");
             case UNDER_WAY -> HttpProblem.unavailable("another transfer is under way");
             case NOT_LEADER -> HttpProblem.unavailable("the leader has just stepped down");
         };
@@ -182,7 +188,7 @@ public record AdminRoutes(Gateway gateway, Duration timeout) {
 
     /** Returns the view as soon as a member leads in a newer term. */
     private CompletionStage<ClusterView> awaitNextLeader(long term, long end) {
-        return unavailableIsUnknown(gateway.view()).thenCompose(view -> {
+        return viewAfterChange().thenCompose(view -> {
             if (view.term() > term && view.leading().isPresent()) {
                 return CompletableFuture.completedFuture(view);
             }

@@ -64,10 +64,18 @@ record HolderRoutes(Gateway gateway) {
         });
     }
 
+    /** The failure for one of several sessions says nothing about the others. */
     private CompletionStage<Void> close(List<SessionList.Row> sessions) {
-        return CompletableFuture.allOf(sessions.stream()
+        CompletableFuture<Void> all = CompletableFuture.allOf(sessions.stream()
                 .map(session -> gateway.closeSession(session.id()).toCompletableFuture())
                 .toArray(CompletableFuture<?>[]::new));
+        return sessions.size() == 1
+                ? all
+                : all.exceptionally(failure -> {
+                    throw HttpProblem.of(
+                            ProblemType.OUTCOME_UNKNOWN,
+                            HttpProblem.of(failure).getMessage() + "; some of the holders may have lost the lock");
+                });
     }
 
     private CompletionStage<List<SessionList.Row>> all(SessionList.Query query) {

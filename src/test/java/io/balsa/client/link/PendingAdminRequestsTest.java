@@ -51,7 +51,7 @@ final class PendingAdminRequestsTest {
         assertThat(answers).singleElement().matches(Optional::isPresent);
     }
 
-    /** A leader that has refused a change of members might accept its copy. */
+    /** Its answer may be large. */
     @Test
     void anotherRequestGetsNoCopyWhileItsAnswerIsExpected() {
         requests.ask(inquiry(), now);
