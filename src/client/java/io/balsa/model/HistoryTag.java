@@ -27,5 +27,14 @@ public record HistoryTag(long fingerprint, Optional<Claim> claim) {
         public boolean hasCommitted() {
             return hasLog() && (history.settled() || committed > 0 || lineage.lastNonce() == Lineage.NO_NONCE);
         }
+
+        /** See {@link History#accepts}. A founding without an id may fail too, and be replaced by one with an id. */
+        public boolean accepts(History other) {
+            boolean mayHaveFailed = hasLog()
+                    && !hasCommitted()
+                    && history.origin() == History.Origin.UNNAMED
+                    && lineage.terms().get(0).nonce() != Lineage.NO_NONCE;
+            return history.accepts(other) || (mayHaveFailed && other.origin() == History.Origin.FOUNDED);
+        }
     }
 }

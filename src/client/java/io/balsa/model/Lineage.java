@@ -19,7 +19,7 @@ import java.util.function.LongUnaryOperator;
 public record Lineage(List<Term> terms) {
     public static final Lineage NONE = new Lineage(List.of());
 
-    public static final int MAX_TERMS = 32;
+    public static final int MAX_TERMS = 128;
 
     /** The nonce of a term that a version before format level 5 has led, or that a restore has begun. */
     public static final long NO_NONCE = 0;

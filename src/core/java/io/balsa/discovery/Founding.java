@@ -84,6 +84,7 @@ public final class Founding {
         }
         return isFromEmptyCandidate(rpc)
                 && ((isPending() && !founders().contains(rpc.from()))
+                        || isListening()
                         || obstacle().isPresent());
     }
 
@@ -153,7 +154,20 @@ public final class Founding {
     /** The evidence that a cluster exists or may exist. */
     private Optional<String> obstacle() {
         Optional<String> ofDiscovery = isPending() ? obstacleOfDiscovery() : Optional.empty();
-        return ofDiscovery.or(() -> node.history().awaitsLog() ? Optional.of(AWAITS_LOG) : Optional.empty());
+        return ofDiscovery
+                .or(() -> node.history().awaitsLog() ? Optional.of(AWAITS_LOG) : Optional.empty())
+                .or(this::olderFounderWithLog);
+    }
+
+    /** An older version does not say what it has committed until it has applied that, for which it needs a leader. */
+    private Optional<String> olderFounderWithLog() {
+        return founders().stream()
+                .filter(founder -> node.settings().membership().listenBeforeFounding())
+                .filter(founder -> !node.peers().isQuiet(founder)
+                        && node.peers().link(founder).isUntagged())
+                .filter(founder -> node.peers().lastHello(founder).stream().anyMatch(hello -> !hello.fresh()))
+                .findFirst()
+                .map(founder -> founder + " runs an older version, and has a log or raft.join = on");
     }
 
     private Optional<String> obstacleOfDiscovery() {

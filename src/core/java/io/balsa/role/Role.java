@@ -88,7 +88,7 @@ abstract class Role extends AbstractBehavior<RaftMessage> {
         ReceiveBuilder<RaftMessage> table = newReceiveBuilder()
                 .onMessage(Rpc.class, server.admission()::isForeign, this::ignore) // PeerAdmission reports why
                 .onMessage(RequestVote.Request.class, this::disturbs, this::ignore) // §6, disruptive servers
-                .onMessage(Rpc.class, server.founding()::forbids, this::ignore) // one cluster, never two
+                .onMessage(Rpc.class, server::forbids, this::ignore) // one cluster, never two
                 .onMessage(Rpc.class, this::speaksOfNewerTerm, this::adoptTerm) // §5.1
                 .onMessage(Rpc.Request.class, this::isOutdated, this::refuse) // §5.1
                 .onMessage(Rpc.Response.class, this::isOutdated, this::ignore) // §5.1
@@ -338,7 +338,7 @@ abstract class Role extends AbstractBehavior<RaftMessage> {
 
     private Behavior<RaftMessage> onHelloTick() {
         node.history().tick();
-        node.otherHistories().tick();
+        node.otherHistories().tick(node.peers()::isMember);
         node.replica().tick();
         server.joining().tick();
         adaptElectionTimeout();

@@ -3,7 +3,10 @@ package io.balsa.role;
 import io.balsa.discovery.Founding;
 import io.balsa.discovery.Joining;
 import io.balsa.model.NodeId;
+import io.balsa.protocol.PreVote;
 import io.balsa.protocol.RaftMessage;
+import io.balsa.protocol.RequestVote;
+import io.balsa.protocol.Rpc;
 import io.balsa.replica.LocalReplica;
 import io.balsa.role.admission.Greetings;
 import io.balsa.role.admission.PeerAdmission;
@@ -88,9 +91,15 @@ final class Server {
         return founding;
     }
 
-    /** Whether an election could neither make a second history, nor revive one that was given up. */
+    /** Whether this server may campaign. No election may make a second history, or revive one that was given up. */
     boolean mayCampaign() {
         return founding.allowsCampaign() && !node.otherHistories().forbidsElection();
+    }
+
+    /** Whether the message serves such an election. */
+    boolean forbids(Rpc rpc) {
+        boolean asksForVote = rpc instanceof PreVote.Request || rpc instanceof RequestVote.Request;
+        return founding.forbids(rpc) || (asksForVote && node.otherHistories().forbidsElection());
     }
 
     PeerAdmission admission() {

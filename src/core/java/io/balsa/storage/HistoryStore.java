@@ -32,7 +32,7 @@ public final class HistoryStore {
 
     private static final CheckedFile FORMAT = new CheckedFile(FILE, 0x48495354);
     private static final List<History.Origin> ORIGINS = List.of(History.Origin.values());
-    private static final int MAX_BYTES = 4096;
+    private static final int MAX_BYTES = 128 + 2 * Lineage.MAX_TERMS * 3 * Long.BYTES;
 
     private final Disk disk;
     private volatile Content current;
@@ -158,7 +158,7 @@ public final class HistoryStore {
         History.Origin origin = ORIGINS.get(in.get());
         boolean settled = in.get() != 0;
         List<Long> givenUp = new ArrayList<>();
-        for (int left = in.get(); left > 0; left--) {
+        for (int left = Byte.toUnsignedInt(in.get()); left > 0; left--) {
             givenUp.add(in.getLong());
         }
         History history = new History(id, origin, settled, givenUp);
@@ -167,7 +167,7 @@ public final class HistoryStore {
 
     private static Lineage lineage(ByteBuffer in) {
         List<Lineage.Term> terms = new ArrayList<>();
-        for (int left = in.get(); left > 0; left--) {
+        for (int left = Byte.toUnsignedInt(in.get()); left > 0; left--) {
             terms.add(new Lineage.Term(in.getLong(), in.getLong(), in.getLong()));
         }
         return new Lineage(terms);

@@ -6,6 +6,8 @@ import io.balsa.cli.ClientProcess.Result;
 import io.balsa.model.Configuration;
 import io.balsa.model.Entries;
 import io.balsa.model.EntryId;
+import io.balsa.model.History;
+import io.balsa.model.Lineage;
 import io.balsa.model.LogEntry;
 import io.balsa.model.NodeId;
 import io.balsa.model.Payload;
@@ -231,6 +233,20 @@ final class BackupToolsTest {
                             .code())
                     .isEqualTo(7);
         }
+    }
+
+    @Test
+    void recoverRefusesAnEmptyFolderThatHasHeardOfItsCluster() throws IOException {
+        Path empty = top.resolve("unmounted/n1/main");
+        try (Storage storage = Storage.open(new FileDisk(empty), OPTIONS)) {
+            storage.historyStore().save(History.founded(5).asSettled(), Lineage.NONE, Lineage.NONE);
+        }
+
+        Result refused = clientProcess.run(
+                "--config", conf("demo", "n1"), "recover", "--data", empty.toString(), "--i-accept-data-loss");
+
+        assertThat(refused.code()).isEqualTo(7);
+        assertThat(refused.err()).contains("has no log", "check that its volume is mounted");
     }
 
     private String conf(String cluster, String node) throws IOException {

@@ -34,6 +34,7 @@ import org.junit.jupiter.api.Test;
 final class HistoryAdmissionTest {
     private static final History OURS = History.founded(5).asSettled();
     private static final History OTHER = History.founded(7).asSettled();
+    private static final Map<String, String> LISTENING = Map.of("raft.membership.listen-before-founding", "on");
     private static final EntryId END = new EntryId(2, 1);
 
     /** The peers send only what the test says. */
@@ -43,8 +44,9 @@ final class HistoryAdmissionTest {
     @Test
     void anEmptyServerListensBeforeItAsksForVotes() {
         server.close();
-        server = ServerHarness.with(Map.of("raft.membership.listen-before-founding", "on"));
+        server = new ServerHarness(3, LISTENING, N2, N3);
 
+        server.tell(new PreVote.Request(voiceOf(N2), 1, EntryId.NONE));
         server.pass(1600);
         assertThat(server.received(N2)).isEmpty();
 
@@ -55,16 +57,19 @@ final class HistoryAdmissionTest {
     @Test
     void theWaitForAMissingFounderBeginsWithTheFirstGreeting() {
         server.close();
-        server = new ServerHarness(3, Map.of("raft.membership.listen-before-founding", "on"), N2, N3);
+        server = new ServerHarness(3, LISTENING, N2, N3);
         server.pass(5000);
         assertThat(server.role()).isEqualTo(PreCandidate.NAME);
 
-        server.tell(hello(voiceOf(N2), false, 0));
-        server.tell(new PreVote.Response(voiceOf(N2), 1, true));
+        Sender empty = voiceOf(N2).with(new HistoryTag(1, Optional.empty()));
+        server.tell(hello(empty, false, 0));
+        server.tell(new PreVote.Response(empty, 1, true));
         assertThat(server.term()).isZero();
 
         server.pass(1700);
-        server.lead();
+        server.pass(ServerHarness.LONGEST_TIMEOUT);
+        server.tell(new PreVote.Response(empty, 1, true));
+        assertThat(server.role()).isEqualTo(Candidate.NAME);
     }
 
     @Test
@@ -237,9 +242,39 @@ final class HistoryAdmissionTest {
     void anEmptyServerMayHearTwoLeadersOfOneTerm() {
         server.tell(from(tagged(N3, OTHER, 1), heartbeat(N3, 1, new EntryId(5, 1))));
 
-        follow(OURS);
+        follow(History.restored(5));
 
-        assertThat(history()).isEqualTo(OURS);
+        assertThat(history()).isEqualTo(History.restored(5));
+    }
+
+    @Test
+    void anEmptyServerFoundsNothingBesideAFounderOfAnOlderVersionThatHasALog() {
+        server.close();
+        server = ServerHarness.with(LISTENING);
+
+        server.pass(5000);
+
+        server.expectNothing(N2);
+    }
+
+    @Test
+    void aFoundingWithoutAnIdThatHasFailedGivesWayToOneWithAnId() {
+        follow(History.NONE);
+
+        server.tell(from(tagged(N3, OTHER, 2), append(N3, 2, EntryId.NONE, 2)));
+
+        assertThat(server.status().last()).isEqualTo(new EntryId(1, 2));
+    }
+
+    @Test
+    void aFolderIsNotCalledEmptyWhileASnapshotArrives() {
+        for (int offset = 0; offset < 110; offset++) {
+            server.tell(new InstallSnapshot.Request(
+                    tagged(N2, OURS, 1), 1, new EntryId(900, 1), offset, new byte[1], 0, false));
+            server.pass(100);
+        }
+
+        assertThat(alarms()).isEmpty();
     }
 
     @Test

@@ -3,6 +3,8 @@ package io.balsa.sim;
 import static io.balsa.sim.cluster.Cluster.S1;
 import static io.balsa.sim.cluster.Cluster.S2;
 import static io.balsa.sim.cluster.Cluster.S3;
+import static io.balsa.sim.cluster.Cluster.S4;
+import static io.balsa.sim.cluster.Cluster.S5;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.Consistency;
@@ -11,6 +13,7 @@ import io.balsa.model.FormatLevel;
 import io.balsa.model.History;
 import io.balsa.model.NodeId;
 import io.balsa.model.Payload;
+import io.balsa.protocol.AdminRequest.Members;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.protocol.reply.Alarm;
 import io.balsa.protocol.reply.ClientReply;
@@ -30,6 +33,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -211,8 +215,9 @@ final class TwoHistoriesTest {
         assertThat(alarms(S1).get(0).problem()).contains("its log has parted");
     }
 
-    @Test
-    void theSnapshotOfSuchALeaderReplacesNothing() {
+    @ParameterizedTest
+    @ValueSource(ints = {0, 40})
+    void theSnapshotOfSuchALeaderReplacesNothing(int laterLeaders) {
         found(FormatLevel.NEWEST).write("a");
         List<SimDisk> copies = Stream.of(S2, S3)
                 .map(id -> cluster.server(id).disk().syncedCopy())
@@ -221,6 +226,11 @@ final class TwoHistoriesTest {
 
         setBack(copies);
         NodeId leader = write("x");
+        for (int i = 0; i < laterLeaders; i++) {
+            admin().transfer(cluster.server(leader), Optional.empty());
+            cluster.runFor(Duration.ofMillis(500));
+            leader = leaders().get(0);
+        }
         long end = lastIndexOnDisk(S1);
         while (cluster.clusterState().inspect(leader).base().index() <= end) {
             cluster.awaitAnswer(cluster.submitTo(leader, "y".repeat(500)));
@@ -247,6 +257,73 @@ final class TwoHistoriesTest {
         expectSurvivorKeeps("a", "b");
         cluster.expect(S2).committed("a", "x");
         assertThat(alarms(S1).get(0).problem()).contains("belongs to the history", "(restored)");
+    }
+
+    @Test
+    void aServerThatWasGivenUpVotesForNoneThatHasNotHeardOfIt() {
+        found(FormatLevel.NEWEST).write("a");
+        cluster.crash(S1, S2, S3);
+        recover(S1);
+        cluster.restart(S1, S2).runFor(A_WHILE);
+
+        cluster.silence(S1, S3).restart(S3).runFor(A_WHILE);
+
+        assertThat(leaders()).containsExactly(S1);
+    }
+
+    @Test
+    void aServerThatWasRecoveredByMistakeIsForgottenWithItsRemoval() {
+        foundFive().write("a");
+        cluster.runFor(Duration.ofSeconds(30)).crash(S1);
+        recover(S1);
+        NodeId leader = write("b");
+        cluster.restart(S1).runFor(A_WHILE).crash(S1);
+
+        admin().change(cluster.server(leader), Members.removing("S1"));
+        cluster.runFor(Duration.ofSeconds(30)).crash(leader);
+
+        write("c");
+    }
+
+    @Test
+    void theRecoveryOfAnEmptyFolderGivesNothingUp() {
+        found(FormatLevel.NEWEST).write("a");
+        empty(S1);
+        cluster.restart(S1).runFor(A_WHILE).crash(S1, S2, S3);
+        recover(S1);
+
+        cluster.boot().runFor(A_WHILE);
+
+        assertThat(leaders()).containsAnyOf(S2, S3);
+    }
+
+    @Test
+    void anEmptyServerThatHasHeardTheSurvivorFollowsNoOtherFounder() {
+        foundFive().write("a");
+        empty(S2, S3, S4, S5);
+        cluster.restart(S2).runFor(A_WHILE);
+
+        cluster.crash(S1).restart(S3, S4, S5);
+        write("x");
+
+        cluster.expect(S2).log();
+    }
+
+    @Test
+    void aYoungClusterGoesOnBesideAMemberThatHasFoundedItsOwn() {
+        found(FormatLevel.NEWEST).write("a");
+        empty(S1);
+        cluster.server(S1).usePeers(members(S1));
+
+        cluster.partition(S1).restart(S1).runFor(A_WHILE).heal();
+
+        assertThat(write("b")).isIn(S2, S3);
+    }
+
+    private TwoHistoriesTest foundFive() {
+        environment.newestFormats();
+        cluster = Cluster.unchecked(environment, List.of(S1, S2, S3, S4, S5)).boot();
+        return this;
     }
 
     private TwoHistoriesTest found(int level) {

@@ -45,7 +45,7 @@ final class HistoryStoreTest {
 
     @Test
     void theLargestContentFits() {
-        Lineage longest = new Lineage(LongStream.rangeClosed(1, 100)
+        Lineage longest = new Lineage(LongStream.rangeClosed(1, 200)
                 .mapToObj(term -> new Lineage.Term(term, term, term))
                 .toList());
         History often = new History(
@@ -58,7 +58,7 @@ final class HistoryStoreTest {
         }
 
         assertThat(reopened()).isEqualTo(new HistoryStore.Content(often, longest, longest, EntryId.NONE));
-        assertThat(longest.terms()).hasSize(Lineage.MAX_TERMS).endsWith(new Lineage.Term(100, 100, 100));
+        assertThat(longest.terms()).hasSize(Lineage.MAX_TERMS).endsWith(new Lineage.Term(200, 200, 200));
     }
 
     @Test

@@ -81,7 +81,7 @@ final class HistoryAdmission {
         if (own.hasSameLeader(claim)) {
             return Optional.empty();
         }
-        if (!own.history().accepts(claim.history()) && !claim.history().accepts(own.history())) {
+        if (!own.claim().accepts(claim.history()) && !claim.accepts(own.history())) {
             return Optional.of(otherId(claim.history()));
         }
         OptionalLong twice = own.termLedTwice(claim.lineage());
@@ -100,15 +100,16 @@ final class HistoryAdmission {
         if (tag.isPresent() && claim.isEmpty()) {
             return tag.get().fingerprint() == own.fingerprint();
         }
-        if (own.isBlank()
-                || claim.filter(shown -> !shown.hasLog() || own.hasSameLeader(shown))
-                        .isPresent()) {
+        History history = claim.map(Claim::history).orElse(History.NONE);
+        if (own.isBlank()) {
+            return !isFoundedAnew(history);
+        }
+        if (claim.filter(shown -> !shown.hasLog() || own.hasSameLeader(shown)).isPresent()) {
             return true; // Raft refuses a candidate with an empty log
         }
-        History history = claim.map(Claim::history).orElse(History.NONE);
         boolean leads = (request instanceof AppendEntries.Request || request instanceof InstallSnapshot.Request)
                 && request.term() >= node.currentTerm();
-        if (!own.history().accepts(history)) {
+        if (!own.claim().accepts(history)) {
             if (leads && claim.filter(Claim::hasCommitted).isPresent()) {
                 others.add(request.from(), otherId(history), history);
             }
@@ -118,6 +119,14 @@ final class HistoryAdmission {
             own.committedMissingIn(claim.get().lineage()).ifPresent(index -> onContradiction(request.from(), index));
         }
         return true;
+    }
+
+    /** Whether other empty servers have founded this history, although this server has heard of an earlier one. */
+    private boolean isFoundedAnew(History other) {
+        return own.awaitsLog()
+                && !node.settings().membership().join()
+                && other.origin() == History.Origin.FOUNDED
+                && !other.hasIdOf(own.history());
     }
 
     /** Notes that a leader lacks an entry that is committed here. */
@@ -148,10 +157,7 @@ final class HistoryAdmission {
     }
 
     private boolean isFolderKnown(Hello hello) {
-        NodeId peer = hello.sender().from();
-        return node.configuration()
-                .storageOf(peer)
-                .or(() -> Optional.ofNullable(node.storageIds().get(peer)))
+        return node.folderOf(hello.sender().from())
                 .equals(Optional.of(hello.sender().storage()));
     }
 

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /** The peers whose logs belong to another history than this server's, and the alarms about histories. */
 public final class OtherHistories {
@@ -28,6 +29,7 @@ public final class OtherHistories {
     private final SortedMap<NodeId, Difference> peers = new TreeMap<>();
     private final OwnHistory own;
     private final Clock clock;
+    private final Predicate<NodeId> hasMet;
     private final long startedAt;
 
     /** Why this server's history must have no leader beside the peer's. */
@@ -45,7 +47,9 @@ public final class OtherHistories {
 
     private record Difference(String reason, Precedence precedence, long seenAt) {}
 
-    public OtherHistories(OwnHistory own, Clock clock) {
+    /** @param hasMet whether this server has known a peer within its own history */
+    public OtherHistories(OwnHistory own, Clock clock, Predicate<NodeId> hasMet) {
+        this.hasMet = hasMet;
         this.own = own;
         this.clock = clock;
         this.startedAt = clock.now();
@@ -70,7 +74,8 @@ public final class OtherHistories {
             return Precedence.RECOVERED;
         }
         boolean wasOlder = peers.containsKey(peer) && peers.get(peer).precedence() == Precedence.OLDER;
-        return wasOlder || (own.hasFounded() && hasJustStarted()) ? Precedence.OLDER : Precedence.NONE;
+        boolean isOlder = own.hasFounded() && hasJustStarted() && !hasMet.test(peer);
+        return wasOlder || isOlder ? Precedence.OLDER : Precedence.NONE;
     }
 
     /** The peer has shown an empty log, or one of this server's history. */
@@ -83,7 +88,7 @@ public final class OtherHistories {
         return Optional.ofNullable(peers.get(peer)).map(Difference::reason);
     }
 
-    /** Whether this server must begin no election, because that would set a second cluster beside the right one. */
+    /** Whether this server must help no election, because that would set a second cluster beside the right one. */
     public boolean forbidsElection() {
         return precedence() != Precedence.NONE;
     }
@@ -107,11 +112,13 @@ public final class OtherHistories {
                 .orElse(Precedence.NONE);
     }
 
-    /** Call it at intervals. A recovered peer is remembered while it is down, but not over this server's restart. */
-    public void tick() {
-        peers.values()
-                .removeIf(
-                        other -> other.precedence() != Precedence.RECOVERED && !clock.isWithin(MEMORY, other.seenAt()));
+    /** Call it at intervals. A recovered member is remembered while it is down, but not over this server's restart. */
+    public void tick(Predicate<NodeId> isMember) {
+        peers.keySet().removeIf(peer -> {
+            Difference last = peers.get(peer);
+            boolean lasts = last.precedence() == Precedence.RECOVERED && isMember.test(peer);
+            return !lasts && !clock.isWithin(MEMORY, last.seenAt());
+        });
     }
 
     /** @param joins whether this server was told to wait until a cluster adds it */
@@ -125,7 +132,10 @@ public final class OtherHistories {
                     + (forbidsElection() ? ". It begins no election, because " + precedence().reason : "");
             alarms.add(new Alarm(Alarm.OTHER_HISTORY, true, problem, CHOOSE));
         }
-        if (!joins && own.awaitsLog() && !clock.isWithin(clock.timing().firstWord(), startedAt)) {
+        if (!joins
+                && own.awaitsLog()
+                && own.isBlank()
+                && !clock.isWithin(clock.timing().firstWord(), startedAt)) {
             alarms.add(new Alarm(
                     Alarm.EMPTY_FOLDER,
                     true,

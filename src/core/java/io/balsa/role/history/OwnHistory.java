@@ -28,7 +28,6 @@ public final class OwnHistory {
     private final ActorRef<Journal.Command> journal;
     private final Clock clock;
     private long committed;
-    private long savedIndex;
     private long savedAt;
     private boolean founded;
     private EntryId arriving = EntryId.NONE;
@@ -44,7 +43,6 @@ public final class OwnHistory {
         this.journal = journal;
         this.clock = clock;
         this.committed = Math.max(store.current().committed().index(), snapshotIndex);
-        this.savedIndex = committed;
         this.savedAt = clock.now();
     }
 
@@ -222,8 +220,7 @@ public final class OwnHistory {
     /** Has what is committed saved in the background, now and then. Call it at intervals. */
     public void tick() {
         EntryId entry = durablyCommitted();
-        if (entry.index() > savedIndex && !clock.isWithin(BETWEEN_SAVES, savedAt)) {
-            savedIndex = entry.index();
+        if (entry.index() > store.current().committed().index() && !clock.isWithin(BETWEEN_SAVES, savedAt)) {
             savedAt = clock.now();
             journal.tell(new Journal.SaveCommitted(store, entry));
         }

@@ -22,9 +22,9 @@
  * <p>Versions before format level 5 send no tag and keep no id. A log that one of them shares has no id that counts
  * until the cluster reaches that level; the other two comparisons work among the newer servers.
  *
- * <p>One caveat remains. When voters have forgotten, a server that has a committed entry and does not know it cannot
+ * <p>Two caveats remain. When voters have forgotten, a server that has a committed entry and does not know it cannot
  * tell their new leader from a rightful one. It knows from the next message of its leader on, and saves that within a
- * second.
+ * second. And a lineage has a limited length, so it does not show what has parted before its first term.
  *
  * <p>{@link io.balsa.role.history.OwnHistory} is this server's side, {@link io.balsa.role.history.OtherHistories} what
  * it has found of its peers, and {@code admission.HistoryAdmission} applies both to each message.

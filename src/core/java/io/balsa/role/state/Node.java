@@ -80,7 +80,8 @@ public final class Node {
         this.commitQueue =
                 new CommitQueue(workers.applier(), log, logCompaction.last().index());
         this.history = new OwnHistory(storage.historyStore(), log, commitIndex(), workers.journal(), clock);
-        this.otherHistories = new OtherHistories(history, clock);
+        this.otherHistories =
+                new OtherHistories(history, clock, peer -> folderOf(peer).isPresent());
         this.peers = new Peers(
                 settings,
                 clock,
@@ -186,7 +187,14 @@ public final class Node {
         return hardState().storageIds();
     }
 
-    /** The same with this server's own, and only of those that are voters now. */
+    /** The id of the data folder that this server knows a peer by; empty if it has never met that peer. */
+    public Optional<Long> folderOf(NodeId peer) {
+        return configuration()
+                .storageOf(peer)
+                .or(() -> Optional.ofNullable(storageIds().get(peer)));
+    }
+
+    /** The ids of {@link #storageIds} with this server's own, and only of those that are voters now. */
     public SortedMap<NodeId, Long> storageIdsOfVoters() {
         SortedMap<NodeId, Long> known = new TreeMap<>(storageIds());
         known.put(id(), storageId());

@@ -77,7 +77,8 @@ public final class ForcedConfiguration {
             EntryId entry = next(term, last, forced + "" + own);
             HistoryStore.Content old = storage.historyStore().current();
             long id = idOf(old.history().id(), old.nonceOf(last.term()), last, forced);
-            begin(storage, old.history().recovered(id));
+            History recovered = old.history().recovered(id);
+            begin(storage, last.index() == 0 ? History.founded(id).asSettled() : recovered); // nothing to give up
             vote(storage, entry.term());
             append(storage, entry, forced);
             storage.historyStore().saveCommitted(last);

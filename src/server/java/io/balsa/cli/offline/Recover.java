@@ -98,9 +98,15 @@ public final class Recover extends OfflineVerb {
                 () -> 0);
     }
 
-    /** No other member could refill a state on disk that is damaged. */
+    /** An empty folder has nothing to recover, and no other member could refill a damaged state on disk. */
     private static void requireUsable(FolderCheck found, StorageOptions options) {
         found.requireOwner(options);
+        if (found.last().index() == 0 && found.history().settled()) {
+            throw new OfflineFailure(
+                    Kind.UNSAFE,
+                    "nothing was changed: " + found + " has no log, but its node has heard of a cluster with one",
+                    "check that its volume is mounted, or recover a node that still has its data");
+        }
         found.storeFiles();
     }
 
