@@ -94,7 +94,9 @@ final class LongRun {
         clients.start(new SplittableRandom(seed));
         rounds.awaitProgress();
         long begin = System.nanoTime();
-        for (double share = 0; share < 1; share = (double) (System.nanoTime() - begin) / duration.toNanos()) {
+        for (double share = 0;
+                share < 1 || rounds.count() < only.size();
+                share = (double) (System.nanoTime() - begin) / duration.toNanos()) {
             if (!only.isEmpty()) {
                 rounds.playOneOf(only);
                 continue;
