@@ -159,9 +159,14 @@ final class HistoryChecks {
                 || members.storageOf(id).isPresent()) {
             return false;
         }
-        Optional<Long> met = Optional.ofNullable(node(leader).storageIds().get(id));
+        Optional<Long> met = folderMetBy(leader, id);
         Optional<Long> present = cluster.server(id).inspection().map(Inspection::storageId);
         return id.equals(leader.id()) || (met.isPresent() && met.equals(present));
+    }
+
+    /** Returns the storage id with which a server has first met a peer. */
+    static Optional<Long> folderMetBy(Inspection server, NodeId peer) {
+        return Optional.ofNullable(node(server).storageIds().get(peer));
     }
 
     private void follow(ClusterServer server, Seen process, Inspection now) {

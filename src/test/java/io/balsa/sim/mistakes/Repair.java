@@ -4,6 +4,7 @@ import io.balsa.model.Configuration;
 import io.balsa.model.EntryId;
 import io.balsa.model.NodeId;
 import io.balsa.protocol.AdminRequest.Members;
+import io.balsa.role.observer.Observer.Inspection;
 import io.balsa.sim.checks.MembershipChecks;
 import io.balsa.sim.cluster.Cluster;
 import io.balsa.sim.fixture.ClusterServer;
@@ -143,15 +144,16 @@ final class Repair {
 
     /** Asks a leader for the next change that makes all servers voters. Returns false if they are. */
     static boolean askForVoter(Cluster cluster, ClusterServer leader) {
-        Configuration members = leader.inspection().orElseThrow().configuration();
+        Inspection now = leader.inspection().orElseThrow();
         Optional<Members> change = cluster.servers().stream()
-                .flatMap(server -> changeFor(server, members).stream())
+                .flatMap(server -> changeFor(server, now).stream())
                 .findFirst();
         change.ifPresent(next -> cluster.members().adminClient().change(leader, next));
-        return change.isPresent() || members.isJoint();
+        return change.isPresent() || now.configuration().isJoint();
     }
 
-    private static Optional<Members> changeFor(ClusterServer server, Configuration members) {
+    private static Optional<Members> changeFor(ClusterServer server, Inspection leader) {
+        Configuration members = leader.configuration();
         NodeId id = server.id();
         if (!members.isMember(id)) {
             return Optional.of(Members.adding(Map.of(id.name(), SimEnvironment.address(id))));
@@ -159,9 +161,13 @@ final class Repair {
         if (!members.isVoter(id)) {
             return Optional.of(Members.promoting(id.name()));
         }
+        // A leader tells its operator of a folder that is not the one which it has met.
+        Optional<Long> met = HistoryChecks.folderMetBy(leader, id);
         boolean replaced = server.inspection().stream().anyMatch(now -> members.storageOf(id)
                 .map(named -> named != now.storageId())
-                .orElse(server.settings().membership().join() || now.last().index() == 0));
+                .orElse(server.settings().membership().join()
+                        || now.last().index() == 0
+                        || met.orElse(now.storageId()) != now.storageId()));
         return replaced ? Optional.of(Members.renewing(id.name())) : Optional.empty();
     }
 
