@@ -89,7 +89,8 @@ record StopRule(ClusterView view, long committed, Map<String, Long> stopping) {
     /** Returns the voters that have caught up, may lead, stay, and hear enough of their kind. */
     private List<String> remaining(String id, List<ClusterView.Node> voters, Predicate<String> stays) {
         List<ClusterView.Node> fit = voters.stream()
-                .filter(voter -> !voter.id().equals(id) && hasCaughtUp(voter) && !isSuspended(voter))
+                .filter(voter -> !voter.id().equals(id) && hasCaughtUp(voter))
+                .filter(voter -> !raises(voter, Alarm.REPLICA_SUSPENDED) && !raises(voter, Alarm.FOLDER_LOST))
                 .filter(voter -> stays.test(voter.id()))
                 .toList();
         int needed = Math.min(fit.size(), voters.size() / 2 + 1);
@@ -106,10 +107,10 @@ record StopRule(ClusterView view, long committed, Map<String, Long> stopping) {
                 && voter.seen().map(Peer::matchIndex).orElse(0L) >= committed;
     }
 
-    private static boolean isSuspended(ClusterView.Node voter) {
+    private static boolean raises(ClusterView.Node voter, String name) {
         return voter.status().stream()
                 .flatMap(status -> status.alarms().stream())
-                .anyMatch(alarm -> alarm.name().equals(Alarm.REPLICA_SUSPENDED));
+                .anyMatch(alarm -> alarm.name().equals(name));
     }
 
     private static boolean isUp(ClusterView.Node voter) {
@@ -126,7 +127,7 @@ record StopRule(ClusterView view, long committed, Map<String, Long> stopping) {
             return "the voters are being changed";
         }
         Optional<String> suspended = voters.stream()
-                .filter(voter -> !voter.id().equals(id) && isSuspended(voter))
+                .filter(voter -> !voter.id().equals(id) && raises(voter, Alarm.REPLICA_SUSPENDED))
                 .map(ClusterView.Node::id)
                 .findFirst();
         if (suspended.isPresent()) {
@@ -137,7 +138,7 @@ record StopRule(ClusterView view, long committed, Map<String, Long> stopping) {
                 .map(ClusterView.Node::id)
                 .filter(voter -> !voter.equals(id) && !others.contains(voter))
                 .toList();
-        return "the majority needs it. Down, behind, cut off or about to stop: " + String.join(", ", missing)
+        return "the majority needs it. Down, behind, cut off, without its folder or about to stop: " + String.join(", ", missing)
                 + ". Bring them back, or run client.sh member remove for all that leave for good";
     }
 }

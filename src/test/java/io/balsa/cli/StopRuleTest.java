@@ -7,6 +7,7 @@ import io.balsa.client.ScriptedMembers;
 import io.balsa.model.EntryId;
 import io.balsa.protocol.reply.AdminReply.Peer;
 import io.balsa.protocol.reply.AdminReply.Status;
+import io.balsa.protocol.reply.Alarm;
 import io.balsa.show.ClusterView;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.Test;
 final class StopRuleTest {
     private final Set<String> down = new HashSet<>();
     private final Set<String> behind = new HashSet<>();
-    private final Set<String> suspended = new HashSet<>();
+    private final Map<String, Alarm> alarms = new HashMap<>();
     private final Set<String> learners = new HashSet<>();
     private final Set<String> outgoing = new HashSet<>();
     private final Map<String, Long> stopping = new HashMap<>(Map.of("c", 5L));
@@ -180,13 +181,20 @@ final class StopRuleTest {
     /** It votes, but cannot lead, so the other one would be the last that can. */
     @Test
     void itWaitsWhileAnotherIsSuspendedWhichItselfMayStop() {
-        suspended.add("b");
+        alarms.put("b", ScriptedMembers.SUSPENDED);
         assertThat(judge("c").when()).isEqualTo(When.NOT_YET);
         assertThat(judge("c").reason()).contains("client.sh refill b");
 
         stopping.clear();
         stopping.put("b", 5L);
         assertThat(judge("b").when()).isEqualTo(When.NOW);
+    }
+
+    @Test
+    void itWaitsWhileAnotherHasLostItsFolder() {
+        alarms.put("b", new Alarm(Alarm.FOLDER_LOST, true, "what", "how"));
+
+        assertThat(judge("c").when()).isEqualTo(When.NOT_YET);
     }
 
     private StopRule.Verdict judge(String id) {
@@ -217,8 +225,7 @@ final class StopRuleTest {
                 "id",
                 members.stream().map(member -> peer(node, member)).toList(),
                 Optional.empty(),
-                Optional.of(ScriptedMembers.raising(ScriptedMembers.SUSPENDED))
-                        .filter(any -> suspended.contains(node)));
+                Optional.ofNullable(alarms.get(node)).map(ScriptedMembers::raising));
     }
 
     private Peer peer(String of, String id) {
