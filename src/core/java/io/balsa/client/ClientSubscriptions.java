@@ -199,7 +199,7 @@ final class ClientSubscriptions {
         Processed confirmation = new Processed(state.next - 1, state.subscriber);
         state.processed.thenRun(() -> received.feed().tell(confirmation));
         expectWithin(state, SILENCE);
-        if (entries.isEmpty()) {
+        if (entries.isEmpty() && received.delivered().commitIndex() < state.next) {
             onIdle(state);
         }
     }

@@ -83,6 +83,18 @@ final class IdleSubscriptionTest {
         assertThat(questions).hasValue(5 * 2);
     }
 
+    /** A server confirms a subscription with an empty delivery, before it has read the first entries. */
+    @Test
+    void itStaysAtAServerThatHasTheEntriesAndIsStillReadingThem() {
+        idleForASecond(subscribe());
+        var unused = connection.subscribe(1).next(Duration.ofMinutes(1));
+        Sent behind = requests.receiveMessage();
+
+        idleForASecond(behind);
+
+        requests.expectNoMessage(Duration.ZERO);
+    }
+
     private Sent subscribe() {
         var unused = connection.subscribe(10).next(Duration.ofMinutes(1));
         Sent sent = requests.receiveMessage();
