@@ -185,7 +185,9 @@ final class MemberVerbs {
             } else if (id == null) {
                 boolean discovery =
                         commit(client, Members.renewing(old)).discovery().orElse(false);
-                Answer file = joinConfig(viewAfterChange(client), old, member.address());
+                ClusterView after = viewAfterChange(client);
+                Answer file = joinConfig(after, old, member.address());
+                remarkIfLearner(client, after, old);
                 client.print(discovery ? onlyForScripts(file, member) : file);
             } else if (address == null) {
                 throw Failure.usage(
@@ -194,8 +196,17 @@ final class MemberVerbs {
             } else {
                 List<String> promote = member != null && member.isVoter() ? List.of(id) : List.of();
                 Map<String, String> add = Map.of(id, checkedAddress(id, address));
-                client.print(MemberList.of(
-                        change(client, new Members(add, promote, List.of(), List.of(old), List.of(), false))));
+                ClusterView after =
+                        change(client, new Members(add, promote, List.of(), List.of(old), List.of(), false));
+                remarkIfLearner(client, after, id);
+                client.print(MemberList.of(after));
+            }
+        }
+
+        /** A replacement that was interrupted has taken the vote, and its repetition finds none to give back. */
+        private static void remarkIfLearner(ClientMain client, ClusterView view, String member) {
+            if (view.nodes().containsKey(member) && !view.nodes().get(member).isVoter()) {
+                client.output().remark(member + " has no vote; to give it one: client.sh member promote " + member);
             }
         }
     }

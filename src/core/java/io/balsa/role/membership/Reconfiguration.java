@@ -184,12 +184,10 @@ public final class Reconfiguration {
     }
 
     private Optional<Refusal> refusal(MembershipChange change) {
-        if (!log.hasCommittedFirst()) {
-            return Optional.of(Refusal.NOT_READY);
-        } else if (pending.isPresent()
-                || !isSettled()
-                || node.log().configuration().isJoint()) {
+        if (pending.isPresent()) {
             return Optional.of(Refusal.UNDER_WAY);
+        } else if (!isSettled() || node.log().configuration().isJoint()) {
+            return Optional.of(Refusal.NOT_READY); // this may be the same change, which an earlier leader has begun
         } else if (node.isStorageFull() || node.log().isBacklogged()) {
             return Optional.of(Refusal.NO_ROOM);
         }
