@@ -59,9 +59,15 @@ public class LogQueue {
 
     /** Takes a line without waiting. */
     public void add(LogLine line) {
-        if (enqueue(line)) {
-            executor.execute(this::writeAll);
+        if (enqueue(line) && !succeeds(() -> executor.execute(this::writeAll))) {
+            noteNoWriter();
         }
+    }
+
+    /** The process can start no thread now. The line waits, and the next one tries again. */
+    private synchronized void noteNoWriter() {
+        busy = false;
+        unlessExiting(Runtime.getRuntime()::removeShutdownHook);
     }
 
     /** Returns whether the writer must be started. */

@@ -7,8 +7,11 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import io.balsa.it.fixture.LogLines;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.slf4j.MDC;
 
@@ -37,6 +40,22 @@ final class LogQueueTest {
 
         assertThat(writeAll()).isEmpty();
         assertThat(written).containsExactly("1", "2", "3");
+    }
+
+    @Test
+    void aWriterThatCouldNotBeStartedIsStartedWithTheNextLine() {
+        Iterator<Executor> attempts = List.<Executor>of(
+                        task -> {
+                            throw new OutOfMemoryError("unable to create native thread");
+                        },
+                        Runnable::run)
+                .iterator();
+        LogQueue shortOfThreads = new LogQueue(task -> attempts.next().execute(task));
+
+        Stream.of("1", "2")
+                .forEach(text -> shortOfThreads.add(LogLine.of("any", text, false, line -> written.add(text))));
+
+        assertThat(written).containsExactly("1", "2");
     }
 
     @Test

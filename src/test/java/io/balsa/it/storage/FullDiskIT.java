@@ -81,7 +81,7 @@ final class FullDiskIT {
             return said("the disk is full");
         });
         others.awaitLeader();
-        assertThat(said(FULL + " hands over to ")).as(nodes.output()).isTrue();
+        nodes.await("the reason in the log", () -> said(FULL + " hands over to "));
         assertThat(nodes.verb("diagnose").text()).containsPattern("disk-full +" + FULL + " +\\d+ s +its disk has");
         write(40);
         assertThat(nodes.process(FULL).isAlive()).isTrue();
