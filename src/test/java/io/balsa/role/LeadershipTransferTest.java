@@ -10,6 +10,7 @@ import io.balsa.model.NodeId;
 import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.AppendEntries;
 import io.balsa.protocol.Hellos;
+import io.balsa.protocol.Local;
 import io.balsa.protocol.RequestVote;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.TimeoutNow;
@@ -52,6 +53,19 @@ final class LeadershipTransferTest {
         server.tell(new RequestVote.Request(voiceOf(N3), term + 1, new EntryId(2, term), true));
         assertThat(answer()).isEqualTo(new Transferred(1, term, Optional.empty()));
         assertThat(server.role()).isEqualTo(Follower.NAME);
+    }
+
+    @Test
+    void aLeaderWithoutRoomAsksTheVotersInTurn() {
+        server.tell(new Local.StorageFull(true));
+        for (int i = 0; i < 40; i++) {
+            follow(N2, 2);
+            follow(N3, 2);
+            server.pass(100);
+        }
+
+        assertThat(server.received(N2)).anyMatch(TimeoutNow.class::isInstance);
+        assertThat(server.received(N3)).anyMatch(TimeoutNow.class::isInstance);
     }
 
     @Test

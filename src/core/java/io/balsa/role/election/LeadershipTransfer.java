@@ -319,6 +319,7 @@ public final class LeadershipTransfer {
 
     private void transferTo(NodeId target) {
         lease.end();
+        followers.get(target).countAskedToLead();
         targetAsked = true;
         targetSyncs = syncsOf(target);
         targetAskedAt = node.clock().now();

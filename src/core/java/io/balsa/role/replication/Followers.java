@@ -151,14 +151,18 @@ public final class Followers {
         return reachable;
     }
 
-    /** The voter that should lead next: reachable, as eligible as possible, and with the highest match index. */
+    /**
+     * The voter that should lead next: reachable, as eligible as possible, and with the highest match index. Equal ones
+     * take turns, because a voter without room or without its folder does not take over.
+     */
     public Optional<NodeId> successor() {
         Configuration configuration = node.log().configuration();
         return followers.keySet().stream()
                 .filter(follower -> configuration.voters().contains(follower) && mayTakeOver(follower))
                 .max(Comparator.comparing((NodeId follower) ->
                                 node.replica().eligibility(follower) == Replica.Eligibility.ELIGIBLE)
-                        .thenComparingLong(follower -> followers.get(follower).matchIndex()));
+                        .thenComparingLong(follower -> followers.get(follower).matchIndex())
+                        .thenComparingInt(follower -> -followers.get(follower).timesAskedToLead()));
     }
 
     /** Whether the follower is heard, trusted, and may lead. */

@@ -35,6 +35,7 @@ public final class Progress {
     private long bytesInFlight;
     private long entriesInFlight;
     private long nextIndex;
+    private int timesAskedToLead;
     private long matchIndex;
 
     /** The leader's newest confirmation round when {@link #matchIndex} last rose. */
@@ -99,6 +100,15 @@ public final class Progress {
 
     public long matchIndex() {
         return matchIndex;
+    }
+
+    /** How often this leader has asked the follower to take over. */
+    int timesAskedToLead() {
+        return timesAskedToLead;
+    }
+
+    public void countAskedToLead() {
+        timesAskedToLead++;
     }
 
     /** The newest confirmation round that the follower has answered. */
