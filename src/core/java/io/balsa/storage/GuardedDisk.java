@@ -30,6 +30,7 @@ public final class GuardedDisk implements Disk {
 
     private static final List<String> FOLDERS = List.of("", Segment.FOLDER, SnapshotFile.FOLDER, FilePool.FOLDER);
     private static final String LOG = Segment.FOLDER + "/";
+    private static final String SNAPSHOTS = SnapshotFile.FOLDER + "/";
     private static final String AFTER_SEGMENTS = LOG + "~";
 
     private final FileDisk disk;
@@ -64,11 +65,17 @@ public final class GuardedDisk implements Disk {
 
     private boolean check(String name) {
         KnownFile file = known.get(name);
-        if (file != null && loss().isEmpty()) {
+        if (file != null && loss().isEmpty() && !isOlderSnapshot(name)) {
             // Another thread of this server may have renamed or deleted it meanwhile.
             file.fate().filter(fate -> file.equals(known.get(name))).ifPresent(fate -> lose(name + " " + fate));
         }
         return loss().isPresent();
+    }
+
+    /** A restart needs only the newest snapshot. Their names are in the order of their indexes. */
+    private boolean isOlderSnapshot(String name) {
+        String next = known.higherKey(name);
+        return name.startsWith(SNAPSHOTS) && next != null && next.startsWith(SNAPSHOTS);
     }
 
     private void lose(String how) {

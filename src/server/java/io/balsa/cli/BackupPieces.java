@@ -3,6 +3,7 @@ package io.balsa.cli;
 import io.balsa.client.BackupDownload;
 import io.balsa.client.RefusedException;
 import io.balsa.client.UnavailableException;
+import io.balsa.model.EntryId;
 import io.balsa.protocol.reply.Alarm;
 import io.balsa.show.ClusterView;
 import java.util.Iterator;
@@ -36,8 +37,11 @@ record BackupPieces(BackupDownload download) implements Iterator<byte[]> {
         ClusterView view = LeaderWait.forAny(client);
         Supplier<Failure> noLeader = () ->
                 Failure.unavailable(view.whyNoLeader()).alsoHinting("without a leader, stop a node and add --data DIR");
-        Optional<ClusterView.Node> lastCopy =
-                view.mostUpToDate().filter(node -> view.leading().isEmpty() && hasLostFolder(node));
+        Optional<EntryId> newest = view.mostUpToDate().map(BackupPieces::lastEntry);
+        Optional<ClusterView.Node> lastCopy = view.answering().stream()
+                .filter(node -> view.leading().isEmpty() && hasLostFolder(node))
+                .filter(node -> newest.equals(Optional.of(lastEntry(node))))
+                .findFirst();
         try {
             if (lastCopy.isPresent()) {
                 return new BackupDownload(
@@ -52,6 +56,10 @@ record BackupPieces(BackupDownload download) implements Iterator<byte[]> {
         } catch (RefusedException | UnavailableException refused) {
             throw Failure.of(refused).withHint("client.sh diagnose shows the versions and alarms of the nodes");
         }
+    }
+
+    private static EntryId lastEntry(ClusterView.Node node) {
+        return node.status().orElseThrow().last();
     }
 
     /** Such a node sends a backup without leading, because it must not be stopped for one. */

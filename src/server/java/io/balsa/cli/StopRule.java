@@ -138,7 +138,8 @@ record StopRule(ClusterView view, long committed, Map<String, Long> stopping) {
                 .map(ClusterView.Node::id)
                 .filter(voter -> !voter.equals(id) && !others.contains(voter))
                 .toList();
-        return "the majority needs it. Down, behind, cut off, without its folder or about to stop: " + String.join(", ", missing)
+        return "the majority needs it. Down, behind, cut off, without its folder or about to stop: "
+                + String.join(", ", missing)
                 + ". Bring them back, or run client.sh member remove for all that leave for good";
     }
 }

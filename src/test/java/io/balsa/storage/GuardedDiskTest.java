@@ -71,6 +71,16 @@ final class GuardedDiskTest {
     }
 
     @Test
+    void anOlderSnapshotIsNotMissed() throws IOException {
+        storage.snapshots().write(SnapshotStoreTest.snapshot(150, 1), out -> out.write(1), out -> out.write(2));
+        storage.snapshots().publish(new EntryId(150, 1), 2);
+
+        Files.delete(folder.resolve(SNAPSHOT));
+
+        assertThat(disk.checkAll()).isFalse();
+    }
+
+    @Test
     void aCopyInThePlaceOfASegmentIsNoticedByTheNextSync() throws IOException {
         Path newest = folder.resolve(Segment.name(181));
         Files.move(Files.copy(newest, parent.resolve("copy")), newest, StandardCopyOption.ATOMIC_MOVE);
