@@ -128,7 +128,8 @@ public final class Cluster {
      * it knows no leader and no configuration but the first.
      */
     public static Cluster unchecked(ClusterEnvironment environment, Collection<NodeId> ids) {
-        return new Cluster(environment, ids, List.of(), Optional.of(safety -> safety::ended));
+        Function<SafetyChecks, ClusterServer.Watcher> endsOnly = safety -> (server, why) -> safety.ended(server, why);
+        return new Cluster(environment, ids, List.of(), Optional.of(endsOnly));
     }
 
     /** A cluster for a run with checks of its own. The watcher must also report a server that ends by itself. */

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 
 /** Carries out the steps of a {@link MistakePlan}. It keeps copies of all folders, from which it also makes backups. */
 final class ErringOperator {
-    private static final long BETWEEN_COPIES_NANOS = Duration.ofMillis(2000).toNanos();
+    private static final long BETWEEN_COPIES_NANOS = Duration.ofSeconds(2).toNanos();
     private static final long LONGEST_ABSENCE_NANOS = Duration.ofSeconds(5).toNanos();
     private static final int GROWTH_REQUESTS = 8;
     private static final long BETWEEN_REQUESTS_NANOS = Duration.ofMillis(300).toNanos();

@@ -35,7 +35,7 @@ final class HearingChecks implements SimNetwork.Tap {
     private final Cluster cluster;
     private final Folders folders;
     private final EventCounts counts;
-    private final Map<Object, Origin> inTransit = new IdentityHashMap<>();
+    private final IdentityHashMap<Object, Origin> inTransit = new IdentityHashMap<>();
     private final Map<NodeId, Hearing> hearings = new TreeMap<>();
     private long disturbedAt;
 

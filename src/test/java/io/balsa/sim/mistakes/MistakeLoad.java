@@ -15,6 +15,7 @@ import io.balsa.sim.server.SimEnvironment;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -74,7 +75,7 @@ final class MistakeLoad {
         }
         if (random.nextInt(4) == 0) {
             long number = next(server);
-            Consistency how = Consistency.values()[random.nextInt(Consistency.values().length)];
+            Consistency how = List.of(Consistency.values()).get(random.nextInt(Consistency.values().length));
             byte[][] queries = {SimMachine.fingerprintQuery()};
             long age = ClientRequest.Query.ANY_AGE;
             endpoint.send(server, to -> new ClientRequest.Query(SimEnvironment.TARGET, number, to, how, age, queries));

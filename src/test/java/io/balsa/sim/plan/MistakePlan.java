@@ -31,7 +31,7 @@ public record MistakePlan(boolean discovery, boolean upgrade, Duration period, L
         boolean upgrade = random.nextInt(5) == 0;
         Duration period = reduction.span().multipliedBy(STRETCH);
         List<Step> steps = new ArrayList<>();
-        long at = FIRST_STEP_MILLIS + random.nextInt(LONGEST_PAUSE_MILLIS);
+        long at = (long) FIRST_STEP_MILLIS + random.nextInt(LONGEST_PAUSE_MILLIS);
         for (; at < period.toMillis(); at += random.nextInt(LONGEST_PAUSE_MILLIS)) {
             Mistake kind = kinds.get(random.nextInt(kinds.size()));
             steps.add(new Step(steps.size() + 1, Duration.ofMillis(at), kind, random.nextLong()));
