@@ -120,7 +120,7 @@ final class FirstWordsTest {
                     session close it        | SESSION: 'it' is not a whole number     | session close SESSION [MORE];
                     log show --last=1e3     | '--last': '1e3' is not a whole number   | client.sh log show --help
                     -o xml status           | 'xml' is not one of table, json, text      | client.sh --help
-                    diagnose --except x     | 'x' is not one of no-quorum, no-leader,    | client.sh diagnose --help
+                    diagnose --except x     | 'x' is not one of other-history, empty-folder, | client.sh diagnose --help
                     backup save --dta d f   | there is no option --dta                | did you mean --data? client.sh
                     put --sesion 5          | there is no option --sesion             | did you mean --session?
                     put k -v                | there is no option -v                   | put -- before a value
