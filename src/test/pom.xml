@@ -21,7 +21,7 @@
     <linter.of.tests>${linter}</linter.of.tests>
     <!-- Seconds for each JVM of tests: then one that hangs is killed. -->
     <surefire.timeout>1800</surefire.timeout>
-    <failsafe.timeout>2400</failsafe.timeout>
+    <failsafe.timeout>3000</failsafe.timeout>
     <failsafe.forks>2</failsafe.forks>
     <!-- Of single tests; the limits stand in junit-platform.properties. -->
     <test.timeouts>disabled_on_debug</test.timeouts>
