@@ -265,17 +265,7 @@ final class ServerHarness implements AutoCloseable {
     /** All messages that the peer has received. */
     List<RaftMessage> receivedWithHellos(NodeId peer) {
         status();
-        Hello marker = new Hello(
-                voiceOf(peer),
-                -1,
-                false,
-                "pekko://raft@127.0.0.1:7999/user/raft",
-                1,
-                0,
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty());
+        RaftMessage marker = new PreVote.Request(voiceOf(peer), 0, EntryId.NONE);
         peers.get(peer).getRef().tell(marker);
         List<RaftMessage> messages = new ArrayList<>();
         for (RaftMessage next = peers.get(peer).receiveMessage();
