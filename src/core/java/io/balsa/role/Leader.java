@@ -80,8 +80,8 @@ final class Leader extends Role implements Replica.Proposer {
         node.clock().stopElection();
         node.clock().endElections();
         node.clock().startHeartbeat();
-        server.reportRole(NAME, Optional.of(node.id()), reason);
         node.history().lead(node.currentTerm(), server.founding().givesId(), server::randomNumber);
+        server.reportRole(NAME, Optional.of(node.id()), reason);
         Leader role = new Leader(server);
         server.reportLeadership(new LeaderInspection(role.followers, role.proposals));
         role.appendFirstEntries();

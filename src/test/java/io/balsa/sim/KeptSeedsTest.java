@@ -96,6 +96,12 @@ final class KeptSeedsTest {
         assertThat(Seeds.run(ofSomeSeconds(4440)).hash()).isNotZero();
     }
 
+    /** A server wins an election, and has no room to save its history. It must not call itself a leader. */
+    @Test
+    void aServerMayEndAsItIsElected() {
+        assertThat(Seeds.run(RunPlan.of(1030, FaultProfile.ALL)).hash()).isNotZero();
+    }
+
     private static RunPlan ofSomeSeconds(long seed) {
         return RunPlan.of(seed, FaultProfile.ALL, new RunReduction(Set.of(), AS_FOUND, Duration.ofMillis(3500)));
     }
