@@ -179,7 +179,7 @@ public final class ConnectionRuntime {
     }
 
     /** Returns a stage for the program that the caller completes on the thread for callbacks. */
-    <T> CompletableFuture<T> newStage() {
+    public <T> CompletableFuture<T> newStage() {
         return callbacks.map(CallbackThread::<T>newStage).orElseGet(CompletableFuture::new);
     }
 

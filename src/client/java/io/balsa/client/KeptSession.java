@@ -2,7 +2,6 @@ package io.balsa.client;
 
 import io.balsa.Applied;
 import io.balsa.InternalApi;
-import io.balsa.LowLevel;
 import io.balsa.config.ClientSettings;
 import io.balsa.model.MachineAddress;
 import io.balsa.protocol.reply.ClientReply.SessionOpened;
@@ -23,7 +22,7 @@ import java.util.function.Consumer;
 
 /**
  * A session that this process keeps alive. A state machine can hold things for it, such as a lock, which end with it:
- * see {@link io.balsa.machine.SessionMachine}.
+ * see {@link io.balsa.typed.TypedClient#in}, and {@link io.balsa.machine.SessionMachine}.
  *
  * <p>The session sends a renewal when no command has been answered for a third of its time to live. Each answer proves
  * that the session lives on for its time to live from the moment at which the command was sent. When that time has
@@ -33,7 +32,6 @@ import java.util.function.Consumer;
  *
  * <p>A lost session never comes back. Open another one.
  */
-@LowLevel
 public final class KeptSession implements AutoCloseable {
     /** The reason with which a session ends when its program closes it. */
     @InternalApi

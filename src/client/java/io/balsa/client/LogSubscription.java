@@ -1,5 +1,6 @@
 package io.balsa.client;
 
+import io.balsa.LowLevel;
 import io.balsa.client.delivery.Outcome;
 import io.balsa.model.Entries;
 import io.balsa.model.LogEntry;
@@ -33,8 +34,10 @@ import java.util.function.Consumer;
  * }</pre>
  *
  * <p>These are the entries of the log, not their effects. A command that a client has repeated may be in two entries
- * although it was applied once, and a command of an expired session was not applied at all.
+ * although it was applied once, and a command of an expired session was not applied at all. To learn what has
+ * happened, let a typed machine emit events, and read those.
  */
+@LowLevel
 public final class LogSubscription implements AutoCloseable {
     private final Connection connection;
     private final Optional<String> machine;

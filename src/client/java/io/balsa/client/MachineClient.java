@@ -87,6 +87,12 @@ public final class MachineClient implements BalsaClient {
         return new MachineClient(connection, other, session);
     }
 
+    /** Returns the name of the machine. */
+    @InternalApi
+    public String name() {
+        return name;
+    }
+
     @Override
     public Connection connection() {
         return connection;

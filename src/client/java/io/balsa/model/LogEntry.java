@@ -1,6 +1,7 @@
 package io.balsa.model;
 
 import io.balsa.InternalApi;
+import io.balsa.LowLevel;
 import java.util.Optional;
 
 /**
@@ -10,6 +11,7 @@ import java.util.Optional;
  * @param time log time in milliseconds; never decreases along the log, and does not advance while there is no leader
  * @param payload the content
  */
+@LowLevel
 public record LogEntry(EntryId id, long time, Payload payload) {
     /** Returns the position in the log, from 1 on. */
     public long index() {

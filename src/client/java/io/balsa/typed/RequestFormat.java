@@ -72,6 +72,11 @@ record RequestFormat<Q, R>(String name, Codec<Q> requests, Optional<Codec<R>> re
                 .getBytes(UTF_8);
     }
 
+    /** Returns whether a reply of a typed machine is a {@link #refusal}. */
+    static boolean isRefusal(byte[] reply) {
+        return reply[0] == REFUSAL;
+    }
+
     /** Returns the version that has refused a request; empty for any other reply. */
     static Optional<String> refusedBy(byte[] reply) {
         int blank = reply.length > 0 && reply[0] == REFUSAL ? blankIn(reply) : -1;
@@ -91,10 +96,7 @@ record RequestFormat<Q, R>(String name, Codec<Q> requests, Optional<Codec<R>> re
 
     /** @throws IllegalArgumentException when it cannot be written, or a handler would get another value */
     byte[] encode(Q request) {
-        ByteArrayOutputStream out = new ByteArrayOutputStream(128);
-        out.writeBytes(name.getBytes(UTF_8));
-        out.write(BLANK);
-        byte[] bytes = write(requests, request, out);
+        byte[] bytes = encodeUnchecked(request);
         if (CodecTrials.verdictOn(requests).checksEachValue()) {
             changeOf(request, bytes).ifPresent(change -> {
                 throw new IllegalArgumentException("not sent: " + change + " from the bytes of this request; use"
@@ -102,6 +104,19 @@ record RequestFormat<Q, R>(String name, Codec<Q> requests, Optional<Codec<R>> re
             });
         }
         return bytes;
+    }
+
+    /** @throws IllegalArgumentException when it cannot be written */
+    byte[] encodeUnchecked(Q request) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream(128);
+        out.writeBytes(name.getBytes(UTF_8));
+        out.write(BLANK);
+        return write(requests, request, out);
+    }
+
+    /** Returns where the record begins in the bytes of a request. */
+    static int recordIn(byte[] request) {
+        return blankIn(request) + 1;
     }
 
     private Optional<String> changeOf(Q request, byte[] bytes) {
@@ -114,7 +129,7 @@ record RequestFormat<Q, R>(String name, Codec<Q> requests, Optional<Codec<R>> re
 
     /** @throws IOException when the bytes are no such request, or its constructor rejects them */
     Q decode(byte[] request) throws IOException {
-        Q decoded = read(requests, request, blankIn(request) + 1);
+        Q decoded = read(requests, request, recordIn(request));
         if (decoded == null) {
             throw new IOException("the request is null");
         }

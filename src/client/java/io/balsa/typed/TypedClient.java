@@ -3,9 +3,11 @@ package io.balsa.typed;
 import io.balsa.Applied;
 import io.balsa.Consistency;
 import io.balsa.client.BalsaClient;
+import io.balsa.client.KeptSession;
 import io.balsa.client.OutcomeUnknownException;
 import io.balsa.client.RefusedException;
 import io.balsa.client.delivery.Outcome.Refusal;
+import io.balsa.typed.protocol.EffectRequest;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Objects;
@@ -23,10 +25,12 @@ import java.util.function.Function;
  */
 public final class TypedClient {
     private final BalsaClient client;
+    private final EncodedClient encoded;
     private final Codecs codecs;
 
-    private TypedClient(BalsaClient client, Codecs codecs) {
-        this.client = Objects.requireNonNull(client, "client");
+    private TypedClient(BalsaClient client, EncodedClient encoded, Codecs codecs) {
+        this.client = client;
+        this.encoded = encoded;
         this.codecs = Objects.requireNonNull(codecs, "codecs");
     }
 
@@ -37,12 +41,27 @@ public final class TypedClient {
 
     /** Does {@link #of(BalsaClient)} for a machine that has other codecs than the default. */
     public static TypedClient of(BalsaClient client, Codecs codecs) {
-        return new TypedClient(client, codecs);
+        return new TypedClient(client, new EncodedClient(Objects.requireNonNull(client, "client")), codecs);
     }
 
-    /** Commits and applies a command, exactly once, and returns its reply. */
+    /**
+     * Returns a client of the same machine whose commands belong to a session. When this process dies, the machine
+     * learns of it after the session's time to live. A connection's own session ends only when the connection is
+     * closed, or after {@code raft.session.expire-after} without a command.
+     */
+    public TypedClient in(KeptSession session) {
+        return new TypedClient(client, encoded.in(Objects.requireNonNull(session, "session")), codecs);
+    }
+
+    /**
+     * Commits and applies a command, exactly once, and returns its reply. If the machine stashes the command, the stage
+     * completes when the machine answers, at the latest after the wait that the handler has named. Cancel it to take
+     * the command from the stash; a reply that the machine has just given is then lost.
+     */
     public <R> CompletionStage<R> submit(Command<R> command) {
-        return ask(command, client::submit);
+        RequestFormat<Object, R> format = formatOf(command);
+        byte[] bytes = format.encode(command);
+        return encoded.submit(bytes, applied -> reply(format, bytes, applied, true));
     }
 
     /** Queries the machine. The answer includes every command that was acknowledged before. */
@@ -60,21 +79,75 @@ public final class TypedClient {
         return ask(query, bytes -> client.read(bytes, maxAge));
     }
 
-    private <R> CompletionStage<R> ask(Object request, Function<byte[], CompletionStage<Applied>> send) {
-        RequestFormat<Object, R> format = RequestFormat.of(
-                Objects.requireNonNull(request, "the command or query").getClass(), codecs);
-        byte[] bytes = format.encode(request);
-        boolean isCommand = request instanceof Command<?>;
-        return send.apply(bytes).thenApply(applied -> {
-            Optional<String> version = RequestFormat.refusedBy(applied.reply());
-            if (version.isPresent()) {
-                throw new RefusedException(Refusal.UNSUPPORTED, whyRefused(format, bytes, version.get()));
-            }
-            return reply(format, applied, isCommand);
-        });
+    /**
+     * Does {@link #read(Query)} as soon as the condition holds that the machine has given with {@code readyWhen}. It
+     * writes nothing to the log. A query without a condition is refused.
+     *
+     * @param wait at most five minutes; after that the query is answered although its condition does not hold. So is
+     *     one that finds {@code raft.max-pending-reads} others waiting, so pause before you repeat it
+     */
+    public <R> CompletionStage<R> await(Query<R> query, Duration wait) {
+        return ask(query, bytes -> encoded.await(bytes, wait));
     }
 
-    private static <R> R reply(RequestFormat<?, R> format, Applied applied, boolean isCommand) {
+    /**
+     * Subscribes to the events that a reader has not confirmed. A new reader is added, and begins with the oldest event
+     * that is kept. From then on the cluster keeps all events for it, until it confirms them or is {@link #removeReader
+     * removed}.
+     *
+     * @param reader 1 to 63 letters, digits, points, hyphens and underscores, and the same at each start. A machine has
+     *     at most 100 readers
+     * @param type a record, or a sealed interface of all records that the machine emits
+     * @throws IllegalArgumentException when the name or the type does not fit
+     */
+    public <E> EventSubscription<E> events(String reader, Class<E> type) {
+        return subscribe(reader, type, EffectRequest.CONFIRMED);
+    }
+
+    /**
+     * Does {@link #events(String, Class)} for a reader that stores its position together with its results, and so
+     * handles each event exactly once. The position counts as confirmed.
+     *
+     * @param after the position of the last event that it has handled; 0 before the first
+     */
+    public <E> EventSubscription<E> events(String reader, Class<E> type, long after) {
+        if (after < 0) {
+            throw new IllegalArgumentException("no event has the position " + after + ": give 0 before the first");
+        }
+        return subscribe(reader, type, after);
+    }
+
+    private <E> EventSubscription<E> subscribe(String reader, Class<E> type, long after) {
+        RecordFormats formats = RecordFormats.NONE.with(type, codecs, Codecs.Use.VALUE);
+        return new EventSubscription<>(client, reader, after, event -> type.cast(formats.decode(event)));
+    }
+
+    /** Returns the readers of the machine's events, and how far each is behind. */
+    public CompletionStage<Readers> readers() {
+        return new ReaderRequests(client).list();
+    }
+
+    /** Removes a reader, and the events that were kept only for it. Returns whether it has existed. */
+    public CompletionStage<Boolean> removeReader(String reader) {
+        return new ReaderRequests(client).remove(reader);
+    }
+
+    private <R> RequestFormat<Object, R> formatOf(Object request) {
+        return RequestFormat.of(
+                Objects.requireNonNull(request, "the command or query").getClass(), codecs);
+    }
+
+    private <R> CompletionStage<R> ask(Query<R> query, Function<byte[], CompletionStage<Applied>> send) {
+        RequestFormat<Object, R> format = formatOf(query);
+        byte[] bytes = format.encode(query);
+        return send.apply(bytes).thenApply(applied -> reply(format, bytes, applied, false));
+    }
+
+    private static <R> R reply(RequestFormat<?, R> format, byte[] request, Applied applied, boolean isCommand) {
+        Optional<String> version = RequestFormat.refusedBy(applied.reply());
+        if (version.isPresent()) {
+            throw new RefusedException(Refusal.UNSUPPORTED, whyRefused(format, request, version.get()));
+        }
         try {
             return format.decodeReply(applied.reply());
         } catch (IOException e) {
@@ -99,7 +172,7 @@ public final class TypedClient {
                 + "; if a later version can, start all nodes with it (client.sh status shows the versions)";
     }
 
-    private static String firstLine(IOException failure) {
+    static String firstLine(IOException failure) {
         return String.valueOf(failure.getMessage()).lines().findFirst().orElse("");
     }
 }

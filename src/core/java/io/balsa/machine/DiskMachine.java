@@ -158,24 +158,49 @@ public abstract class DiskMachine implements SessionMachine, Watchable, Versione
         }
         SpaceSnapshot.read(in, space, host.isPresent());
         running = version;
+        callWithOwnStore(store -> {
+            onOwnStoreRestored(store);
+            return store;
+        });
     }
 
-    /** A machine on disk holds nothing for a session. */
+    /** Does nothing. Do not override this method or the next three: they cannot reach the store. */
     @Override
-    public final void sessionEnded(Origin origin) {}
+    public void sessionEnded(Origin origin) {}
 
     @Override
-    public final boolean isHolder(long session) {
+    public boolean isHolder(long session) {
         return false;
     }
 
     @Override
-    public final long nextExpiry() {
+    public long nextExpiry() {
         return NEVER;
     }
 
     @Override
-    public final void expire(Origin origin) {}
+    public void expire(Origin origin) {}
+
+    /** Runs code of a typed machine that is no command, such as the handler of a timer. */
+    @InternalApi
+    protected final <T> T callWithOwnStore(Function<Store, T> code) {
+        return checked(StoreCall.write(space, version(), code));
+    }
+
+    /** Tells a typed machine that a snapshot has replaced its keys. */
+    @InternalApi
+    protected void onOwnStoreRestored(Store store) {}
+
+    /**
+     * Applies a command that is taken back afterwards, to see whether it makes the store grow.
+     *
+     * @return whether it must be refused at the quota even if the store does not
+     */
+    @InternalApi
+    protected boolean applyForQuota(Origin origin, byte[] command, Store store) {
+        apply(origin, command, store);
+        return false;
+    }
 
     @InternalApi
     @Override
@@ -200,7 +225,7 @@ public abstract class DiskMachine implements SessionMachine, Watchable, Versione
     @Override
     public final boolean mayGrow(Origin origin, byte[] command) {
         return checked(GrowthTrial.grows(
-                space, pairs -> StoreCall.write(pairs, version(), store -> apply(origin, command, store))));
+                space, pairs -> StoreCall.write(pairs, version(), store -> applyForQuota(origin, command, store))));
     }
 
     @InternalApi

@@ -6,7 +6,7 @@ import io.balsa.store.SortedPairs;
 import io.balsa.store.Space;
 import io.balsa.store.StoreView.Entry;
 import java.util.Iterator;
-import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * Finds out whether a command makes a {@link DiskMachine} grow, by applying it and taking its writes back. So the
@@ -31,14 +31,15 @@ final class GrowthTrial implements SortedPairs.Mutable {
         this.space = space;
     }
 
-    static boolean grows(Space space, Consumer<SortedPairs.Mutable> command) {
+    /** @param command returns true if it counts as growing, whatever it writes */
+    static boolean grows(Space space, Predicate<SortedPairs.Mutable> command) {
         Space.Summary before = space.summary();
         try (BufferedStore.Trial writes = space.store().trial()) {
             try {
                 GrowthTrial trial = new GrowthTrial(space);
-                trial.run(command);
+                boolean counts = trial.run(command);
                 long growth = space.summary().bytes() - before.bytes();
-                return growth > 0 || (growth == 0 && trial.bytes > MOST_BYTES);
+                return counts || growth > 0 || (growth == 0 && trial.bytes > MOST_BYTES);
             } finally {
                 writes.rollBack();
                 space.assume(before);
@@ -46,13 +47,14 @@ final class GrowthTrial implements SortedPairs.Mutable {
         }
     }
 
-    private void run(Consumer<SortedPairs.Mutable> command) {
+    private boolean run(Predicate<SortedPairs.Mutable> command) {
         try {
-            command.accept(this);
+            return command.test(this);
         } catch (RuntimeException e) {
             if (bytes <= MOST_BYTES) {
                 throw e; // otherwise it is the end of the trial, which the machine may have wrapped
             }
+            return false;
         }
     }
 

@@ -27,6 +27,7 @@ public record HostedMachine(
         Optional<Digestible> digestible,
         Optional<Sized> sized,
         Optional<Holdings> holdings,
+        Optional<KeptEffects> effects,
         Optional<Stored> stored,
         Optional<HostedMachines> group,
         HostAware aware,
@@ -34,6 +35,7 @@ public record HostedMachine(
     private static final HostAware UNAWARE = new HostAware() {};
 
     public static HostedMachine of(StateMachine code) {
+        Optional<KeptEffects> effects = as(code, SchemaMachine.class).flatMap(SchemaMachine::keptEffects);
         return new HostedMachine(
                 code,
                 as(code, SessionMachine.class),
@@ -43,7 +45,8 @@ public record HostedMachine(
                 as(code, Freezable.class),
                 as(code, Digestible.class),
                 as(code, Sized.class),
-                as(code, Holdings.class),
+                as(code, Holdings.class).or(() -> effects),
+                effects,
                 as(code, Stored.class),
                 as(code, NamedMachines.class).map(NamedMachines::members),
                 as(code, HostAware.class).orElse(UNAWARE),

@@ -19,6 +19,11 @@ public interface SchemaMachine extends Versioned {
     /** Returns the version that gives this reply to a command that it cannot read; empty for any other reply. */
     OptionalInt versionThatRefused(byte[] reply);
 
+    /** Returns what the machine keeps beside its state. It is the same object at each call. */
+    default Optional<KeptEffects> keptEffects() {
+        return Optional.empty();
+    }
+
     /**
      * Captures the current state, in a time that does not depend on its size, to try whether it would come back from a
      * snapshot.

@@ -21,6 +21,9 @@ public class StoreCall implements StoreView {
     private final Thread thread = Thread.currentThread();
     private boolean ended;
 
+    /** The keys that no stream has; null when there are none. */
+    private KeyRange hidden;
+
     private StoreCall(SortedPairs pairs, int version) {
         this.pairs = pairs;
         this.version = version;
@@ -44,6 +47,21 @@ public class StoreCall implements StoreView {
         } finally {
             call.end();
         }
+    }
+
+    /** Makes the streams of a call leave some keys out, which Balsa keeps among those of the machine. */
+    public static void hide(StoreView call, KeyRange keys) {
+        ((StoreCall) call).hidden = keys;
+    }
+
+    /** Returns the pairs behind a call, with the hidden ones. */
+    public static SortedPairs pairsOf(StoreView call) {
+        return ((StoreCall) call).pairs;
+    }
+
+    /** Returns the pairs behind a call that may write, with the hidden ones. */
+    public static SortedPairs.Mutable changingPairsOf(Store call) {
+        return ((Writing) call).changed;
     }
 
     final void end() {
@@ -95,6 +113,17 @@ public class StoreCall implements StoreView {
 
     private Stream<Entry> stream(KeyRange range) {
         requireRunning();
+        if (hidden == null || !hidden.endsAfter(range.from()) || !range.endsAfter(hidden.from())) {
+            return copies(range);
+        }
+        Stream<Entry> below = copies(new KeyRange(range.from(), Optional.of(hidden.from()), range.descending()));
+        Stream<Entry> above = copies(new KeyRange(hidden.to().orElseThrow(), range.to(), range.descending()));
+        Iterator<Entry> both =
+                (range.descending() ? Stream.concat(above, below) : Stream.concat(below, above)).iterator();
+        return StreamSupport.stream(new Copies(both), false);
+    }
+
+    private Stream<Entry> copies(KeyRange range) {
         return StreamSupport.stream(new Copies(pairs.iterate(range)), false);
     }
 

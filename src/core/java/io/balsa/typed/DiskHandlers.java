@@ -8,18 +8,21 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
- * What one version of a {@link TypedDiskMachine} does with each of its commands and queries. Each method returns a new
- * object. If a record is part of a sealed interface, all commands and queries of that interface need a handler.
+ * What one version of a {@link TypedDiskMachine} does with each of its commands, queries and timers. Each method
+ * returns a new object. If a record is part of a sealed interface, all commands and queries of that interface need a
+ * handler.
  *
  * <p>A handler must be deterministic, must change nothing but the store, and must not throw: an exception in the
- * handler of a command stops every node. To turn a command down, reply so before writing anything.
+ * handler of a command or timer stops every node. To turn a command down, reply so before writing anything.
  */
 @LowLevel
 public final class DiskHandlers {
-    private final RequestTable<StoreView> requests;
+    private final HandlerTables<StoreView> tables;
     private final Optional<Predecessor> predecessor;
 
     /** The handler of a command that needs the index, the log time or the session of its entry. */
@@ -29,11 +32,18 @@ public final class DiskHandlers {
         R apply(Store store, C command, Origin origin);
     }
 
+    /** The handler of a command or timer that does more than write and reply. Its effect has no state to persist. */
+    @FunctionalInterface
+    public interface WithEffect<C, R> {
+        /** Applies the command or timer to the store, and returns the rest of what it does. */
+        Effect<?, ? extends R> apply(Store store, C command, Origin origin);
+    }
+
     /** The machine that runs the versions before this one, and the way from its rows to those of the next. */
     record Predecessor(TypedDiskMachine machine, Consumer<Store> migration) {}
 
-    DiskHandlers(RequestTable<StoreView> requests, Optional<Predecessor> predecessor) {
-        this.requests = requests;
+    DiskHandlers(HandlerTables<StoreView> tables, Optional<Predecessor> predecessor) {
+        this.tables = tables;
         this.predecessor = predecessor;
     }
 
@@ -53,7 +63,49 @@ public final class DiskHandlers {
         // The table gives this handler only to commands, whose view is a Store.
         Handlers.WithOrigin<StoreView, C, R> writing =
                 (view, command, origin) -> Effect.reply(handler.apply((Store) view, command, origin));
-        return new DiskHandlers(requests.with(type, writing), predecessor);
+        return with(tables.with(requests().with(type, writing)));
+    }
+
+    /** Does {@link #onCommand(Class, BiFunction)} for a handler that starts timers, emits events or stashes. */
+    public <R, C extends Command<R>> DiskHandlers onCommandWithEffect(Class<C> type, WithEffect<C, R> handler) {
+        return with(tables.with(requests().with(type, writing(handler))));
+    }
+
+    /** Does what {@link Handlers#onTimer(Class, Handlers.WithOrigin)} does. */
+    public <T> DiskHandlers onTimer(Class<T> type, WithEffect<T, Object> handler) {
+        return with(tables.with(tables.effects().withTimer(type, writing(handler))));
+    }
+
+    /** Does what {@link Handlers#onSessionEnded} does. */
+    public DiskHandlers onSessionEnded(Class<?> after, BiFunction<Store, Origin, Effect<?, ?>> handler) {
+        return with(tables.with(tables.effects()
+                .withSessionEnd(after, (view, origin) -> withoutState(handler.apply((Store) view, origin)))));
+    }
+
+    /** Does what {@link Handlers#emits} does. */
+    public DiskHandlers emits(Class<?> type) {
+        return with(tables.with(tables.effects().withEvents(type)));
+    }
+
+    /** Does what {@link Handlers#migrateTimers} does. */
+    public <T> DiskHandlers migrateTimers(Class<T> type, Function<? super T, ?> migration) {
+        return with(tables.with(tables.effects().withTimerMigration(type, migration)));
+    }
+
+    /** Does what {@link Handlers#readyWhen} does. Commands wait while a condition is tested, so read a row or two. */
+    public <Q extends Query<?>> DiskHandlers readyWhen(Class<Q> type, BiPredicate<StoreView, Q> condition) {
+        return with(tables.with(tables.effects().withCondition(type, condition)));
+    }
+
+    private static <C, R> Handlers.WithOrigin<StoreView, C, R> writing(WithEffect<C, R> handler) {
+        return (view, command, origin) -> withoutState(handler.apply((Store) view, command, origin));
+    }
+
+    private static <R> Effect<StoreView, R> withoutState(Effect<?, R> effect) {
+        return effect.mapState(state -> {
+            throw new IllegalStateException("a machine on disk has no state to persist: write to its tables, and"
+                    + " begin the effect with Effect.none() or Effect.reply");
+        });
     }
 
     /**
@@ -61,7 +113,7 @@ public final class DiskHandlers {
      * If the handler throws, only that query is refused.
      */
     public <R, Q extends Query<R>> DiskHandlers onQuery(Class<Q> type, BiFunction<StoreView, Q, ? extends R> handler) {
-        return new DiskHandlers(requests.withQuery(type, handler), predecessor);
+        return with(tables.with(requests().withQuery(type, handler)));
     }
 
     /**
@@ -75,7 +127,7 @@ public final class DiskHandlers {
     public <P extends TypedDiskMachine> DiskHandlers after(P previous, BiConsumer<? super P, Store> migration) {
         Objects.requireNonNull(migration, "migration");
         Predecessor before = new Predecessor(previous, store -> migration.accept(previous, store));
-        return new DiskHandlers(requests.after(previous), Optional.of(before));
+        return new DiskHandlers(tables.with(requests().after(previous)), Optional.of(before));
     }
 
     /**
@@ -85,11 +137,19 @@ public final class DiskHandlers {
      * @throws IllegalArgumentException when it is less than 1, or {@link #after} has given the version
      */
     public DiskHandlers version(int number) {
-        return new DiskHandlers(requests.withVersion(number, predecessor.isPresent()), predecessor);
+        return with(tables.with(requests().withVersion(number, predecessor.isPresent())));
+    }
+
+    private DiskHandlers with(HandlerTables<StoreView> more) {
+        return new DiskHandlers(more, predecessor);
+    }
+
+    HandlerTables<StoreView> tables() {
+        return tables;
     }
 
     RequestTable<StoreView> requests() {
-        return requests;
+        return tables.requests();
     }
 
     Optional<Predecessor> predecessor() {

@@ -4,21 +4,22 @@ import io.balsa.machine.SessionMachine.Origin;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
 /**
- * What one version of a {@link TypedMachine} does with each of its commands and queries. Each method returns a new
- * object. If a record is part of a sealed interface, all commands and queries of that interface need a handler.
+ * What one version of a {@link TypedMachine} does with each of its commands, queries and timers. Each method returns
+ * a new object. If a record is part of a sealed interface, all commands and queries of that interface need a handler.
  *
  * <p>A handler must be deterministic, must not change the state that it gets, and must not throw: an exception in the
- * handler of a command stops every node. To turn a command down, reply so.
+ * handler of a command or timer stops every node. To turn a command down, reply so.
  *
  * @param <S> the type of the state
  */
 public final class Handlers<S> {
-    private final RequestTable<S> requests;
+    private final HandlerTables<S> tables;
     private final Size<S> size;
     private final Optional<Predecessor<?, S>> predecessor;
 
@@ -40,11 +41,11 @@ public final class Handlers<S> {
     record Size<S>(ToLongFunction<? super S> usedBytes, Predicate<? super Command<?>> mayGrow) {}
 
     Handlers(Codecs codecs) {
-        this(new RequestTable<>(codecs), new Size<>(state -> 0, command -> false), Optional.empty());
+        this(new HandlerTables<>(codecs), new Size<>(state -> 0, command -> false), Optional.empty());
     }
 
-    private Handlers(RequestTable<S> requests, Size<S> size, Optional<Predecessor<?, S>> predecessor) {
-        this.requests = requests;
+    private Handlers(HandlerTables<S> tables, Size<S> size, Optional<Predecessor<?, S>> predecessor) {
+        this.tables = tables;
         this.size = size;
         this.predecessor = predecessor;
     }
@@ -67,7 +68,69 @@ public final class Handlers<S> {
 
     /** Adds the handler of a query, or replaces it. If it throws, only that query is refused. */
     public <R, Q extends Query<R>> Handlers<S> onQuery(Class<Q> type, BiFunction<S, Q, ? extends R> handler) {
-        return new Handlers<>(requests.withQuery(type, handler), size, predecessor);
+        return with(tables.with(requests().withQuery(type, handler)));
+    }
+
+    /**
+     * Says what a query waits for when a client sends it with {@link TypedClient#await}. It changes nothing that the
+     * replicas keep, so it needs no new version.
+     *
+     * @param condition is tested for each waiting query after the state has changed, so it must be quick
+     */
+    public <Q extends Query<?>> Handlers<S> readyWhen(Class<Q> type, BiPredicate<S, Q> condition) {
+        return with(tables.with(tables.effects().withCondition(type, condition)));
+    }
+
+    /**
+     * Adds the handler of a timer, or replaces it; see {@link Effect#thenStartTimer}.
+     *
+     * @param type a record, or a sealed interface of records
+     * @throws IllegalArgumentException when two records have one name, or the codecs cannot handle a type
+     */
+    public <T> Handlers<S> onTimer(Class<T> type, BiFunction<S, T, Effect<? extends S, ?>> handler) {
+        return onTimer(type, (S state, T timer, Origin origin) -> handler.apply(state, timer));
+    }
+
+    /**
+     * Does {@link #onTimer(Class, BiFunction)} for a handler that needs the time. The origin has no session, and the
+     * index of the entry at which the timer fires, which other timers and a command may have too.
+     */
+    public <T> Handlers<S> onTimer(Class<T> type, WithOrigin<S, T, Object> handler) {
+        return with(tables.with(tables.effects().withTimer(type, handler)));
+    }
+
+    /**
+     * Adds the handler for the end of a session: its client has closed it, or was silent for its time to live, or the
+     * cluster was restored. It runs once for each session that has sent one of these commands. Such a session counts as
+     * one that holds something, so it is not removed to make room for others.
+     *
+     * @param after a command, or an interface of commands
+     * @param handler gets the session as {@code origin.session()}. That number is a secret of its client, so keep it
+     *     out of replies and events
+     * @throws IllegalArgumentException when there is such a handler already
+     */
+    public Handlers<S> onSessionEnded(Class<?> after, BiFunction<S, Origin, Effect<? extends S, ?>> handler) {
+        return with(tables.with(tables.effects().withSessionEnd(after, handler)));
+    }
+
+    /**
+     * Declares events that the handlers may {@link Effect#thenEmit emit}.
+     *
+     * @param type a record, or a sealed interface of records. An event has the simple name of its record
+     * @throws IllegalArgumentException when two records have one name, or the codecs cannot handle a type
+     */
+    public Handlers<S> emits(Class<?> type) {
+        return with(tables.with(tables.effects().withEvents(type)));
+    }
+
+    /**
+     * Replaces the record of the timers that run at the upgrade to this version. They keep their keys and times. Each
+     * timer of the version before needs this, or a handler.
+     *
+     * @param migration returns a timer of this version, deterministically
+     */
+    public <T> Handlers<S> migrateTimers(Class<T> type, Function<? super T, ?> migration) {
+        return with(tables.with(tables.effects().withTimerMigration(type, migration)));
     }
 
     /**
@@ -79,7 +142,7 @@ public final class Handlers<S> {
      */
     public Handlers<S> sized(ToLongFunction<? super S> usedBytes, Predicate<? super Command<?>> mayGrow) {
         Size<S> given = new Size<>(Objects.requireNonNull(usedBytes), Objects.requireNonNull(mayGrow));
-        return new Handlers<>(requests, given, predecessor);
+        return new Handlers<>(tables, given, predecessor);
     }
 
     /**
@@ -92,7 +155,7 @@ public final class Handlers<S> {
      */
     public <P> Handlers<S> after(TypedMachine<P> previous, Function<? super P, ? extends S> migration) {
         Predecessor<P, S> before = new Predecessor<>(previous, Objects.requireNonNull(migration, "migration"));
-        return new Handlers<>(requests.after(previous), size, Optional.of(before));
+        return new Handlers<>(tables.with(requests().after(previous)), size, Optional.of(before));
     }
 
     /**
@@ -102,15 +165,23 @@ public final class Handlers<S> {
      * @throws IllegalArgumentException when it is less than 1, or {@link #after} has given the version
      */
     public Handlers<S> version(int number) {
-        return new Handlers<>(requests.withVersion(number, predecessor.isPresent()), size, predecessor);
+        return with(tables.with(requests().withVersion(number, predecessor.isPresent())));
     }
 
     private <Q, R> Handlers<S> with(Class<Q> type, WithOrigin<S, Q, R> handler) {
-        return new Handlers<>(requests.with(type, handler), size, predecessor);
+        return with(tables.with(requests().with(type, handler)));
+    }
+
+    private Handlers<S> with(HandlerTables<S> more) {
+        return new Handlers<>(more, size, predecessor);
+    }
+
+    HandlerTables<S> tables() {
+        return tables;
     }
 
     RequestTable<S> requests() {
-        return requests;
+        return tables.requests();
     }
 
     Size<S> size() {

@@ -62,7 +62,7 @@ final class RequestTable<S> {
     /** @throws IllegalArgumentException when two records have one name, or the codecs cannot handle a type */
     <Q, R> RequestTable<S> with(Class<Q> type, WithOrigin<S, Q, R> handler) {
         Map<String, Case<S, ?, ?>> more = new HashMap<>(cases);
-        recordsOf(type).forEach(record -> {
+        RecordFormats.recordsOf(type).forEach(record -> {
             Case<S, Q, R> next = new Case<>(
                     record.asSubclass(type),
                     RequestFormat.of(record, codecs),
@@ -96,17 +96,11 @@ final class RequestTable<S> {
         return new RequestTable<>(codecs, cases, number);
     }
 
-    private static Stream<Class<?>> recordsOf(Class<?> type) {
-        return type.isSealed()
-                ? Stream.of(type.getPermittedSubclasses()).flatMap(RequestTable::recordsOf)
-                : Stream.of(type);
-    }
-
     /** @throws IllegalArgumentException when a request of a sealed interface has no handler */
     void requireComplete() {
         cases.values().stream()
                 .flatMap(handled -> sealedAbove(handled.type()))
-                .flatMap(RequestTable::recordsOf)
+                .flatMap(RecordFormats::recordsOf)
                 .filter(type -> Command.class.isAssignableFrom(type) || Query.class.isAssignableFrom(type))
                 .filter(type -> !cases.containsKey(type.getSimpleName()))
                 .findFirst()
@@ -156,15 +150,28 @@ final class RequestTable<S> {
                 .map(decoded -> (Command<?>) decoded);
     }
 
+    /** Returns a query as this version reads it; empty when it cannot. */
+    Optional<Object> decodeQuery(byte[] query) {
+        return find(query, Query.class).flatMap(known -> known.decode(query));
+    }
+
+    /** Returns the record of the name in a request. */
+    Optional<Class<?>> typeOf(byte[] request) {
+        return find(request, Object.class).map(Case::type);
+    }
+
+    Stream<Class<?>> types() {
+        return cases.values().stream().map(Case::type);
+    }
+
     Stream<String> schemas() {
         return cases.values().stream().map(known -> RequestFormat.schemaOf(known.type()));
     }
 
-    /** Returns what the codecs do with these requests, their replies, and the values of a state. */
-    Encoding encoding(Stream<Codec<?>> ofState) {
-        List<Verdict> verdicts = Stream.concat(
-                        ofState.map(CodecTrials::verdictOn),
-                        cases.values().stream().flatMap(known -> known.format().verdicts()))
+    /** Returns what the codecs do with these requests, their replies, and the machine's other records. */
+    Encoding encoding(Stream<Verdict> ofOthers) {
+        List<Verdict> verdicts = Stream.concat(ofOthers, cases.values().stream().flatMap(known -> known.format()
+                        .verdicts()))
                 .toList();
         return new Encoding(
                 verdicts.stream().flatMap(one -> one.forms().stream()).collect(Collectors.toCollection(TreeSet::new)),

@@ -26,7 +26,7 @@ import java.util.stream.Stream;
  * by its components in the order of their declaration. No key, part of a key, or value may be null.
  *
  * <p>The table's keys in the store begin with its name and a zero byte. A handler that writes bytes to the store itself
- * must keep away from those.
+ * must keep away from those, and from those that begin with {@code "\0balsa:\0"}, which hold timers and events.
  *
  * @param <K> the type of the keys
  * @param <V> the type of the values

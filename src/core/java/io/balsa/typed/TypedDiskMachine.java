@@ -4,12 +4,20 @@ import io.balsa.InternalApi;
 import io.balsa.LowLevel;
 import io.balsa.machine.DiskMachine;
 import io.balsa.machine.Encoding;
+import io.balsa.machine.KeptEffects;
 import io.balsa.store.BufferedStore;
+import io.balsa.store.KeyRange;
+import io.balsa.store.SortedPairs;
 import io.balsa.store.Space;
 import io.balsa.store.Store;
 import io.balsa.store.StoreCall;
 import io.balsa.store.StoreView;
+import io.balsa.typed.effect.BoundHandlers;
+import io.balsa.typed.effect.EffectState;
+import io.balsa.typed.protocol.EffectRequest;
+import io.balsa.typed.protocol.StashReply;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -17,6 +25,7 @@ import java.util.OptionalInt;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -36,6 +45,18 @@ import java.util.stream.Stream;
  */
 @LowLevel
 public abstract class TypedDiskMachine extends DiskMachine implements Typed {
+    /**
+     * The keys of timers, stashed commands and events. No table has this name. Stores keep it, so it must not change.
+     */
+    private static final KeyRange OF_EFFECTS = KeyRange.withPrefix("\0balsa:\0".getBytes(StandardCharsets.US_ASCII));
+
+    /**
+     * The effects of all versions are those of the newest version's object. At the quota, the whole command is tried.
+     */
+    private final EffectState effects = new EffectState(
+            command -> callWithOwnStore(store -> tablesOf(store.version()).watchesSenderOf(command)),
+            (origin, command) -> false);
+
     /** No longer changes once there is a definition. */
     private final Map<String, Table<?, ?>> tables = new TreeMap<>();
 
@@ -54,7 +75,7 @@ public abstract class TypedDiskMachine extends DiskMachine implements Typed {
 
     /** Returns handlers of version 1 that know no request yet. */
     protected final DiskHandlers newHandlers() {
-        return new DiskHandlers(new RequestTable<>(codecs()), Optional.empty());
+        return new DiskHandlers(new HandlerTables<>(codecs()), Optional.empty());
     }
 
     /**
@@ -115,6 +136,10 @@ public abstract class TypedDiskMachine extends DiskMachine implements Typed {
             throw new IllegalArgumentException("version " + version + " of the machine cannot read " + request
                     + ": give it a handler and no null, or call upgrade if a later version knows it");
         });
+        if (StashReply.in(reply).isPresent()) {
+            throw new IllegalArgumentException(
+                    request + " is stashed, and has no reply yet: test it with the MachineTestKit of balsa-testkit");
+        }
         try {
             return format.decodeReply(reply);
         } catch (IOException e) {
@@ -142,23 +167,33 @@ public abstract class TypedDiskMachine extends DiskMachine implements Typed {
 
     @Override
     protected final byte[] apply(Origin origin, byte[] command, Store store) {
-        return requestsOf(store.version()).apply(store, command, origin).replied();
+        return effects.apply(bound(store), origin, command);
+    }
+
+    @InternalApi
+    @Override
+    protected final boolean applyForQuota(Origin origin, byte[] command, Store store) {
+        return effects.tryCommand(bound(store), origin, command);
     }
 
     @Override
     protected final byte[] query(byte[] query, StoreView view) {
-        return requestsOf(view.version()).query(view, query);
+        StoreCall.hide(view, OF_EFFECTS);
+        return tablesOf(view.version()).query(view, query, () -> effectsIn(view));
     }
 
-    /** No query of a typed machine waits for a change. */
     @Override
     protected final boolean isReady(byte[] query, StoreView view) {
-        return true;
+        StoreCall.hide(view, OF_EFFECTS);
+        return EffectRequest.decode(query)
+                .map(own -> effects.isReady(own, effectsIn(view)))
+                .orElseGet(() -> tablesOf(view.version()).conditionOf(query).test(view));
     }
 
     /** A migration that has left a table out fails here, where it can be fixed, and not in some later command. */
     @Override
     protected final void upgrade(Store store) {
+        BoundHandlers handlers = bound(store);
         TypedDiskMachine next = ofVersion(store.version());
         next.defined()
                 .predecessor()
@@ -166,6 +201,75 @@ public abstract class TypedDiskMachine extends DiskMachine implements Typed {
                 .migration()
                 .accept(store);
         next.tables.values().forEach(table -> table.requireReadable(store));
+        EffectTable<?> before = tablesOf(store.version() - 1).effects();
+        EffectTable<?> now = tablesOf(store.version()).effects();
+        effects.migrateTimers(handlers.pairs(), timer -> now.migrateTimer(before, timer));
+    }
+
+    @InternalApi
+    @Override
+    protected final void onOwnStoreRestored(Store store) {
+        effects.load(effectsIn(store));
+    }
+
+    @Override
+    public final void sessionEnded(Origin origin) {
+        if (effects.isHolder(origin.session())) {
+            step(handlers -> effects.sessionEnded(handlers, origin));
+        }
+    }
+
+    @Override
+    public final boolean isHolder(long session) {
+        return effects.isHolder(session);
+    }
+
+    @Override
+    public final long nextExpiry() {
+        return effects.nextExpiry();
+    }
+
+    @Override
+    public final void expire(Origin origin) {
+        step(handlers -> effects.expire(handlers, origin));
+    }
+
+    @InternalApi
+    @Override
+    public final Optional<KeptEffects> keptEffects() {
+        return Optional.of(effects);
+    }
+
+    private void step(Consumer<BoundHandlers> step) {
+        callWithOwnStore(store -> {
+            step.accept(bound(store));
+            return store;
+        });
+    }
+
+    private static SortedPairs effectsIn(StoreView view) {
+        return StoreCall.pairsOf(view).within(OF_EFFECTS.from());
+    }
+
+    /** Returns the handlers of the running version with a store, and hides the effects in that. */
+    private BoundHandlers bound(Store store) {
+        StoreCall.hide(store, OF_EFFECTS);
+        return new HandlerTables.Bound<>(tablesOf(store.version()), getClass()) {
+            @Override
+            StoreView state() {
+                return store;
+            }
+
+            @Override
+            void persist(StoreView next) {
+                throw new IllegalStateException("DiskHandlers lets no effect have a state");
+            }
+
+            @Override
+            public SortedPairs.Mutable pairs() {
+                return StoreCall.changingPairsOf(store).within(OF_EFFECTS.from());
+            }
+        };
     }
 
     @Override
@@ -182,13 +286,13 @@ public abstract class TypedDiskMachine extends DiskMachine implements Typed {
     @Override
     public final SortedSet<String> schemas(int version) {
         Stream<String> ofTables = ofVersion(version).tables.values().stream().map(Table::schema);
-        return Stream.concat(ofTables, requestsOf(version).schemas()).collect(Collectors.toCollection(TreeSet::new));
+        return Stream.concat(ofTables, tablesOf(version).schemas()).collect(Collectors.toCollection(TreeSet::new));
     }
 
     @InternalApi
     @Override
     public final Encoding encodingOfVersion(int version) {
-        return requestsOf(version)
+        return tablesOf(version)
                 .encoding(ofVersion(version).tables.values().stream().map(Table::codec));
     }
 
@@ -198,8 +302,8 @@ public abstract class TypedDiskMachine extends DiskMachine implements Typed {
         return RequestTable.versionThatRefused(reply);
     }
 
-    private RequestTable<StoreView> requestsOf(int version) {
-        return ofVersion(version).defined().requests();
+    private HandlerTables<StoreView> tablesOf(int version) {
+        return ofVersion(version).defined().tables();
     }
 
     /** Returns the object that has the handlers and tables of a version. Its own store stays empty. */
@@ -228,7 +332,9 @@ public abstract class TypedDiskMachine extends DiskMachine implements Typed {
     private synchronized DiskHandlers define() {
         if (definition == null) {
             DiskHandlers handlers = handlers();
-            handlers.requests().requireComplete();
+            handlers.tables()
+                    .requireComplete(handlers.predecessor()
+                            .map(before -> before.machine().defined().tables()));
             handlers.predecessor().ifPresent(before -> requireSameBeginning(before, handlers.requests()));
             definition = handlers;
         }

@@ -5,22 +5,34 @@ import io.balsa.LowLevel;
 import io.balsa.machine.CanonicalSnapshot;
 import io.balsa.machine.Encoding;
 import io.balsa.machine.Freezable;
+import io.balsa.machine.KeptEffects;
 import io.balsa.machine.SessionMachine;
 import io.balsa.machine.Sized;
 import io.balsa.machine.Versioned;
+import io.balsa.machine.Watchable;
+import io.balsa.machine.codec.SnapshotOutput;
+import io.balsa.store.PairTree;
+import io.balsa.store.SortedPairs;
+import io.balsa.typed.effect.BoundHandlers;
+import io.balsa.typed.effect.EffectState;
+import io.balsa.typed.effect.HeapEffects;
+import io.balsa.typed.protocol.EffectRequest;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.util.Arrays;
+import java.util.IdentityHashMap;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -41,8 +53,18 @@ import java.util.stream.Stream;
  *
  * @param <S> the type of the state: a record, or a sealed interface of records
  */
-public abstract class TypedMachine<S> implements SessionMachine, Versioned, Typed, Sized, Freezable, CanonicalSnapshot {
+public abstract class TypedMachine<S>
+        implements SessionMachine, Watchable, Versioned, Typed, Sized, Freezable, CanonicalSnapshot {
     private final StateReadBack readBack = new StateReadBack();
+
+    /** The effects of all versions are those of the newest version's object. */
+    private final EffectState effects =
+            new EffectState(command -> running().tables().watchesSenderOf(command), this::wouldGrow);
+
+    private PairTree pairs = new PairTree();
+
+    /** Counts the states that this version has had. */
+    private long changes;
 
     /** Made at the first use, because the fields of a subclass are not set in this class's constructor. */
     private volatile Definition<S> definition;
@@ -51,6 +73,10 @@ public abstract class TypedMachine<S> implements SessionMachine, Versioned, Type
     private volatile S state;
 
     private record Definition<S>(Handlers<S> handlers, Codec<S> states, S empty) {}
+
+    private interface FrozenState {
+        void write(OutputStream out) throws IOException;
+    }
 
     protected TypedMachine() {}
 
@@ -112,58 +138,80 @@ public abstract class TypedMachine<S> implements SessionMachine, Versioned, Type
 
     @Override
     public final byte[] apply(Origin origin, byte[] command) {
-        if (runsEarlier()) {
-            return previous().apply(origin, command);
-        }
-        Effect<? extends S, byte[]> effect = requests().apply(state, command, origin);
-        effect.nextState().ifPresent(next -> state = next);
-        return effect.replied();
+        return effects.apply(running().bound(this), origin, command);
     }
 
     @Override
     public final byte[] query(byte[] query) {
-        return runsEarlier() ? previous().query(query) : requests().query(state, query);
+        return running().answer(query, pairs);
+    }
+
+    private byte[] answer(byte[] query, SortedPairs ofEffects) {
+        return tables().query(state, query, () -> ofEffects);
+    }
+
+    /** Returns the condition of {@link Handlers#readyWhen}. Do not override it: stashed commands and events need it. */
+    @LowLevel
+    @Override
+    public BooleanSupplier readyFor(byte[] query) {
+        Optional<EffectRequest> own = EffectRequest.decode(query);
+        if (own.isPresent()) {
+            return () -> effects.isReady(own.get(), pairs);
+        }
+        Map<TypedMachine<?>, BooleanSupplier> ofVersions = new IdentityHashMap<>(1);
+        return () -> ofVersions
+                .computeIfAbsent(running(), version -> version.conditionOf(query))
+                .getAsBoolean();
+    }
+
+    /** The condition is tested only when the state is another one. */
+    private BooleanSupplier conditionOf(byte[] query) {
+        Predicate<S> condition = tables().conditionOf(query);
+        long[] failedAt = {-1};
+        return () -> {
+            boolean holds = failedAt[0] != changes && condition.test(state);
+            failedAt[0] = holds ? -1 : changes;
+            return holds;
+        };
     }
 
     @Override
     public final long usedBytes() {
-        return runsEarlier()
-                ? previous().usedBytes()
-                : definition.handlers().size().usedBytes().applyAsLong(state);
+        return running().stateBytes() + effects.bytes();
+    }
+
+    private long stateBytes() {
+        return definition.handlers().size().usedBytes().applyAsLong(state);
     }
 
     @Override
     public final boolean mayGrow(long session, byte[] command) {
-        return runsEarlier()
-                ? previous().mayGrow(session, command)
-                : requests()
-                        .decode(command)
-                        .filter(definition.handlers().size().mayGrow())
-                        .isPresent();
+        Handlers<?> handlers = running().definition.handlers();
+        return handlers.requests()
+                .decode(command)
+                .filter(handlers.size().mayGrow())
+                .isPresent();
     }
 
     @Override
     public final void snapshot(OutputStream out) throws IOException {
-        if (runsEarlier()) {
-            previous().snapshot(out);
-        } else {
-            definition.states().write(state, out);
-        }
+        HeapEffects.write(pairs, out);
+        running().frozenState().write(out);
     }
 
     @Override
     public final Consumer<OutputStream> freeze() {
-        if (runsEarlier()) {
-            return previous().freeze();
-        }
+        SortedPairs frozenEffects = pairs.freeze();
+        FrozenState frozen = running().frozenState();
+        return SnapshotOutput.unchecked(out -> {
+            HeapEffects.write(frozenEffects, out);
+            frozen.write(out);
+        });
+    }
+
+    private FrozenState frozenState() {
         S frozen = state;
-        return out -> {
-            try {
-                definition.states().write(frozen, out);
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-        };
+        return out -> definition.states().write(frozen, out);
     }
 
     @Override
@@ -171,8 +219,15 @@ public abstract class TypedMachine<S> implements SessionMachine, Versioned, Type
         if (version < oldestVersion() || version > newestVersion()) {
             throw new IOException(getClass().getName() + " does not support version " + version);
         }
+        HeapEffects restored = HeapEffects.read(in);
+        restoreState(version, restored.state());
+        pairs = restored.pairs();
+        effects.load(pairs);
+    }
+
+    private void restoreState(int version, InputStream in) throws IOException {
         if (version < newestVersion()) {
-            previous().restore(version, in);
+            previous().restoreState(version, in);
             state = null;
             return;
         }
@@ -203,7 +258,7 @@ public abstract class TypedMachine<S> implements SessionMachine, Versioned, Type
             return previous().schemas(version);
         }
         String ofState = "the state " + Schemas.of(TypeArguments.of(getClass(), TypedMachine.class));
-        return Stream.concat(Stream.of(ofState), requests().schemas()).collect(Collectors.toCollection(TreeSet::new));
+        return Stream.concat(Stream.of(ofState), tables().schemas()).collect(Collectors.toCollection(TreeSet::new));
     }
 
     @InternalApi
@@ -211,7 +266,7 @@ public abstract class TypedMachine<S> implements SessionMachine, Versioned, Type
     public final Encoding encodingOfVersion(int version) {
         return version < newestVersion()
                 ? previous().encodingOfVersion(version)
-                : requests().encoding(Stream.of(definition.states()));
+                : tables().encoding(Stream.of(definition.states()));
     }
 
     @InternalApi
@@ -230,10 +285,23 @@ public abstract class TypedMachine<S> implements SessionMachine, Versioned, Type
         return () -> readBack.loss(definition.states(), frozen);
     }
 
+    @InternalApi
+    @Override
+    public final Optional<KeptEffects> keptEffects() {
+        return Optional.of(effects);
+    }
+
     @Override
     public final void upgrade(int version) {
+        EffectTable<?> before = running().tables().effects();
+        upgradeState(version);
+        EffectTable<?> now = running().tables().effects();
+        effects.migrateTimers(pairs, timer -> now.migrateTimer(before, timer));
+    }
+
+    private void upgradeState(int version) {
         if (version < newestVersion()) {
-            previous().upgrade(version);
+            previous().upgradeState(version);
         } else {
             begin(state());
         }
@@ -242,6 +310,7 @@ public abstract class TypedMachine<S> implements SessionMachine, Versioned, Type
     /** Runs the own version from this state on, and frees the states of the earlier ones. */
     private void begin(S first) {
         state = Objects.requireNonNull(first, "state");
+        changes++;
         definition.handlers().predecessor().ifPresent(before -> before.machine().clear());
     }
 
@@ -249,22 +318,79 @@ public abstract class TypedMachine<S> implements SessionMachine, Versioned, Type
         begin(definition.empty());
     }
 
-    /** A typed machine holds nothing for a session. */
     @Override
-    public final void sessionEnded(Origin origin) {}
+    public final void sessionEnded(Origin origin) {
+        if (effects.isHolder(origin.session())) {
+            effects.sessionEnded(running().bound(this), origin);
+        }
+    }
 
     @Override
     public final boolean isHolder(long session) {
-        return false;
+        return effects.isHolder(session);
     }
 
     @Override
     public final long nextExpiry() {
-        return NEVER;
+        return effects.nextExpiry();
     }
 
     @Override
-    public final void expire(Origin origin) {}
+    public final void expire(Origin origin) {
+        effects.expire(running().bound(this), origin);
+    }
+
+    /** Returns the handlers of this object's version with its state, and with the effects of the newest version. */
+    private BoundHandlers bound(TypedMachine<?> newest) {
+        return new HandlerTables.Bound<>(tables(), getClass()) {
+            @Override
+            S state() {
+                return state;
+            }
+
+            @Override
+            void persist(S next) {
+                state = next;
+                changes++;
+            }
+
+            @Override
+            public SortedPairs.Mutable pairs() {
+                return newest.pairs;
+            }
+        };
+    }
+
+    /** Does {@link #bound} with a state that this object does not see. */
+    private BoundHandlers forTrial(TypedMachine<?> newest) {
+        return new HandlerTables.Bound<>(tables(), getClass()) {
+            private S tried = state;
+
+            @Override
+            S state() {
+                return tried;
+            }
+
+            @Override
+            void persist(S next) {
+                tried = next;
+            }
+
+            @Override
+            public SortedPairs.Mutable pairs() {
+                return newest.pairs;
+            }
+        };
+    }
+
+    private boolean wouldGrow(Origin origin, byte[] command) {
+        return effects.tryCommand(running().forTrial(this), origin, command);
+    }
+
+    /** Returns the object that has the state and the handlers of the running version. */
+    private TypedMachine<?> running() {
+        return runsEarlier() ? previous().running() : this;
+    }
 
     private boolean runsEarlier() {
         return defined().handlers().predecessor().isPresent() && state == null;
@@ -278,6 +404,10 @@ public abstract class TypedMachine<S> implements SessionMachine, Versioned, Type
         return defined().handlers().requests();
     }
 
+    private HandlerTables<S> tables() {
+        return defined().handlers().tables();
+    }
+
     private Definition<S> defined() {
         Definition<S> known = definition;
         return known != null ? known : define();
@@ -286,7 +416,8 @@ public abstract class TypedMachine<S> implements SessionMachine, Versioned, Type
     private synchronized Definition<S> define() {
         if (definition == null) {
             Handlers<S> handlers = handlers();
-            handlers.requests().requireComplete();
+            handlers.tables().requireComplete(handlers.predecessor().map(before -> before.machine()
+                    .tables()));
             Codec<S> states = codecs().of(TypeArguments.of(getClass(), TypedMachine.class), Codecs.Use.STATE);
             S empty = restored(Objects.requireNonNull(emptyState(), "the empty state"), states);
             handlers.predecessor().ifPresent(before -> requireSameBeginning(empty, before.migrated(), states));

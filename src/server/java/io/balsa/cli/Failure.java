@@ -124,6 +124,7 @@ final class Failure extends RuntimeException {
                 new Failure(ClientExitCode.FULL, message, "send it again afterwards; with --session, use a new --seq");
             case DENIED ->
                 new Failure(ClientExitCode.CONFIGURATION, message, "security.md says which role a request needs");
+            case NO_READER -> new Failure(ClientExitCode.REFUSED, message, "client.sh readers lists the readers");
             case SKIPPED -> new Failure(ClientExitCode.REFUSED, message, "the log of each node has the exception");
         };
     }

@@ -91,7 +91,9 @@ public sealed interface Outcome<T> {
         /** The command could make its session hold something, and too many sessions do. */
         SESSIONS_FULL,
         /** The nodes do not accept the token or certificate of this client, or its role may not do this. */
-        DENIED;
+        DENIED,
+        /** The state machine has no reader of events with this name. */
+        NO_READER;
 
         /**
          * Returns whether the client is refused, and not what it asks for. That may pass by itself, when a proxy gets

@@ -42,8 +42,9 @@ public record RefusedCommand(Cause cause, long used, long limit) {
         public String nextStep() {
             return switch (this) {
                 case QUOTA ->
-                    "delete keys or data of your own state machine, release locks, raise raft.store.quota for state on"
-                            + " disk, or give every node more heap or a larger raft.quota";
+                    "delete keys or data of your own state machine, release locks, start or remove a reader of events"
+                            + " that is behind, raise raft.store.quota for state on disk, or"
+                            + " give every node more heap or a larger raft.quota";
                 case SKIPPED -> "do not send it again before the state machine is fixed";
                 case SESSIONS_FULL ->
                     "client.sh session list shows who holds what, and client.sh session close ends a session";

@@ -1,5 +1,6 @@
 package io.balsa.machine.apply;
 
+import io.balsa.machine.DueHandlerException;
 import io.balsa.machine.HostedMachine;
 import io.balsa.machine.Interrupts;
 import io.balsa.machine.context.ApplierContext;
@@ -40,8 +41,7 @@ final class ReplicatedState {
         this.poison = poison;
         this.versions = versions;
         this.store = store;
-        this.generations =
-                new Generations(machine.aware(), sessions, context.parts().applied());
+        this.generations = new Generations(machine, sessions, context.parts().applied());
         this.replay = new ReplayCheck(context.parts(), context.log());
         useFormats(FormatLevel.FIRST, 0);
     }
@@ -63,7 +63,16 @@ final class ReplicatedState {
     /** @param suspend is run when the entry shows that this state is wrong */
     void apply(LogEntry entry, Runnable suspend) {
         Interrupts.clear(); // the machine may have left one when it was asked for its digest or size
-        sessions.begin(entry.index(), entry.time());
+        poison.begin(entry.index());
+        try {
+            sessions.begin(entry.index(), entry.time());
+            applyPayload(entry, suspend);
+        } catch (DueHandlerException failure) {
+            throw poison.failed(entry.index(), failure.machine(), failure);
+        }
+    }
+
+    private void applyPayload(LogEntry entry, Runnable suspend) {
         Payload payload = entry.payload();
         if (payload instanceof Payload.Command command) {
             CommandResult result = poison.apply(entry.index(), command);

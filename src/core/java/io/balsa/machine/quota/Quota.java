@@ -47,6 +47,11 @@ public final class Quota {
     public Quota(HostedMachines machines) {
         this.machines = machines;
         limitDisk(DiskQuota.NONE);
+        for (HostedMachine machine : machines.all()) {
+            machine.effects()
+                    .ifPresent(effects ->
+                            effects.underQuota(machine.stored().isPresent() ? this::isDiskFull : this::isHeapFull));
+        }
     }
 
     /** Uses the limits of a configuration, from the entry that holds it on. */
@@ -55,6 +60,14 @@ public final class Quota {
         limit = hasQuota ? configuration.decisions().quotaBytes() : 0;
         machines.all().forEach(machine -> machine.aware().limitCache(share()));
         limitDisk(configuration.decisions().diskQuota());
+    }
+
+    private boolean isHeapFull() {
+        return limit > 0 && used(onHeap) >= limit;
+    }
+
+    private boolean isDiskFull() {
+        return onDisk.bytes() > 0 && storedBytes() >= onDisk.bytes();
     }
 
     private void limitDisk(DiskQuota next) {
@@ -80,19 +93,25 @@ public final class Quota {
      * @param time the log time of its entry, in ms
      */
     public Optional<RefusedCommand> refusal(long index, long time, Payload.Command command) {
-        if (limit > 0 && used(onHeap) >= limit && mayGrowOnHeap(command)) {
+        if (isHeapFull() && mayGrowOnHeap(new Origin(index, time, command.session()), command.command())) {
             return Optional.of(new RefusedCommand(Cause.QUOTA, used(onHeap), limit));
         }
-        boolean diskIsFull = onDisk.bytes() > 0 && storedBytes() >= onDisk.bytes();
-        if (diskIsFull && mayGrowOnDisk(new Origin(index, time, command.session()), command.command())) {
+        if (isDiskFull() && mayGrowOnDisk(new Origin(index, time, command.session()), command.command())) {
             return Optional.of(new RefusedCommand(Cause.QUOTA, storedBytes(), onDisk.bytes()));
         }
         return Optional.empty();
     }
 
-    private boolean mayGrowOnHeap(Payload.Command command) {
-        Optional<Sized> machine = machines.abilityFor(command.command(), this::countedOnHeap);
-        return machine.isPresent() && machine.get().mayGrow(command.session(), machines.contentOf(command.command()));
+    private boolean mayGrowOnHeap(Origin origin, byte[] command) {
+        Optional<Sized> machine = machines.abilityFor(command, this::countedOnHeap);
+        if (machine.isEmpty()) {
+            return false;
+        }
+        byte[] content = machines.contentOf(command);
+        return machine.get().mayGrow(origin.session(), content)
+                || machines.abilityFor(command, HostedMachine::effects)
+                        .filter(effects -> effects.wouldGrow(origin, content))
+                        .isPresent();
     }
 
     private boolean mayGrowOnDisk(Origin origin, byte[] command) {

@@ -10,8 +10,9 @@ import java.util.List;
 final class UsageReport {
     private static final int WARNING_PERCENT = 80;
 
-    private static final String MORE_ON_DISK = "delete keys or data of your own state machine, or restart every node"
-            + " with a larger disk or a larger raft.store.quota";
+    private static final String MORE_ON_DISK =
+            "delete keys or data of your own state machine, start or remove a reader of events that is behind, or"
+                    + " restart every node with a larger disk or a larger raft.store.quota";
 
     private static final Alarm HOLDERS = new Alarm(
             Alarm.SESSIONS_FULL,

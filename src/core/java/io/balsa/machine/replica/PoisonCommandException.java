@@ -1,8 +1,13 @@
 package io.balsa.machine.replica;
 
+import io.balsa.machine.DueHandlerException;
+
 /** A state machine has thrown an exception or an error while it applied a committed command. */
 public final class PoisonCommandException extends IllegalStateException {
     private static final int LONGEST_CAUSE = 500;
+
+    private static final String OF_A_TIMER = ". A timer takes two skips: after the first the due timers fire one at"
+            + " each entry, and the second drops the one that fails";
 
     private final long index;
     private final String problem;
@@ -29,7 +34,8 @@ public final class PoisonCommandException extends IllegalStateException {
     }
 
     private static String problem(long index, String machine, Throwable cause) {
-        return "the state machine " + machine + " has failed at index " + index + ": " + oneLine(cause);
+        return "the state machine " + machine + " has failed at index " + index + ": " + oneLine(cause)
+                + (cause instanceof DueHandlerException ? OF_A_TIMER : "");
     }
 
     private static String nextStep(long index) {

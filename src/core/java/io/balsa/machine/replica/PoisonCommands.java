@@ -43,6 +43,8 @@ import org.slf4j.Logger;
  *       refused in its session, as a quota would refuse it.
  * </ol>
  *
+ * <p>The handler of a timer fails at whatever entry has made it due, and that entry is treated in the same way.
+ *
  * <p>A server that was down meanwhile may have applied the command with other code. It finds that out when it applies
  * the configuration, and is suspended. This needs a server to know whether it has skipped the command, so it takes no
  * snapshot between the command and the configuration.
@@ -107,26 +109,35 @@ public final class PoisonCommands {
         return skippedAhead.isEmpty();
     }
 
+    /** Must be called before an entry is applied, because its time can make timers fire. */
+    public void begin(long index) {
+        if (!announced.isEmpty() && announced.remove(index)) {
+            log.warn("The command at index {} is skipped, as an operator has decided", index);
+            skippedAhead.add(index);
+            sessions.skip(index);
+        }
+    }
+
     /**
      * Applies or skips the command of the current entry.
      *
      * @throws PoisonCommandException when the machine fails
      */
     public CommandResult apply(long index, Payload.Command command) {
-        if (!announced.isEmpty() && announced.remove(index)) {
-            log.warn("The command at index {} is skipped, as an operator has decided", index);
-            skippedAhead.add(index);
-            sessions.skipCurrent();
-        }
         try {
             return applyAndClearInterrupt(command);
         } catch (OutOfMemoryError notOfTheCommand) {
             throw notOfTheCommand;
         } catch (Throwable failure) {
-            store.requireSound();
-            files.savePoisonIndex(index);
-            throw new PoisonCommandException(index, machineOf(command.command()), failure);
+            throw failed(index, machineOf(command.command()), failure);
         }
+    }
+
+    /** Records that a machine has failed at an index, and returns the exception to throw. */
+    public PoisonCommandException failed(long index, String machine, Throwable failure) {
+        store.requireSound();
+        files.savePoisonIndex(index);
+        return new PoisonCommandException(index, machine, failure);
     }
 
     /** Does what {@link Interrupts#clearedAfter} does, but allocates no lambda for each command. */

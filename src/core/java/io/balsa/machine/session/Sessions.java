@@ -152,9 +152,10 @@ public final class Sessions {
                 : machine.code().query(query);
     }
 
-    /** Makes {@link #apply} refuse the command of the current entry, without calling the machine. */
-    public void skipCurrent() {
-        skipped = index;
+    /** Makes {@link #apply} refuse the command of the next entry, without calling the machine. */
+    public void skip(long next) {
+        skipped = next;
+        machine.members().all(HostedMachine::effects).forEach(effects -> effects.skip(next));
     }
 
     /** Applies the command of the current entry, unless it was applied before or its session refuses it. */

@@ -95,7 +95,7 @@ public final class HttpProblem extends RuntimeException {
                     case BEYOND_WINDOW -> ProblemType.BEYOND_WINDOW;
                     case TOO_LARGE -> ProblemType.TOO_LARGE;
                     case FAILED_QUERY, UNSUPPORTED -> ProblemType.OTHER_MACHINE;
-                    case OUT_OF_RANGE -> ProblemType.OUT_OF_RANGE;
+                    case OUT_OF_RANGE, NO_READER -> ProblemType.OUT_OF_RANGE;
                     case FOREIGN -> ProblemType.CONFLICT;
                     case DENIED -> ProblemType.FORBIDDEN;
                     case QUOTA -> ProblemType.QUOTA_EXCEEDED;

@@ -19,7 +19,7 @@ final class GenerationsTest {
 
     private final LockMachine locks = new LockMachine();
     private final Sessions sessions = new Sessions(HostedMachine.of(locks));
-    private final Generations generations = new Generations(locks, sessions, new AppliedIndex());
+    private final Generations generations = new Generations(HostedMachine.of(locks), sessions, new AppliedIndex());
 
     @Test
     void aForcedConfigurationEndsHoldersAndWaiters() throws LockFormatException {

@@ -1,0 +1,103 @@
+package io.balsa.typed;
+
+import io.balsa.Applied;
+import io.balsa.InternalApi;
+import io.balsa.client.BalsaClient;
+import io.balsa.client.KeptSession;
+import io.balsa.client.MachineClient;
+import io.balsa.client.RefusedException;
+import io.balsa.client.delivery.Outcome.Refusal;
+import io.balsa.typed.protocol.EffectRequest;
+import io.balsa.typed.protocol.StashReply;
+import io.balsa.typed.protocol.Ticket;
+import io.balsa.typed.protocol.WaitingQuery;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
+import java.util.function.Function;
+
+/**
+ * The client of a typed machine, for requests that are bytes already. {@link TypedClient} encodes records for it, and
+ * the command line and HTTP give it JSON. Keep one for each machine: it frees the answers to stashed commands in
+ * batches.
+ */
+@InternalApi
+public final class EncodedClient {
+    private final BalsaClient client;
+    private final Function<byte[], CompletionStage<Applied>> commands;
+
+    /** The stashed commands whose answers have arrived, and that the cluster still keeps. */
+    private final List<Ticket> collected = new ArrayList<>();
+
+    public EncodedClient(BalsaClient client) {
+        this(client, client::submit);
+    }
+
+    private EncodedClient(BalsaClient client, Function<byte[], CompletionStage<Applied>> commands) {
+        this.client = client;
+        this.commands = commands;
+    }
+
+    /** Returns a client of the same machine whose commands belong to a session. */
+    public EncodedClient in(KeptSession session) {
+        if (client instanceof MachineClient named) {
+            BalsaClient inSession = session.machine(named.name());
+            return new EncodedClient(client, inSession::submit);
+        }
+        return new EncodedClient(client, session::submit);
+    }
+
+    /**
+     * Applies a command, and waits for its reply also if the machine stashes it. When the program cancels or completes
+     * the result before, the command is taken from the stash.
+     */
+    public <R> CompletableFuture<R> submit(byte[] command, Function<Applied, R> decode) {
+        CompletableFuture<R> result = client.connection().runtime().newStage();
+        commands.apply(command)
+                .thenCompose(first -> StashReply.in(first.reply())
+                        .map(stashed -> follow(stashed, result))
+                        .orElseGet(() -> CompletableFuture.completedFuture(first)))
+                .thenApply(decode)
+                .handle((reply, failure) ->
+                        failure == null ? result.complete(reply) : result.completeExceptionally(failure));
+        return result;
+    }
+
+    private CompletionStage<Applied> follow(StashReply stashed, CompletableFuture<?> result) {
+        CompletableFuture<Applied> answer =
+                StashedCommand.answerTo(client, stashed, result).toCompletableFuture();
+        Future<?> unused = result.whenComplete(
+                (reply, failure) -> release(stashed.ticket(), answer.isDone() && !answer.isCompletedExceptionally()));
+        return answer;
+    }
+
+    /** A release that fails is not repeated: the cluster drops commands and answers when their time is over. */
+    private void release(Ticket ticket, boolean isAnswered) {
+        List<Ticket> batch;
+        synchronized (collected) {
+            collected.add(ticket);
+            if (isAnswered && collected.size() < EffectRequest.MOST_TICKETS) {
+                return;
+            }
+            batch = List.copyOf(collected);
+            collected.clear();
+        }
+        client.submit(new EffectRequest.Release(batch).encode());
+    }
+
+    /** Does {@link TypedClient#await}. */
+    public CompletionStage<Applied> await(byte[] query, Duration wait) {
+        return client.await(WaitingQuery.of(query), wait).thenApply(applied -> {
+            if (WaitingQuery.isNoCondition(applied.reply())) {
+                throw new RefusedException(
+                        Refusal.UNSUPPORTED,
+                        "the machine does not say what " + RequestFormat.nameIn(query)
+                                + " waits for: add readyWhen to its handlers, or read without waiting");
+            }
+            return applied;
+        });
+    }
+}

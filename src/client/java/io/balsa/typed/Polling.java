@@ -1,0 +1,27 @@
+package io.balsa.typed;
+
+import io.balsa.client.BalsaClient;
+import io.balsa.threads.TimerThread;
+import java.time.Duration;
+import java.util.concurrent.CompletionException;
+
+/** The pace of a client that repeats a waiting query until it has its answer. */
+final class Polling {
+    /** The longest time for which one query waits in the cluster. */
+    static final Duration LONGEST_QUERY = Duration.ofSeconds(30);
+
+    /** The least time between two queries. A leader at which too many wait answers at once. */
+    private static final Duration PAUSE = Duration.ofMillis(100);
+
+    private Polling() {}
+
+    /** Runs the next query on the thread for callbacks, when the pause since the last one is over. */
+    static void again(BalsaClient client, long askedAt, Runnable ask) {
+        Duration rest = PAUSE.minusNanos(System.nanoTime() - askedAt);
+        client.connection().runtime().handOver(TimerThread.pause(rest)).thenRun(ask);
+    }
+
+    static Throwable causeOf(Throwable failure) {
+        return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+    }
+}

@@ -1,0 +1,147 @@
+package io.balsa.typed;
+
+import io.balsa.machine.Encoding;
+import io.balsa.machine.SessionMachine.Origin;
+import io.balsa.store.SortedPairs;
+import io.balsa.typed.effect.Action;
+import io.balsa.typed.effect.BoundHandlers;
+import io.balsa.typed.effect.EffectState;
+import io.balsa.typed.protocol.EffectRequest;
+import io.balsa.typed.protocol.WaitingQuery;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiPredicate;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * All handlers of one version of a typed machine, on the heap or on disk.
+ *
+ * @param <S> what a handler gets: a state, or a store
+ */
+record HandlerTables<S>(RequestTable<S> requests, EffectTable<S> effects) {
+
+    HandlerTables(Codecs codecs) {
+        this(new RequestTable<>(codecs), new EffectTable<>(codecs));
+    }
+
+    HandlerTables<S> with(RequestTable<S> more) {
+        return new HandlerTables<>(more, effects);
+    }
+
+    HandlerTables<S> with(EffectTable<S> more) {
+        return new HandlerTables<>(requests, more);
+    }
+
+    /** @throws IllegalArgumentException when a handler is missing */
+    void requireComplete(Optional<HandlerTables<?>> before) {
+        requests.requireComplete();
+        effects.requireComplete(requests, before.map(HandlerTables::effects));
+    }
+
+    Stream<String> schemas() {
+        return Stream.concat(requests.schemas(), effects.schemas(requests));
+    }
+
+    Encoding encoding(Stream<Codec<?>> ofState) {
+        return requests.encoding(Stream.concat(ofState.map(CodecTrials::verdictOn), effects.verdicts()));
+    }
+
+    boolean watchesSenderOf(byte[] command) {
+        return effects.watchesSessions()
+                && requests.typeOf(command).filter(effects::isWatched).isPresent();
+    }
+
+    /** Answers a query of the machine, or one of Balsa's own from the pairs of the effects. */
+    byte[] query(S state, byte[] query, Supplier<? extends SortedPairs> pairs) {
+        if (!EffectRequest.isIn(query)) {
+            return requests.query(state, query);
+        }
+        byte[] content = WaitingQuery.content(query);
+        if (requests.typeOf(content)
+                .filter(type -> effects.conditionOf(type).isEmpty())
+                .isPresent()) {
+            return WaitingQuery.noCondition();
+        }
+        return EffectRequest.decode(query)
+                .flatMap(own -> EffectState.answer(own, pairs.get(), effects.emits()))
+                .orElseGet(() -> requests.query(state, content));
+    }
+
+    /** Returns what a query of the machine waits for. One that has no condition, or is refused, does not wait. */
+    Predicate<S> conditionOf(byte[] query) {
+        byte[] content = WaitingQuery.content(query);
+        Optional<BiPredicate<S, Object>> condition = requests.typeOf(content).flatMap(effects::conditionOf);
+        Optional<Object> decoded = condition.flatMap(any -> requests.decodeQuery(content));
+        return state -> decoded.isEmpty() || condition.get().test(state, decoded.get());
+    }
+
+    /** These handlers with a state. A subclass says where that is. */
+    abstract static class Bound<S> implements BoundHandlers {
+        private final HandlerTables<S> tables;
+        private final Class<?> machine;
+
+        Bound(HandlerTables<S> tables, Class<?> machine) {
+            this.tables = tables;
+            this.machine = machine;
+        }
+
+        abstract S state();
+
+        abstract void persist(S next);
+
+        @Override
+        public final String machine() {
+            return machine.getName();
+        }
+
+        @Override
+        public final int version() {
+            return tables.requests().version();
+        }
+
+        @Override
+        public final Handled onCommand(Origin origin, byte[] command) {
+            Effect<? extends S, byte[]> effect = tables.requests().apply(state(), command, origin);
+            return new Handled(effect.replied(), persisted(effect), RequestFormat.isRefusal(effect.replied()));
+        }
+
+        @Override
+        public final List<Action> onTimer(Origin origin, byte[] timer) {
+            return persisted(tables.effects().onTimer(state(), timer, origin));
+        }
+
+        @Override
+        public final List<Action> onSessionEnded(Origin origin) {
+            return persisted(tables.effects().onSessionEnded(state(), origin));
+        }
+
+        private List<Action> persisted(Effect<? extends S, ?> effect) {
+            if (effect.nextState().isPresent()) {
+                persist(effect.nextState().get());
+            }
+            return effect.actions();
+        }
+
+        @Override
+        public final boolean watchesSenderOf(byte[] command) {
+            return tables.watchesSenderOf(command);
+        }
+
+        @Override
+        public final boolean emits() {
+            return tables.effects().emits();
+        }
+
+        @Override
+        public final byte[] encodeTimer(Object timer) {
+            return tables.effects().encodeTimer(timer);
+        }
+
+        @Override
+        public final byte[] encodeEvent(Object event) {
+            return tables.effects().encodeEvent(event);
+        }
+    }
+}

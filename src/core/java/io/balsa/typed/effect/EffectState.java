@@ -1,0 +1,248 @@
+package io.balsa.typed.effect;
+
+import io.balsa.InternalApi;
+import io.balsa.machine.KeptEffects;
+import io.balsa.machine.SessionMachine.Origin;
+import io.balsa.model.Holding;
+import io.balsa.store.SortedPairs;
+import io.balsa.typed.effect.BoundHandlers.Handled;
+import io.balsa.typed.effect.EffectStep.Turn;
+import io.balsa.typed.protocol.EffectRequest;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiPredicate;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+
+/**
+ * The effects of one typed machine, through all its versions. The pairs are the state; this object has a copy of what
+ * the host asks for at each entry. Only the thread that applies commands may use it.
+ */
+@InternalApi
+public final class EffectState implements KeptEffects {
+    /**
+     * While the quota is reached, events may still grow to this size, and so may the other effects together. So a full
+     * queue can still be worked off. Replicas decide by it, so it must not change.
+     */
+    private static final long GRACE_BYTES = 1 << 20;
+
+    private final Predicate<byte[]> watchesSenderOf;
+    private final BiPredicate<Origin, byte[]> wouldGrow;
+    private final SessionMarks marks = new SessionMarks();
+    private EffectSummary summary = new EffectSummary();
+    private BooleanSupplier isQuotaReached = () -> false;
+    private long generation;
+    private boolean isGenerationOver;
+    private long skipped;
+
+    /**
+     * @param watchesSenderOf asks the running version; see {@link BoundHandlers#watchesSenderOf}
+     * @param wouldGrow does {@link #tryCommand} with a state that is dropped afterwards
+     */
+    public EffectState(Predicate<byte[]> watchesSenderOf, BiPredicate<Origin, byte[]> wouldGrow) {
+        this.watchesSenderOf = watchesSenderOf;
+        this.wouldGrow = wouldGrow;
+    }
+
+    /** The pairs were replaced by those of a snapshot. */
+    public void load(SortedPairs pairs) {
+        summary = EffectSummary.in(pairs);
+        marks.load(pairs);
+    }
+
+    /** Returns whether there is no pair. */
+    public boolean isEmpty() {
+        return summary.isEmpty();
+    }
+
+    /** Returns an upper estimate of the heap that the pairs take in a tree. */
+    public long bytes() {
+        return summary.bytes();
+    }
+
+    /** Applies a command, of the machine or of Balsa's own, and returns its reply. */
+    public byte[] apply(BoundHandlers handlers, Origin origin, byte[] command) {
+        Optional<EffectRequest> own = EffectRequest.decode(command);
+        if (own.isPresent() && knows(own.get(), summary, handlers.emits())) {
+            EffectStep step = begin(handlers, origin);
+            Optional<byte[]> reply = step.own(own.get());
+            if (reply.isPresent()) {
+                commit(step, handlers);
+                return reply.get();
+            }
+        }
+        Handled handled = handlers.onCommand(origin, command);
+        boolean watches = beginsWatch(handlers, origin, command, handled);
+        if (handled.actions().isEmpty() && !watches) {
+            return handled.reply();
+        }
+        EffectStep step = begin(handlers, origin);
+        byte[] reply = carryOut(step, command, handled, watches);
+        commit(step, handlers);
+        return reply;
+    }
+
+    /** A version that has never used an effect refuses these requests, as it does with an older release of Balsa. */
+    private static boolean knows(EffectRequest request, EffectSummary summary, boolean emits) {
+        return request instanceof EffectRequest.Release || request instanceof EffectRequest.ReadAnswer
+                ? !summary.isEmpty()
+                : emits || summary.emitted > 0 || summary.readers > 0;
+    }
+
+    private boolean beginsWatch(BoundHandlers handlers, Origin origin, byte[] command, Handled handled) {
+        return handlers.watchesSenderOf(command)
+                && !handled.isRefused()
+                && origin.session() != 0
+                && !marks.isWatched(origin.session());
+    }
+
+    private static byte[] carryOut(EffectStep step, byte[] command, Handled handled, boolean watches) {
+        if (watches) {
+            step.watchSession();
+        }
+        return step.afterCommand(command, handled);
+    }
+
+    /**
+     * Applies a command, and takes back what it has done to the effects. The caller takes back the rest.
+     *
+     * @return whether it adds to effects that are beyond their grace
+     */
+    public boolean tryCommand(BoundHandlers handlers, Origin origin, byte[] command) {
+        Handled handled = handlers.onCommand(origin, command);
+        EffectStep step = begin(handlers, origin);
+        try {
+            carryOut(step, command, handled, beginsWatch(handlers, origin, command, handled));
+        } finally {
+            step.pairs().undo();
+        }
+        return (summary.eventBytes >= GRACE_BYTES && step.summary().eventBytes > summary.eventBytes)
+                || (summary.otherBytes >= GRACE_BYTES && step.summary().otherBytes > summary.otherBytes);
+    }
+
+    /** Returns whether a trial of a command could find anything. */
+    public boolean isBeyondGrace() {
+        return Math.max(summary.eventBytes, summary.otherBytes) >= GRACE_BYTES;
+    }
+
+    public long nextExpiry() {
+        return summary.nextDue();
+    }
+
+    public void expire(BoundHandlers handlers, Origin origin) {
+        EffectStep step = begin(handlers, origin);
+        step.expire(turnAt(origin));
+        commit(step, handlers);
+    }
+
+    public boolean isHolder(long session) {
+        return marks.isHolder(session);
+    }
+
+    /** Call it only for a {@link #isHolder holder}. */
+    public void sessionEnded(BoundHandlers handlers, Origin origin) {
+        EffectStep step = begin(handlers, origin);
+        step.sessionEnded(turnAt(origin));
+        commit(step, handlers);
+    }
+
+    /** Nothing can refuse a timer, so one that starts itself again would emit events without a limit. */
+    private Turn turnAt(Origin origin) {
+        if (isGenerationOver) {
+            return Turn.AWAIT_GENERATION;
+        } else if (origin.index() == skipped) {
+            return Turn.SKIP;
+        }
+        return summary.eventBytes >= GRACE_BYTES && isQuotaReached.getAsBoolean() ? Turn.AWAIT_ROOM : Turn.FIRE;
+    }
+
+    /** Replaces the record of each timer, at an upgrade. */
+    public void migrateTimers(SortedPairs.Mutable pairs, UnaryOperator<byte[]> migration) {
+        EffectSummary next = summary.copy();
+        byte[] from = Keys.NO_VALUE;
+        do {
+            from = new Timers(new CountedPairs(pairs, next), next).migrate(from, migration);
+        } while (from.length > 0);
+        next.save(pairs);
+        summary = next;
+    }
+
+    private EffectStep begin(BoundHandlers handlers, Origin origin) {
+        return new EffectStep(handlers, summary.copy(), origin, generation);
+    }
+
+    private void commit(EffectStep step, BoundHandlers handlers) {
+        if (!step.summary().isSame(summary)) {
+            summary = step.summary();
+            summary.save(handlers.pairs());
+        }
+        step.pairs().changes().forEach(marks::follow);
+    }
+
+    /**
+     * Answers a query of Balsa's own. Any thread may call this, with pairs that do not change meanwhile.
+     *
+     * @return empty when the running version refuses it
+     */
+    public static Optional<byte[]> answer(EffectRequest query, SortedPairs pairs, boolean emits) {
+        if (query instanceof EffectRequest.ReadAnswer read) {
+            return Optional.of(Stash.answerTo(read.ticket(), pairs));
+        }
+        EffectSummary stored = EffectSummary.in(pairs);
+        if (!knows(query, stored, emits)) {
+            return Optional.empty();
+        } else if (query instanceof EffectRequest.ReadEvents read) {
+            return Optional.of(new KeptEvents(pairs, stored).read(read).encode());
+        } else if (query instanceof EffectRequest.ListReaders) {
+            return Optional.of(new KeptEvents(pairs, stored).list().encode());
+        }
+        return Optional.empty();
+    }
+
+    /** Returns whether a query of Balsa's own has what it waits for. */
+    public boolean isReady(EffectRequest query, SortedPairs pairs) {
+        if (query instanceof EffectRequest.ReadAnswer read) {
+            return !marks.isStashed(read.ticket().index());
+        }
+        return !(query instanceof EffectRequest.ReadEvents read) || new KeptEvents(pairs, summary).isReady(read);
+    }
+
+    @Override
+    public void underQuota(BooleanSupplier isReached) {
+        isQuotaReached = isReached;
+    }
+
+    @Override
+    public boolean wouldGrow(Origin origin, byte[] command) {
+        return isBeyondGrace() && wouldGrow.test(origin, command);
+    }
+
+    @Override
+    public void inGeneration(long next, boolean isOver) {
+        generation = next;
+        isGenerationOver = isOver;
+    }
+
+    @Override
+    public void skip(long index) {
+        skipped = index;
+    }
+
+    @Override
+    public Set<Long> holders() {
+        return marks.holders();
+    }
+
+    /** A stashed command makes a holder too, but only the handler can tell, and the stash has a limit of its own. */
+    @Override
+    public boolean mayHold(long session, byte[] command) {
+        return watchesSenderOf.test(command);
+    }
+
+    @Override
+    public Stream<Holding> heldBy(long session) {
+        return marks.heldBy(session);
+    }
+}

@@ -1,0 +1,227 @@
+package io.balsa.typed.effect;
+
+import io.balsa.machine.DueHandlerException;
+import io.balsa.machine.SessionMachine.Origin;
+import io.balsa.threads.QueuedLogger;
+import io.balsa.typed.effect.Action.StashCommand;
+import io.balsa.typed.effect.BoundHandlers.Handled;
+import io.balsa.typed.effect.Stash.Waiter;
+import io.balsa.typed.protocol.EffectRequest;
+import io.balsa.typed.protocol.ReaderReply;
+import io.balsa.typed.protocol.Ticket;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.slf4j.Logger;
+
+/** Carries out what one entry of the log means for the effects, and calls the handlers that become due by that. */
+final class EffectStep {
+    private static final Logger LOG = QueuedLogger.of(EffectStep.class);
+
+    /** How long timers wait before they look at the quota again. Replicas decide by it, so it must not change. */
+    private static final long QUOTA_PAUSE = 1000;
+
+    private final BoundHandlers handlers;
+    private final EffectSummary summary;
+    private final Origin entry;
+    private final long generation;
+    private final CountedPairs pairs;
+    private final Timers timers;
+    private final Stash stash;
+    private final Events events;
+
+    /** The keys whose commands will run again. */
+    private final Deque<byte[]> unstashed = new ArrayDeque<>();
+
+    /** What the host says about the timers that are due at an entry. */
+    enum Turn {
+        FIRE,
+        /** An operator has skipped the entry. */
+        SKIP,
+        /** The next generation has not begun, so an event could get a position of the lost history. */
+        AWAIT_GENERATION,
+        /** The quota is reached, and events are not being confirmed. */
+        AWAIT_ROOM
+    }
+
+    /** @param summary a copy, which this step changes */
+    EffectStep(BoundHandlers handlers, EffectSummary summary, Origin entry, long generation) {
+        this.handlers = handlers;
+        this.summary = summary;
+        this.entry = entry;
+        this.generation = generation;
+        this.pairs = new CountedPairs(handlers.pairs(), summary);
+        this.timers = new Timers(pairs, summary);
+        this.stash = new Stash(pairs, summary);
+        this.events = new Events(pairs, summary, entry);
+    }
+
+    EffectSummary summary() {
+        return summary;
+    }
+
+    CountedPairs pairs() {
+        return pairs;
+    }
+
+    void watchSession() {
+        pairs.exchange(Keys.of(Keys.SESSION, entry.session(), 0), Keys.NO_VALUE);
+    }
+
+    /** Carries out what the handler of the entry's command has returned, and returns the reply for its client. */
+    byte[] afterCommand(byte[] command, Handled handled) {
+        byte[] reply = handled.reply();
+        Optional<StashCommand> wait = carryOut(handled.actions());
+        if (wait.isPresent() && wait.get().longestWait() > 0 && !stash.isFull()) {
+            long until = entry.time() + Math.min(wait.get().longestWait(), Stash.LONGEST_WAIT);
+            Ticket ticket = new Ticket(entry.index(), entry.time());
+            Waiter waiter = new Waiter(
+                    ticket, entry.session(), until, Keys.bytesOf(wait.get().key()), command, reply);
+            stash.add(waiter);
+            reply = waiter.reply();
+        }
+        runUnstashed();
+        return reply;
+    }
+
+    /** Carries out a command of Balsa's own, and returns its reply; empty for a query. */
+    Optional<byte[]> own(EffectRequest request) {
+        if (request instanceof EffectRequest.Release release) {
+            release.tickets().forEach(stash::release);
+            return Optional.of(Keys.NO_VALUE);
+        }
+        return ofReader(request).map(ReaderReply::encode);
+    }
+
+    private Optional<ReaderReply> ofReader(EffectRequest request) {
+        if (request instanceof EffectRequest.Register register) {
+            return Optional.of(events.register(register.reader(), register.after()));
+        } else if (request instanceof EffectRequest.Confirm confirm) {
+            return Optional.of(events.confirm(confirm.reader(), confirm.position()));
+        } else if (request instanceof EffectRequest.RemoveReader remove) {
+            return Optional.of(events.remove(remove.reader()));
+        }
+        return Optional.empty();
+    }
+
+    /** The stashed commands of the session go first, so that the handler cannot give them anything. */
+    void sessionEnded(Turn turn) {
+        boolean isWatched = pairs.exchange(Keys.of(Keys.SESSION, entry.session(), 0), null) != null;
+        stash.sessionEnded(entry.session(), entry.time());
+        if (isWatched) {
+            timers.sessionEnded(entry.session(), entry.time());
+            expire(turn);
+        }
+    }
+
+    /** Does all that is due, in the order of the times. Afterwards nothing is due before the next millisecond. */
+    void expire(Turn turn) {
+        long now = entry.time();
+        while (Math.min(nextTimer(), summary.nextExpiry) <= now) {
+            if (nextTimer() <= summary.nextExpiry) {
+                onTimerDue(turn);
+            } else {
+                stash.expireFirst(now);
+            }
+        }
+        if (summary.nextDeletion <= now) {
+            events.deleteSome();
+        }
+    }
+
+    private long nextTimer() {
+        return Math.max(summary.nextTimer, summary.timersWaitUntil);
+    }
+
+    /**
+     * An operator can skip only an entry, at which many timers may be due. So the first skip drops none of them, and
+     * lets them fire one at each entry. The second skip then drops the one that fails.
+     */
+    private void onTimerDue(Turn turn) {
+        boolean singly = summary.nextTimer <= summary.singlyUntil;
+        if (turn != Turn.FIRE || singly) {
+            summary.timersWaitUntil = entry.time() + (turn == Turn.AWAIT_ROOM ? QUOTA_PAUSE : 1);
+        }
+        if (turn == Turn.FIRE) {
+            fire(timers.takeFirst());
+        } else if (turn == Turn.SKIP && singly) {
+            String name = timers.takeFirst().name().replaceAll("\\p{Cc}", " ");
+            LOG.warn("{} drops {} at index {}, as an operator has decided", handlers.machine(), name, entry.index());
+        } else if (turn == Turn.SKIP) {
+            summary.singlyUntil = entry.time();
+        }
+    }
+
+    private void fire(Timers.Fired due) {
+        Origin origin = new Origin(entry.index(), entry.time(), due.session());
+        try {
+            List<Action> actions =
+                    due.session() == 0 ? handlers.onTimer(origin, due.timer()) : handlers.onSessionEnded(origin);
+            if (carryOut(actions).isPresent()) {
+                throw new IllegalStateException("only the handler of a command can stash");
+            }
+            runUnstashed();
+        } catch (OutOfMemoryError notOfTheHandler) {
+            throw notOfTheHandler;
+        } catch (RuntimeException | Error failure) {
+            throw new DueHandlerException(handlers.machine(), due.name(), failure);
+        }
+    }
+
+    /** Carries out the actions in their order, except the one that stashes the command, which it returns. */
+    private Optional<StashCommand> carryOut(List<Action> actions) {
+        Optional<StashCommand> wait = Optional.empty();
+        for (Action action : actions) {
+            if (action instanceof Action.StartTimer start) {
+                timers.start(start.key(), handlers.encodeTimer(start.timer()), entry.time() + start.delay());
+            } else if (action instanceof Action.CancelTimer cancel) {
+                timers.cancel(cancel.key());
+            } else if (action instanceof Action.Emit emit) {
+                events.emit(handlers.encodeEvent(emit.event()), handlers.version(), generation);
+            } else if (action instanceof Action.Unstash unstash) {
+                unstashed.add(Keys.bytesOf(unstash.key()));
+            } else if (action instanceof StashCommand stashing) {
+                wait = Optional.of(stashing);
+            }
+        }
+        return wait;
+    }
+
+    /** Runs the commands of each key, the oldest first, until one goes on waiting there. */
+    private void runUnstashed() {
+        Set<Long> stashedAgain = new HashSet<>();
+        while (!unstashed.isEmpty()) {
+            byte[] key = unstashed.remove();
+            Optional<Waiter> first = stash.first(key);
+            while (first.isPresent() && leavesQueue(first.get(), stashedAgain)) {
+                first = stash.first(key);
+            }
+        }
+    }
+
+    /**
+     * Runs a stashed command again. Commands that stay stashed could unstash each other for ever, so each may do that
+     * only once.
+     */
+    private boolean leavesQueue(Waiter waiter, Set<Long> stashedAgain) {
+        long index = waiter.ticket().index();
+        Handled handled = handlers.onCommand(new Origin(index, entry.time(), waiter.session()), waiter.command());
+        int keysBefore = unstashed.size();
+        Optional<StashCommand> wait = carryOut(handled.actions()).filter(again -> again.longestWait() > 0);
+        if (wait.isEmpty()) {
+            stash.answer(waiter, handled.isRefused() ? waiter.otherwise() : handled.reply(), entry.time());
+            return true;
+        }
+        boolean hasUnstashedBefore = unstashed.size() > keysBefore && !stashedAgain.add(index);
+        while (hasUnstashedBefore && unstashed.size() > keysBefore) {
+            unstashed.removeLast();
+        }
+        byte[] key = Keys.bytesOf(wait.get().key());
+        stash.replace(waiter, key, handled.reply());
+        return !Arrays.equals(key, waiter.key());
+    }
+}
