@@ -133,6 +133,14 @@ final class EffectTable<S> {
         return !events.isEmpty();
     }
 
+    boolean declaresAny() {
+        return emits() || watchesSessions() || !timers.isEmpty();
+    }
+
+    Object decodeEvent(byte[] bytes) throws IOException {
+        return events.decode(bytes);
+    }
+
     Effect<? extends S, ?> onTimer(S state, byte[] bytes, Origin origin) {
         Object timer = decodeTimer(bytes);
         return timerHandlers.get(timer.getClass()).apply(state, timer, origin);

@@ -16,4 +16,7 @@ public interface Typed extends SchemaMachine {
 
     /** See {@link TypedMachine#decode}. */
     Optional<Command<?>> decode(byte[] command);
+
+    /** Only the thread that applies commands may use the result. */
+    TypedInspection inspectForTestKit();
 }

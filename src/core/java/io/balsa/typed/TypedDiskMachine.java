@@ -14,6 +14,7 @@ import io.balsa.store.StoreCall;
 import io.balsa.store.StoreView;
 import io.balsa.typed.effect.BoundHandlers;
 import io.balsa.typed.effect.EffectState;
+import io.balsa.typed.effect.EffectText;
 import io.balsa.typed.protocol.EffectRequest;
 import io.balsa.typed.protocol.StashReply;
 import java.io.IOException;
@@ -238,6 +239,13 @@ public abstract class TypedDiskMachine extends DiskMachine implements Typed {
     @Override
     public final Optional<KeptEffects> keptEffects() {
         return Optional.of(effects);
+    }
+
+    @InternalApi
+    @Override
+    public final TypedInspection inspectForTestKit() {
+        return new TypedInspection(
+                this, this::tablesOf, effects, () -> callWithOwnStore(store -> EffectText.of(effectsIn(store))));
     }
 
     private void step(Consumer<BoundHandlers> step) {

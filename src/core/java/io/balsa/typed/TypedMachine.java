@@ -15,6 +15,7 @@ import io.balsa.store.PairTree;
 import io.balsa.store.SortedPairs;
 import io.balsa.typed.effect.BoundHandlers;
 import io.balsa.typed.effect.EffectState;
+import io.balsa.typed.effect.EffectText;
 import io.balsa.typed.effect.HeapEffects;
 import io.balsa.typed.protocol.EffectRequest;
 import java.io.ByteArrayInputStream;
@@ -289,6 +290,16 @@ public abstract class TypedMachine<S>
     @Override
     public final Optional<KeptEffects> keptEffects() {
         return Optional.of(effects);
+    }
+
+    @InternalApi
+    @Override
+    public final TypedInspection inspectForTestKit() {
+        return new TypedInspection(this, this::tablesOf, effects, () -> EffectText.of(pairs));
+    }
+
+    private HandlerTables<?> tablesOf(int version) {
+        return version < newestVersion() ? previous().tablesOf(version) : tables();
     }
 
     @Override

@@ -14,7 +14,6 @@ import org.junit.jupiter.api.Test;
 final class DoorMachineTest {
     private final DoorMachine machine = new DoorMachine();
 
-    // begin unit
     private static final long ANN = 1;
     private static final long BOB = 2;
 
@@ -63,5 +62,4 @@ final class DoorMachineTest {
     private String apply(long index, long session, String command) {
         return text(machine.apply(new Origin(index, 0, session), bytes(command)));
     }
-    // end unit
 }

@@ -33,7 +33,7 @@ final class ExamplePagesTest {
         "tutorial.md, DoorMachine, snapshot",
         "testing.md, BankSimulationTest, simulation",
         "testing.md, BankSimulationTest, upgrade",
-        "testing.md, DoorMachineTest, unit",
+        "testing.md, WorkQueueKitTest, unit",
         "testing.md, BankClusterTest, cluster",
         "testing.md, BankClusterTest, upgrade",
         "testing.md, SingleNodeTest, single",

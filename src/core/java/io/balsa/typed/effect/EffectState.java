@@ -33,6 +33,7 @@ public final class EffectState implements KeptEffects {
     private final SessionMarks marks = new SessionMarks();
     private EffectSummary summary = new EffectSummary();
     private BooleanSupplier isQuotaReached = () -> false;
+    private UnaryOperator<BoundHandlers> observed = UnaryOperator.identity();
     private long generation;
     private boolean isGenerationOver;
     private long skipped;
@@ -62,6 +63,11 @@ public final class EffectState implements KeptEffects {
         return summary.bytes();
     }
 
+    /** Puts a wrapper around the handlers of each entry, so that the simulator sees their calls. Trials have none. */
+    public void observe(UnaryOperator<BoundHandlers> wrapper) {
+        observed = wrapper;
+    }
+
     /** Applies a command, of the machine or of Balsa's own, and returns its reply. */
     public byte[] apply(BoundHandlers handlers, Origin origin, byte[] command) {
         Optional<EffectRequest> own = EffectRequest.decode(command);
@@ -73,7 +79,7 @@ public final class EffectState implements KeptEffects {
                 return reply.get();
             }
         }
-        Handled handled = handlers.onCommand(origin, command);
+        Handled handled = observed.apply(handlers).onCommand(origin, command);
         boolean watches = beginsWatch(handlers, origin, command, handled);
         if (handled.actions().isEmpty() && !watches) {
             return handled.reply();
@@ -112,7 +118,7 @@ public final class EffectState implements KeptEffects {
      */
     public boolean tryCommand(BoundHandlers handlers, Origin origin, byte[] command) {
         Handled handled = handlers.onCommand(origin, command);
-        EffectStep step = begin(handlers, origin);
+        EffectStep step = new EffectStep(handlers, summary.copy(), origin, generation);
         try {
             carryOut(step, command, handled, beginsWatch(handlers, origin, command, handled));
         } finally {
@@ -170,7 +176,7 @@ public final class EffectState implements KeptEffects {
     }
 
     private EffectStep begin(BoundHandlers handlers, Origin origin) {
-        return new EffectStep(handlers, summary.copy(), origin, generation);
+        return new EffectStep(observed.apply(handlers), summary.copy(), origin, generation);
     }
 
     private void commit(EffectStep step, BoundHandlers handlers) {

@@ -30,7 +30,7 @@ final class Stash {
     private static final long EXPIRY_STEP = 10_000;
 
     /** In a value of the kind {@code ANSWER}: the time of the ticket, the expiry, and then the reply. */
-    private static final int REPLY_AT = 2 * Long.BYTES;
+    static final int REPLY_AT = 2 * Long.BYTES;
 
     private final SortedPairs.Mutable pairs;
     private final EffectSummary summary;

@@ -16,8 +16,8 @@ import java.util.function.UnaryOperator;
  */
 final class Timers {
     private static final byte OF_SESSION = 0;
-    private static final byte OF_KEY = 1;
-    private static final int KIND_AT = 1 + Long.BYTES;
+    static final byte OF_KEY = 1;
+    static final int KIND_AT = 1 + Long.BYTES;
     private static final int LONGEST_SHOWN_KEY = 100;
     private static final int MIGRATED_AT_ONCE = 1000;
 

@@ -1,0 +1,65 @@
+package io.balsa.typed;
+
+import io.balsa.InternalApi;
+import io.balsa.typed.effect.BoundHandlers;
+import io.balsa.typed.effect.EffectState;
+import java.io.IOException;
+import java.util.Map;
+import java.util.function.IntFunction;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+
+/** What the test kit must know of a typed machine, on the heap or on disk, beyond what its host knows. */
+@InternalApi
+public final class TypedInspection {
+    private final Typed machine;
+    private final IntFunction<HandlerTables<?>> versions;
+    private final EffectState effects;
+    private final Supplier<Map<String, String>> effectTexts;
+
+    TypedInspection(
+            Typed machine,
+            IntFunction<HandlerTables<?>> versions,
+            EffectState effects,
+            Supplier<Map<String, String>> effectTexts) {
+        this.machine = machine;
+        this.versions = versions;
+        this.effects = effects;
+        this.effectTexts = effectTexts;
+    }
+
+    /** Reads the reply to a command or a query as a client does. */
+    public <R> R decodeReply(Object request, byte[] reply) throws IOException {
+        return versions.apply(machine.newestVersion())
+                .requests()
+                .<R>formatOf(request)
+                .decodeReply(reply);
+    }
+
+    /** Reads an event with the records of the version that has emitted it. */
+    public Object decodeEvent(int version, byte[] event) throws IOException {
+        return versions.apply(version).effects().decodeEvent(event);
+    }
+
+    /** Returns whether the newest version declares events. */
+    public boolean emits() {
+        return versions.apply(machine.newestVersion()).effects().emits();
+    }
+
+    /** Returns whether any version declares timers, events, or a handler for the end of a session. */
+    public boolean declaresEffects() {
+        return IntStream.rangeClosed(machine.oldestVersion(), machine.newestVersion())
+                .anyMatch(version -> versions.apply(version).effects().declaresAny());
+    }
+
+    /** See {@link EffectState#observe}. */
+    public void observeHandlers(UnaryOperator<BoundHandlers> wrapper) {
+        effects.observe(wrapper);
+    }
+
+    /** See {@link io.balsa.typed.effect.EffectText#of}. */
+    public Map<String, String> effectsAsText() {
+        return effectTexts.get();
+    }
+}

@@ -1,0 +1,344 @@
+package io.balsa.testkit;
+
+import io.balsa.machine.HostedMachine;
+import io.balsa.machine.SessionMachine;
+import io.balsa.machine.SessionMachine.Origin;
+import io.balsa.machine.StateMachine;
+import io.balsa.typed.Command;
+import io.balsa.typed.Query;
+import io.balsa.typed.Typed;
+import io.balsa.typed.protocol.EffectRequest;
+import io.balsa.typed.protocol.ReaderReply;
+import io.balsa.typed.protocol.StashReply;
+import io.balsa.typed.protocol.Ticket;
+import io.balsa.typed.protocol.WaitingQuery;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * Tests the handlers of a {@code TypedMachine} or a {@code TypedDiskMachine} without a cluster, in time that the test
+ * moves:
+ *
+ * <pre>{@code
+ * MachineTestKit<WorkQueue> kit = MachineTestKit.of(WorkQueue::new);
+ * CompletableFuture<Optional<Job>> claim = kit.submit(new Claim(Duration.ofMinutes(1)));
+ * kit.timePasses(Duration.ofMinutes(1));
+ * assertThat(claim).isCompletedWithValue(Optional.empty());
+ * }</pre>
+ *
+ * <p>The kit calls the machine as a node does, and all commands, replies, timers and events pass through their bytes.
+ * Everything happens in the caller's thread before a method returns, so an exception of a handler reaches the test.
+ * There is no quota, and a machine on disk needs no RocksDB. Only one thread may use a kit.
+ *
+ * @param <M> the class of the machine
+ */
+public final class MachineTestKit<M extends StateMachine> {
+    private static final long OWN_SESSION = 1;
+    private static final String READER = "MachineTestKit";
+
+    private final Supplier<M> factory;
+    private final Set<Long> sessions = new HashSet<>(Set.of(OWN_SESSION));
+    private final Map<Ticket, Consumer<byte[]>> stashed = new LinkedHashMap<>();
+    private M machine;
+    private HostedMachine hosted;
+    private int version;
+    private long lastSession = OWN_SESSION;
+    private long index;
+    private long time;
+
+    private MachineTestKit(Supplier<M> factory) {
+        this.factory = Objects.requireNonNull(factory, "machine");
+        this.machine = newMachine();
+        this.hosted = HostedMachine.of(machine);
+        this.version = typed().oldestVersion();
+    }
+
+    /**
+     * Begins with an empty machine in its newest version, at log time 0.
+     *
+     * @param machine makes a new machine at each call
+     * @throws IllegalArgumentException when it is not a typed machine
+     */
+    public static <M extends StateMachine> MachineTestKit<M> of(Supplier<M> machine) {
+        MachineTestKit<M> kit = new MachineTestKit<>(machine);
+        return kit.upgradeTo(kit.typed().newestVersion());
+    }
+
+    /**
+     * Does {@link #of(Supplier)} in an earlier version, to test the {@link #upgrade} from there.
+     *
+     * @throws IllegalArgumentException when the machine does not have this version
+     */
+    public static <M extends StateMachine> MachineTestKit<M> of(Supplier<M> machine, int version) {
+        return new MachineTestKit<>(machine).upgradeTo(version);
+    }
+
+    /**
+     * Applies a command at the next index, from 1 on, and returns its reply. Like a connection, the kit has a session
+     * of its own for it.
+     *
+     * @throws IllegalArgumentException when the running version cannot read the command
+     * @throws IllegalStateException when the machine stashes it; use {@link #submit(Command)} for such a command
+     */
+    public <R> R runCommand(Command<R> command) {
+        return runCommand(OWN_SESSION, command);
+    }
+
+    /** Does {@link #runCommand(Command)} in a session of {@link #openSession}. */
+    public <R> R runCommand(long session, Command<R> command) {
+        CompletableFuture<R> reply = submit(session, command);
+        if (reply.cancel(false)) {
+            throw new IllegalStateException(command + " was stashed, and so has no reply yet: send it with submit");
+        }
+        return reply.join();
+    }
+
+    /**
+     * Applies a command that the machine may stash. The result completes in the call of this kit that makes the machine
+     * answer. Cancel it to take the command from the stash, as a client does.
+     *
+     * @throws IllegalArgumentException when the running version cannot read the command
+     */
+    public <R> CompletableFuture<R> submit(Command<R> command) {
+        return submit(OWN_SESSION, command);
+    }
+
+    /** Does {@link #submit(Command)} in a session of {@link #openSession}. */
+    public <R> CompletableFuture<R> submit(long session, Command<R> command) {
+        requireOpen(session);
+        byte[] bytes = typed().encode(command);
+        byte[] first = timed().apply(new Origin(++index, time, session), bytes);
+        CompletableFuture<R> reply = new CompletableFuture<>();
+        Consumer<byte[]> answer = last -> reply.complete(decode(command, last));
+        Optional<Ticket> ticket = StashReply.in(first).map(StashReply::ticket);
+        if (ticket.isPresent()) {
+            stashed.put(ticket.get(), answer);
+            Future<?> unused = reply.whenComplete((value, failure) -> release(ticket.get()));
+        } else {
+            answer.accept(first);
+        }
+        deliverAnswers();
+        return reply;
+    }
+
+    /**
+     * Returns the answer to a query.
+     *
+     * @throws IllegalArgumentException when the running version cannot read the query
+     */
+    public <R> R runQuery(Query<R> query) {
+        return decode(query, machine.query(typed().encode(query)));
+    }
+
+    /**
+     * Returns whether {@code TypedClient.await} would get its answer now.
+     *
+     * @throws IllegalArgumentException when the running version has no {@code readyWhen} for the query
+     */
+    public boolean isReady(Query<?> query) {
+        byte[] waiting = WaitingQuery.of(typed().encode(query));
+        byte[] answer = machine.query(waiting);
+        requireRead(query, answer);
+        if (WaitingQuery.isNoCondition(answer)) {
+            throw new IllegalArgumentException(query + " waits for nothing: add readyWhen to the handlers");
+        }
+        return hosted.watchable().orElseThrow().readyFor(waiting).getAsBoolean();
+    }
+
+    /**
+     * Moves log time on, in whole milliseconds. Each timer fires, and each wait ends, exactly at its time, so a timer
+     * that a handler starts on the way fires too. Each such moment takes an index, as in a cluster.
+     *
+     * @throws IllegalArgumentException when the span is negative
+     */
+    public void timePasses(Duration span) {
+        if (span.isNegative()) {
+            throw new IllegalArgumentException("log time cannot go back by " + span.negated());
+        }
+        long until = Math.addExact(time, span.toMillis());
+        while (timed().nextExpiry() <= until) {
+            time = Math.max(time, timed().nextExpiry());
+            timed().expire(new Origin(++index, time, 0));
+            deliverAnswers();
+        }
+        time = Math.max(time, until);
+    }
+
+    /** Returns the id of a new session, which handlers see as {@code origin.session()}. It never expires by itself. */
+    public long openSession() {
+        sessions.add(++lastSession);
+        return lastSession;
+    }
+
+    /**
+     * Ends a session, as if its client had died or closed it.
+     *
+     * @throws IllegalArgumentException when it is not open
+     */
+    public void endSession(long session) {
+        requireOpen(session);
+        sessions.remove(session);
+        timed().sessionEnded(new Origin(++index, time, session));
+        deliverAnswers();
+    }
+
+    /** Returns all events that the handlers have emitted so far, in their order, as a reader gets them. */
+    public List<Object> events() {
+        byte[] registered = applyOwn(new EffectRequest.Register(READER, EffectRequest.CONFIRMED));
+        try {
+            return typed().versionThatRefused(registered).isPresent() ? List.of() : readEvents();
+        } catch (IOException e) {
+            throw new UncheckedIOException("an event cannot be read back: " + e.getMessage(), e);
+        }
+    }
+
+    private List<Object> readEvents() throws IOException {
+        List<Object> events = new ArrayList<>();
+        ByteArrayOutputStream begun = new ByteArrayOutputStream();
+        long after = 0;
+        Deque<ReaderReply.Part> parts = new ArrayDeque<>(page(0, 0));
+        while (!parts.isEmpty()) {
+            ReaderReply.Part part = parts.remove();
+            begun.writeBytes(part.bytes());
+            if (part.missing() == 0) {
+                events.add(typed().inspectForTestKit().decodeEvent(part.version(), begun.toByteArray()));
+                begun.reset();
+                after = part.position();
+            }
+            if (parts.isEmpty()) {
+                parts.addAll(page(after, begun.size()));
+            }
+        }
+        return List.copyOf(events);
+    }
+
+    private List<ReaderReply.Part> page(long after, int skip) throws IOException {
+        byte[] query = new EffectRequest.ReadEvents(READER, after, skip).encode();
+        return ReaderReply.decode(machine.query(query)).events();
+    }
+
+    /** Replaces the machine by a new one that has restored its snapshot. Sessions and stashed commands go on. */
+    public void restart() {
+        M next = newMachine();
+        HostedMachine restored = HostedMachine.of(next);
+        ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
+        hosted.freezable().orElseThrow().freeze().accept(snapshot);
+        try {
+            restored.restore(version, new ByteArrayInputStream(snapshot.toByteArray()));
+        } catch (IOException e) {
+            throw new UncheckedIOException("the machine cannot restore its own snapshot: " + e.getMessage(), e);
+        }
+        machine = next;
+        hosted = restored;
+    }
+
+    /**
+     * Migrates the state and the timers to the next version.
+     *
+     * @throws IllegalStateException when the newest version runs
+     */
+    public void upgrade() {
+        if (version == typed().newestVersion()) {
+            throw new IllegalStateException("the machine runs its newest version, " + version
+                    + ": begin with an earlier one, by MachineTestKit.of(machine, version)");
+        }
+        upgradeTo(version + 1);
+    }
+
+    /** Returns the machine, to look at its state. After a {@link #restart} it is another object. */
+    public M machine() {
+        return machine;
+    }
+
+    private MachineTestKit<M> upgradeTo(int wanted) {
+        if (wanted < version || wanted > typed().newestVersion()) {
+            throw new IllegalArgumentException(machine.getClass().getName() + " has no version " + wanted + ", only "
+                    + version + " to " + typed().newestVersion());
+        }
+        while (version < wanted) {
+            typed().upgrade(version + 1);
+            version++;
+        }
+        return this;
+    }
+
+    /** A callback of the test may use the kit meanwhile, and so answer or cancel other commands. */
+    private void deliverAnswers() {
+        for (Ticket ticket : List.copyOf(stashed.keySet())) {
+            byte[] answer = machine.query(new EffectRequest.ReadAnswer(ticket).encode());
+            if (stashed.containsKey(ticket) && StashReply.in(answer).isEmpty()) {
+                stashed.remove(ticket).accept(answer);
+            }
+        }
+    }
+
+    private void release(Ticket ticket) {
+        stashed.remove(ticket);
+        applyOwn(new EffectRequest.Release(List.of(ticket)));
+    }
+
+    /** Takes no index, so that the indexes which handlers see follow from the calls of the test. */
+    private byte[] applyOwn(EffectRequest request) {
+        return timed().apply(new Origin(index, time, OWN_SESSION), request.encode());
+    }
+
+    private <R> R decode(Object request, byte[] reply) {
+        requireRead(request, reply);
+        try {
+            return typed().inspectForTestKit().decodeReply(request, reply);
+        } catch (IOException e) {
+            throw new UncheckedIOException("the reply to " + request + " cannot be read back: " + e.getMessage(), e);
+        }
+    }
+
+    private void requireRead(Object request, byte[] reply) {
+        if (typed().versionThatRefused(reply).isPresent()) {
+            throw new IllegalArgumentException("version " + version + " of the machine cannot read " + request
+                    + ": give it a handler and no null, or call upgrade if a later version knows it");
+        }
+    }
+
+    private void requireOpen(long session) {
+        if (!sessions.contains(session)) {
+            throw new IllegalArgumentException("the session " + session + " is not open: get one from openSession");
+        }
+    }
+
+    private M newMachine() {
+        M next = Objects.requireNonNull(factory.get(), "the factory has returned null instead of a new machine");
+        if (HostedMachine.as(next, Typed.class).isEmpty()) {
+            throw new IllegalArgumentException(next.getClass().getName() + " is no TypedMachine or TypedDiskMachine:"
+                    + " test a machine on bytes by calling its methods, and each of NamedMachines by itself");
+        }
+        if (next == machine) {
+            throw new IllegalArgumentException(
+                    "the factory has returned the same machine again: pass a constructor, such as Bank::new");
+        }
+        return next;
+    }
+
+    private Typed typed() {
+        return HostedMachine.as(machine, Typed.class).orElseThrow();
+    }
+
+    private SessionMachine timed() {
+        return hosted.timed().orElseThrow();
+    }
+}
