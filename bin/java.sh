@@ -115,6 +115,9 @@ elif [ -d "$home/lib" ]; then
     lib=$home/lib new=true
     [ "$(printf '%.0s.' "$lib"/balsa-core-*.jar)" = . ] ||
         fail "$lib has the jars of two versions of Balsa" "unpack the distribution into an empty folder"
+    for jar in "$lib"/balsa*.jar; do :; done
+    [ -e "$jar" ] ||
+        fail "$lib has no jars of Balsa" "put your jars into the lib of an unpacked distribution, and run its scripts"
 else
     built || build
 fi

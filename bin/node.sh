@@ -64,6 +64,6 @@ exec "$java" \
     '-XX:CompileCommand=CompileThresholdScaling,jdk/internal/org/objectweb/asm/*.*,10.0' \
     '-XX:CompileCommand=CompileThresholdScaling,sun/invoke/util/*.*,10.0' \
     ${archive:+"-XX:SharedArchiveFile=$archive"} ${archive:+"-Xlog:cds*=off"} ${archive:+"-Dbalsa.archive=$archive"} \
-    -Dbalsa.home="$home" -Dlogback.configurationFile="$home/conf/logback.xml" \
+    -Dbalsa.home="$home" -Dbalsa.lib="$lib" -Dlogback.configurationFile="$home/conf/logback.xml" \
     ${JAVA_OPTS:-} \
     ${boot:+"-Xbootclasspath/a:$boot"} -cp "$classpath" io.balsa.launcher.Main "$@"

@@ -58,6 +58,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} knows two addresses of one member"
           description: "Complete the move, or correct raft.peers. Run: client.sh diagnose."
+      - alert: BalsaMachinesDiffer
+        expr: max by (job, cluster, group) (raft_alarm{alarm="machines-differ"}) == 1
+        for: 15m
+        labels: {severity: critical}
+        annotations:
+          summary: "The nodes of {{ $labels.cluster }} have different state machines"
+          description: "Start all with the same ones. Run: client.sh diagnose."
       - alert: BalsaStoreFull
         expr: raft_alarm{alarm="store-full"} == 1
         labels: {severity: critical}

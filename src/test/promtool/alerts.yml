@@ -186,6 +186,20 @@ tests:
               summary: 'Files of the data folder of a1 have vanished'
               description: 'It takes no entries. Before you stop any node, run: client.sh backup save FILE.'
 
+  - name: a machine is added on some nodes only
+    interval: 1m
+    input_series:
+      - {series: 'raft_alarm{job="balsa",instance="a1",cluster="a",group="main",alarm="machines-differ"}', values: '0x4 1x20'}
+    alert_rule_test:
+      - {eval_time: 10m, alertname: BalsaMachinesDiffer, exp_alerts: []}
+      - eval_time: 22m
+        alertname: BalsaMachinesDiffer
+        exp_alerts:
+          - exp_labels: {severity: critical, job: balsa, cluster: a, group: main}
+            exp_annotations:
+              summary: 'The nodes of a have different state machines'
+              description: 'Start all with the same ones. Run: client.sh diagnose.'
+
   - name: a move to other addresses is not completed
     interval: 1m
     input_series:

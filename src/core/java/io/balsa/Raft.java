@@ -14,7 +14,9 @@ import io.balsa.config.host.ActorSystemStarter;
 import io.balsa.config.host.ListeningAddress;
 import io.balsa.config.host.NetworkSettings;
 import io.balsa.coordination.CoordinationMachines;
+import io.balsa.kv.KeyValueMachine;
 import io.balsa.machine.StateMachine;
+import io.balsa.node.ConfiguredMachines;
 import io.balsa.node.Guardian;
 import io.balsa.node.HttpProvider;
 import io.balsa.node.NodeInternals;
@@ -22,6 +24,7 @@ import io.balsa.role.Environment;
 import io.balsa.role.NodeView;
 import io.balsa.role.RaftNode;
 import io.balsa.threads.OwnThreads;
+import io.balsa.threads.QueuedLogger;
 import io.balsa.trace.RaftEvent;
 import java.time.Duration;
 import java.util.Optional;
@@ -97,6 +100,10 @@ public final class Raft implements BalsaClient, AutoCloseable {
     @InternalApi
     public static Raft start(NodeConfig node, StateMachine machine, Optional<Consumer<RaftEvent>> listener) {
         node.requireKeys();
+        new ConfiguredMachines(node.actorSystemConfig())
+                .keysIgnoredBy(machine, KeyValueMachine.class.getName())
+                .forEach(key -> QueuedLogger.of(Raft.class)
+                        .warn("{} is ignored, because this program passes other state machines to its node", key));
         Optional<HttpProvider> http = http(node);
         Config network = NetworkSettings.ofNode(node, http.isPresent(), ListeningAddress.TIMEOUT);
         Environment environment = Environment.production(node.settings(), CoordinationMachines.beside(machine));

@@ -16,6 +16,8 @@ final class RenamedSettings {
             Map.of(
                     "raft.rehearsal",
                     "raft.warmup",
+                    "raft.extension.state-machine",
+                    "raft.state-machine",
                     "raft.membership.max-strangers",
                     "raft.membership.max-unknown-nodes"),
             LoggerFactory.getLogger(RenamedSettings.class)::info);

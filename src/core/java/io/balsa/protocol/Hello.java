@@ -73,6 +73,7 @@ public record Hello(
      * @param skipped the commands that its committed configuration names as skipped
      * @param versions of its state machines that have versions
      * @param diskQuota how large the sender lets the state on disk grow
+     * @param machines the names of its state machines that are not Balsa's own; older versions do not send them
      */
     public record Replica(
             long quotaBytes,
@@ -83,7 +84,8 @@ public record Hello(
             long refillAfter,
             List<Long> skipped,
             List<MachineVersion> versions,
-            DiskQuota diskQuota) {}
+            DiskQuota diskQuota,
+            Optional<List<String>> machines) {}
 
     /**
      * Two {@link FormatLevel}s of a server.

@@ -42,6 +42,7 @@ public final class LocalReplica implements Replica {
     private final AppliedIndex applied;
     private final Runnable greet;
     private final Suspension suspension;
+    private final PeerMachines machines;
     private final AlarmLog alarmLog;
     private final Supplier<List<Alarm>> ofProcess;
 
@@ -81,6 +82,7 @@ public final class LocalReplica implements Replica {
         this.quotas = new Quotas(node, others, applied, code.machine());
         this.levels = new FormatLevels(node, others);
         this.versions = new MachineVersions(node, others, levels, code, files);
+        this.machines = new PeerMachines(node, others, code.machine());
         this.alarmLog = new AlarmLog(node);
     }
 
@@ -121,6 +123,9 @@ public final class LocalReplica implements Replica {
         if (request instanceof ClientRequest.Subscribe) {
             return NextGeneration.isApplied(node, applied.get());
         }
+        if (machines.pauses(request)) {
+            return false;
+        }
         return !isSuspended() && (!poison.isBlocked() || acceptsAnyAge(request));
     }
 
@@ -128,6 +133,11 @@ public final class LocalReplica implements Replica {
         return request instanceof ClientRequest.Query query
                 && query.consistency() == Consistency.STALE
                 && !query.hasMaxAge();
+    }
+
+    @Override
+    public void onGreeting() {
+        machines.compare();
     }
 
     @Override
@@ -168,7 +178,8 @@ public final class LocalReplica implements Replica {
                 refill.wantedAfter(),
                 node.committedConfiguration().decisions().skipped(),
                 versions.running(),
-                quotas.ownOnDisk());
+                quotas.ownOnDisk(),
+                Optional.of(machines.own()));
     }
 
     @Override
@@ -211,6 +222,7 @@ public final class LocalReplica implements Replica {
         store.snapshotAlarm().ifPresent(alarms::add);
         alarms.addAll(node.otherHistories().alarms(node.settings().membership().join()));
         node.peers().addresses().alarm().ifPresent(alarms::add);
+        machines.alarm().ifPresent(alarms::add);
         return alarms;
     }
 
@@ -287,6 +299,7 @@ public final class LocalReplica implements Replica {
         suspension.tick();
         verification.compare();
         versions.saveSchemas();
+        machines.compare();
         alarmLog.update(alarms());
     }
 

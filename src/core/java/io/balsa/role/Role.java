@@ -327,6 +327,7 @@ abstract class Role extends AbstractBehavior<RaftMessage> {
 
     private Behavior<RaftMessage> onHello(Hello hello) {
         server.admission().onHello(hello);
+        node.replica().onGreeting();
         adaptElectionTimeout();
         return this;
     }

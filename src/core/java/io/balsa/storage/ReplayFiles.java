@@ -8,13 +8,14 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * Copies of the {@link ReplicaFiles} by which a replay notices that the code of a typed machine has changed. A backup
+ * Copies of the {@link ReplicaFiles} by which a replay notices that the code of a machine has changed. A backup
  * carries them to the restored folder. Each is encoded as its length in 4 bytes and its content.
  *
  * @param schemas the content of {@code shapes-1}; empty when the file is missing or unreadable
  * @param applied the content of {@code applied-1}; empty when the file is missing or damaged
+ * @param machines the content of {@code machines}. It is left out when it is empty, and older releases ignore it
  */
-public record ReplayFiles(ByteBuffer schemas, ByteBuffer applied) {
+public record ReplayFiles(ByteBuffer schemas, ByteBuffer applied, ByteBuffer machines) {
     /** How often {@code applied-1} is read, which a running server may be writing at that moment. */
     private static final int MOST_READS = 10;
 
@@ -25,7 +26,9 @@ public record ReplayFiles(ByteBuffer schemas, ByteBuffer applied) {
             applied = content(disk, AppliedFile.NAME);
         }
         return new ReplayFiles(
-                content(disk, ReplicaFiles.SCHEMAS), AppliedFile.isWhole(applied) ? applied : ByteBuffer.allocate(0));
+                content(disk, ReplicaFiles.SCHEMAS),
+                AppliedFile.isWhole(applied) ? applied : ByteBuffer.allocate(0),
+                content(disk, ReplicaFiles.MACHINES));
     }
 
     /** A backup without these files is worth more than none. */
@@ -50,6 +53,9 @@ public record ReplayFiles(ByteBuffer schemas, ByteBuffer applied) {
             if (schemas.hasRemaining()) {
                 folder.replace(ReplicaFiles.SCHEMAS, schemas.duplicate());
             }
+            if (machines.hasRemaining()) {
+                folder.replace(ReplicaFiles.MACHINES, machines.duplicate());
+            }
             if (applied.hasRemaining()) {
                 folder.replace(AppliedFile.NAME, applied.duplicate());
                 new AppliedFile(folder, lastIndex).close();
@@ -61,8 +67,9 @@ public record ReplayFiles(ByteBuffer schemas, ByteBuffer applied) {
 
     /** Writes nothing when there are no files. */
     public void encode(DataOutputStream out) throws IOException {
-        if (schemas.hasRemaining() || applied.hasRemaining()) {
-            for (ByteBuffer file : List.of(schemas, applied)) {
+        if (schemas.hasRemaining() || applied.hasRemaining() || machines.hasRemaining()) {
+            for (ByteBuffer file :
+                    machines.hasRemaining() ? List.of(schemas, applied, machines) : List.of(schemas, applied)) {
                 byte[] bytes = new byte[file.remaining()];
                 file.duplicate().get(bytes);
                 out.writeInt(bytes.length);
@@ -73,7 +80,7 @@ public record ReplayFiles(ByteBuffer schemas, ByteBuffer applied) {
 
     /** @param in reads an array, which may be at its end */
     public static ReplayFiles decode(DataInputStream in) throws IOException {
-        return new ReplayFiles(next(in), next(in));
+        return new ReplayFiles(next(in), next(in), next(in));
     }
 
     private static ByteBuffer next(DataInputStream in) throws IOException {

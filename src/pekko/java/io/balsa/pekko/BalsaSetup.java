@@ -6,7 +6,7 @@ import java.util.function.Supplier;
 import org.apache.pekko.actor.setup.Setup;
 
 /**
- * Gives the extension a state machine that {@code raft.extension.state-machine} cannot create. Pass it to {@code
+ * Gives the extension a state machine that {@code raft.state-machine} cannot create. Pass it to {@code
  * ActorSystem.create} in an {@link org.apache.pekko.actor.setup.ActorSystemSetup}.
  */
 public final class BalsaSetup extends Setup {

@@ -4,14 +4,12 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.balsa.Raft;
 import io.balsa.client.Connection;
-import io.balsa.config.BadConfigException;
 import io.balsa.config.ClassPath;
 import io.balsa.config.ClientConfig;
 import io.balsa.config.NodeConfig;
 import io.balsa.machine.StateMachine;
+import io.balsa.node.ConfiguredMachines;
 import io.balsa.threads.QueuedLogger;
-import java.lang.reflect.Constructor;
-import java.lang.reflect.InvocationTargetException;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -27,7 +25,6 @@ import org.slf4j.Logger;
 
 /** The node of an application, or only its client: starts it, and ties its end to that of the application. */
 final class RaftRuntime {
-    private static final String MACHINE = "raft.extension.state-machine";
     private static final String SURVIVES = "raft.extension.survive-downing";
 
     /** The application's own hook ends the node. Another one would do so while the leases are still needed. */
@@ -78,12 +75,13 @@ final class RaftRuntime {
     }
 
     private static RaftRuntime startNode(ExtendedActorSystem system, Config settings) {
-        StateMachine machine = system.settings()
-                .setup()
-                .get(BalsaSetup.class)
-                .map(BalsaSetup::createMachine)
-                .orElseGet(() -> createMachine(system, settings));
-        Raft raft = Raft.start(ownConfig(settings), machine);
+        Config own = ownConfig(settings);
+        StateMachine machine = new ConfiguredMachines(ClassPath.withDefaults(own))
+                .create(
+                        system.settings().setup().get(BalsaSetup.class).map(BalsaSetup::createMachine),
+                        system.dynamicAccess().classLoader(),
+                        "on the class path, or pass a BalsaSetup");
+        Raft raft = Raft.start(own, machine);
         RaftRuntime runtime = new RaftRuntime(settings, Optional.of(raft), raft.connection());
         raft.whenStopped().thenAccept(runtime::onNodeStopped);
         return runtime;
@@ -97,25 +95,6 @@ final class RaftRuntime {
                         : " and raft.discovery does not name this host",
                 client.members().keySet());
         return new RaftRuntime(settings, Optional.empty(), Connection.open(client.config()));
-    }
-
-    private static StateMachine createMachine(ExtendedActorSystem system, Config settings) {
-        String name = settings.getString(MACHINE);
-        try {
-            Constructor<? extends StateMachine> constructor = Class.forName(
-                            name, true, system.dynamicAccess().classLoader())
-                    .asSubclass(StateMachine.class)
-                    .getDeclaredConstructor();
-            constructor.trySetAccessible();
-            return constructor.newInstance();
-        } catch (InvocationTargetException failed) {
-            throw new IllegalStateException("the constructor of " + name + " has failed", failed.getCause());
-        } catch (ReflectiveOperationException | ClassCastException unusable) {
-            throw BadConfigException.of(
-                    settings.getValue(MACHINE).origin(),
-                    MACHINE + " cannot be created (" + unusable + "): name a class that implements StateMachine"
-                            + " and has a constructor without parameters, or pass a BalsaSetup");
-        }
     }
 
     Optional<Raft> node() {

@@ -38,7 +38,7 @@ final class DataFolder {
             return Optional.empty();
         }
         return Stream.of(home, conf.getParent(), conf.resolveSibling("..").normalize())
-                .filter(start -> holdsNode(start.resolve(settings.dataDir())))
+                .filter(start -> holdsNode(start.resolve(settings.dataDir()), settings))
                 .findFirst()
                 .map(start -> here + " would be a new data folder, but " + start.resolve(settings.dataDir())
                         + " holds the data of " + settings.nodeId() + ". A relative raft.data-dir begins where the node"
@@ -46,7 +46,8 @@ final class DataFolder {
                         + " into raft.data-dir");
     }
 
-    private boolean holdsNode(Path folder) {
+    /** Returns whether a folder has the data of the node with these settings. */
+    static boolean holdsNode(Path folder, Settings settings) {
         if (!Files.exists(folder.resolve(StorageIdentity.FILE))) {
             return false;
         }

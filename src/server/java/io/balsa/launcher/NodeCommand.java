@@ -5,10 +5,10 @@ import io.balsa.config.NodeConfig;
 import io.balsa.config.Settings;
 import io.balsa.measure.ProgramInfo;
 import io.balsa.show.EffectiveConfig;
-import io.balsa.store.Engine;
+import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.Locale;
-import java.util.ServiceLoader;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -28,10 +28,10 @@ import picocli.CommandLine.Spec;
         footer = {
             "",
             "Exit codes: 0 stopped when asked, 2 usage, 5 data damaged, 6 configuration",
-            "bad or address in use, 7 data folder of another node or a newer version, or no",
-            "engine or too little heap for its state, 8 disk failed, 70 internal, 75 this",
-            "machine does not have the node's address yet: start it again later; and 3 from",
-            "the JVM itself when it is out of memory.",
+            "bad or address in use, 7 data folder of another node, state machine or a newer",
+            "version, or no engine or too little heap for its state, 8 disk failed, 70",
+            "internal, 75 this machine does not have the node's address yet: start it again",
+            "later; and 3 from the JVM itself when it is out of memory.",
         })
 final class NodeCommand implements Callable<Integer> {
     private static final int LAST_PORT = 65_535;
@@ -60,7 +60,9 @@ final class NodeCommand implements Callable<Integer> {
     @Option(names = "--temporary", description = "With --dev: deletes the data when the node stops.")
     private boolean temporary;
 
-    @Option(names = "--check", description = "Only read the configuration and print what is wrong with it.")
+    @Option(
+            names = "--check",
+            description = "Only read the configuration, try its state machines, and print what is wrong.")
     private boolean check;
 
     @Option(
@@ -139,18 +141,21 @@ final class NodeCommand implements Callable<Integer> {
         }
         config.requirePeers();
         config.requireKeys();
-        Settings settings = config.settings();
-        if (settings.store().keyValuesOnDisk()
-                && ServiceLoader.load(Engine.Provider.class).findFirst().isEmpty()) {
-            spec.commandLine()
-                    .getErr()
-                    .println("raft.store.key-values = disk needs the jars balsa-rocksdb and rocksdbjni in"
-                            + " lib/: unpack the whole distribution");
+        return checkMachines(config);
+    }
+
+    private NodeExitCode checkMachines(NodeConfig config) {
+        NodeMachines machines = NodeStarter.machines(config);
+        Optional<String> missing = machines.missingEngine();
+        if (missing.isPresent()) {
+            spec.commandLine().getErr().println(missing.get());
             return NodeExitCode.BAD_CONFIG;
         }
-        spec.commandLine()
-                .getOut()
-                .printf(Locale.ROOT, "%s of %s/%s: ok%n", settings.nodeId(), settings.clusterId(), settings.group());
+        machines.check().forEach(spec.commandLine().getErr()::println);
+        PrintWriter out = spec.commandLine().getOut();
+        machines.own().forEach((name, type) -> out.println("machine " + name + ": " + type.name()));
+        Settings settings = config.settings();
+        out.printf(Locale.ROOT, "%s of %s/%s: ok%n", settings.nodeId(), settings.clusterId(), settings.group());
         return NodeExitCode.OK;
     }
 }

@@ -4,15 +4,14 @@ import io.balsa.config.BadConfigException;
 import io.balsa.config.InstalledFile;
 import io.balsa.config.NodeConfig;
 import io.balsa.config.Settings;
-import io.balsa.coordination.CoordinationMachines;
 import io.balsa.http.HttpServerProvider;
-import io.balsa.kv.KeyValueMachine;
 import io.balsa.node.Guardian;
 import io.balsa.node.HttpProvider;
 import io.balsa.protocol.RaftMessage;
 import io.balsa.role.Environment;
 import io.balsa.role.RaftNode;
 import io.balsa.storage.FileDisk;
+import io.balsa.storage.FolderRefusedException;
 import io.balsa.threads.QueuedLogger;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -82,9 +81,17 @@ final class NodeStarter {
         } catch (BadConfigException bad) {
             errors.accept(bad.getMessage());
             return NodeExitCode.BAD_CONFIG.code();
+        } catch (FolderRefusedException refused) {
+            errors.accept(refused.getMessage());
+            return NodeExitCode.REFUSED.code();
         } catch (Exception failure) {
             return report(failure).code();
         }
+    }
+
+    /** @throws BadConfigException when one of them cannot be created */
+    static NodeMachines machines(NodeConfig config) {
+        return new NodeMachines(config, Path.of(System.getProperty("balsa.lib", "lib")));
     }
 
     /** Returns the file as given if it exists, otherwise the file of that name in the installation. */
@@ -99,10 +106,12 @@ final class NodeStarter {
         Settings settings = config.settings();
         System.setProperty(NAME_IN_LOG, settings.group() + "/" + settings.nodeId());
         try {
+            NodeMachines machines = machines(config);
+            machines.claimFolder();
+            machines.own().forEach((name, type) -> LOG.info("The state machine {} is {}", name, type.name()));
             FileDisk disk = new FileDisk(settings.dataDir());
             disk.reserve();
-            Environment environment =
-                    Environment.production(settings, disk, CoordinationMachines.beside(new KeyValueMachine()));
+            Environment environment = Environment.production(settings, disk, machines.all());
             Optional<HttpProvider.Prepared> http = config.http().enabled()
                     ? Optional.of(new HttpServerProvider().prepare(config, environment))
                     : Optional.empty();

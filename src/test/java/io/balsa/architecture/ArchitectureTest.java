@@ -90,7 +90,7 @@ final class ArchitectureTest {
             Map.entry("kv", List.of("machine", "protocol", "storage", "store")),
             Map.entry("lock", List.of("machine")),
             Map.entry("warmup", List.of("client", "config", "kv", "protocol", "role", "storage", "store", "trace")),
-            Map.entry("node", List.of("config", "protocol", "role", "tls", "trace", "warmup")),
+            Map.entry("node", List.of("config", "machine", "protocol", "role", "tls", "trace", "warmup")),
             Map.entry("typed", List.of("client", "machine", "store")),
             Map.entry("coordination", List.of("client", "kv", "lock", "machine", "typed")),
             Map.entry("show", List.of("client", "config", "kv", "lock", "protocol")),

@@ -32,6 +32,7 @@ final class GrowingMessagesTest {
             "Hello.formats",
             "Hello.replica",
             "Hello.replica.digests.leftOut",
+            "Hello.replica.machines",
             "Hello.standing",
             "Hello.stamp",
             "AdminReply$MembersChanged.reason",

@@ -131,8 +131,17 @@ final class SampleMessages {
     }
 
     private List<Object> replicas() {
-        Hello.Replica replica =
-                new Hello.Replica(1L << 40, DIGESTS, true, 9, 10, -1, List.of(), List.of(), DiskQuota.NONE);
+        Hello.Replica replica = new Hello.Replica(
+                1L << 40,
+                DIGESTS,
+                true,
+                9,
+                10,
+                -1,
+                List.of(),
+                List.of(),
+                DiskQuota.NONE,
+                Optional.of(List.of("queue")));
         Hello.Standing standing = new Hello.Standing(false, true, List.of("n1"));
         return List.of(
                 new Hello(

@@ -63,8 +63,8 @@ final class ComparisonTest {
 
     @Test
     void suspendedMembersAndLearnersMakeNoMajority() {
-        Hello.Replica suspended =
-                new Hello.Replica(0, exact(2, 5), true, 0, 0, -1, List.of(), List.of(), DiskQuota.NONE);
+        Hello.Replica suspended = new Hello.Replica(
+                0, exact(2, 5), true, 0, 0, -1, List.of(), List.of(), DiskQuota.NONE, Optional.empty());
         Configuration withLearner = new Configuration(THREE.members(), new TreeSet<>(Set.of(N1, N2)), new TreeSet<>());
 
         assertThat(new Comparison(exact(1, 5), Map.of(N2, replica(exact(2, 5)), N3, suspended))
@@ -136,7 +136,7 @@ final class ComparisonTest {
     }
 
     private static Hello.Replica replica(Digests digests) {
-        return new Hello.Replica(0, digests, false, 0, 0, -1, List.of(), List.of(), DiskQuota.NONE);
+        return new Hello.Replica(0, digests, false, 0, 0, -1, List.of(), List.of(), DiskQuota.NONE, Optional.empty());
     }
 
     private static Digests exact(long a, long b) {

@@ -304,8 +304,8 @@ final class HistoryAdmissionTest {
     }
 
     private Hello hello(Sender sender, boolean fresh, long applied) {
-        Hello.Replica replica =
-                new Hello.Replica(0, Digests.NONE, false, applied, 0, -1, List.of(), List.of(), DiskQuota.NONE);
+        Hello.Replica replica = new Hello.Replica(
+                0, Digests.NONE, false, applied, 0, -1, List.of(), List.of(), DiskQuota.NONE, Optional.empty());
         String address = "pekko://raft@127.0.0.1:7999/user/raft";
         Optional<Hello.Formats> formats = Optional.of(new Hello.Formats(4, 4));
         return new Hello(

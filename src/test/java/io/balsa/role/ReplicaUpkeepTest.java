@@ -125,7 +125,16 @@ final class ReplicaUpkeepTest {
                 .forEach(peer -> server.announceReplica(
                         peer,
                         new Hello.Replica(
-                                32 * MIB, digests(2, false), false, 0, 0, -1, List.of(), List.of(), DiskQuota.NONE)));
+                                32 * MIB,
+                                digests(2, false),
+                                false,
+                                0,
+                                0,
+                                -1,
+                                List.of(),
+                                List.of(),
+                                DiskQuota.NONE,
+                                Optional.empty())));
 
         server.tell(new Local.Digested(digests(1, false), 0));
 
@@ -140,7 +149,18 @@ final class ReplicaUpkeepTest {
         server.tell(new Local.Blocked(2, "it has failed"));
         server.announceReplica(N2, blocked(2));
         server.announceReplica(
-                N3, new Hello.Replica(32 * MIB, Digests.NONE, false, 2, 0, -1, List.of(), List.of(), DiskQuota.NONE));
+                N3,
+                new Hello.Replica(
+                        32 * MIB,
+                        Digests.NONE,
+                        false,
+                        2,
+                        0,
+                        -1,
+                        List.of(),
+                        List.of(),
+                        DiskQuota.NONE,
+                        Optional.empty()));
         assertThat(skip(2).reason()).contains("n3] applied the command");
         server.tell(new Local.Blocked(9, "it has failed"));
         assertThat(skip(9).reason()).contains("only [n1] failed");
@@ -168,7 +188,18 @@ final class ReplicaUpkeepTest {
     @Test
     void aTransferToASuspendedMemberIsRefusedAtOnceWithTheReason() {
         server.announceReplica(
-                N2, new Hello.Replica(32 * MIB, Digests.NONE, true, 0, 0, -1, List.of(), List.of(), DiskQuota.NONE));
+                N2,
+                new Hello.Replica(
+                        32 * MIB,
+                        Digests.NONE,
+                        true,
+                        0,
+                        0,
+                        -1,
+                        List.of(),
+                        List.of(),
+                        DiskQuota.NONE,
+                        Optional.empty()));
 
         server.tell(new AdminRequest.Transfer(TARGET, 1, operator.ref(), Optional.of("n2")));
 
@@ -219,15 +250,26 @@ final class ReplicaUpkeepTest {
     }
 
     private static Hello.Replica withDigests(long value) {
-        return new Hello.Replica(32 * MIB, digests(value), false, 0, 0, -1, List.of(), List.of(), DiskQuota.NONE);
+        return new Hello.Replica(
+                32 * MIB, digests(value), false, 0, 0, -1, List.of(), List.of(), DiskQuota.NONE, Optional.empty());
     }
 
     private static Hello.Replica withQuota(long bytes) {
-        return new Hello.Replica(bytes, Digests.NONE, false, 0, 0, -1, List.of(), List.of(), DiskQuota.NONE);
+        return new Hello.Replica(
+                bytes, Digests.NONE, false, 0, 0, -1, List.of(), List.of(), DiskQuota.NONE, Optional.empty());
     }
 
     private static Hello.Replica blocked(long index) {
         return new Hello.Replica(
-                32 * MIB, Digests.NONE, false, index - 1, index, -1, List.of(), List.of(), DiskQuota.NONE);
+                32 * MIB,
+                Digests.NONE,
+                false,
+                index - 1,
+                index,
+                -1,
+                List.of(),
+                List.of(),
+                DiskQuota.NONE,
+                Optional.empty());
     }
 }

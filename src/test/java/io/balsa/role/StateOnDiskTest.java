@@ -32,6 +32,7 @@ import io.balsa.storage.CorruptionException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
@@ -126,7 +127,9 @@ final class StateOnDiskTest {
         server.tell(damage());
         for (NodeId peer : List.of(N2, N3)) {
             server.announceReplica(
-                    peer, new Hello.Replica(0, Digests.NONE, true, 1, 0, 1, List.of(), List.of(), DiskQuota.NONE));
+                    peer,
+                    new Hello.Replica(
+                            0, Digests.NONE, true, 1, 0, 1, List.of(), List.of(), DiskQuota.NONE, Optional.empty()));
         }
 
         assertThat(campaignsWithin(20_000)).isFalse();
@@ -237,6 +240,7 @@ final class StateOnDiskTest {
     }
 
     private static Hello.Replica applied(long index) {
-        return new Hello.Replica(0, Digests.NONE, false, index, 0, -1, List.of(), List.of(), DiskQuota.NONE);
+        return new Hello.Replica(
+                0, Digests.NONE, false, index, 0, -1, List.of(), List.of(), DiskQuota.NONE, Optional.empty());
     }
 }

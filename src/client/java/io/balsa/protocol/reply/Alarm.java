@@ -58,6 +58,9 @@ public record Alarm(String name, boolean critical, String problem, String nextSt
     /** A changed file with keys or tokens cannot be used, so this server keeps the old content. */
     public static final String RELOAD_REFUSED = "reload-refused";
 
+    /** The members do not have the same state machines. */
+    public static final String MACHINES_DIFFER = "machines-differ";
+
     /** The names of all alarms of this version. */
     public static final List<String> NAMES = List.of(
             OTHER_HISTORY,
@@ -74,5 +77,6 @@ public record Alarm(String name, boolean critical, String problem, String nextSt
             STORE_FULL,
             FOLDER_LOST,
             ADDRESS_DIFFERS,
-            SNAPSHOT_REFUSED);
+            SNAPSHOT_REFUSED,
+            MACHINES_DIFFER);
 }

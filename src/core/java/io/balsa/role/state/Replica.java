@@ -26,6 +26,9 @@ public interface Replica {
     /** Whether this server may answer the client. If not, the client must wait or ask another server. */
     boolean mayAnswer(ClientRequest request);
 
+    /** A peer has sent a greeting. */
+    void onGreeting();
+
     /** Returns why this server must not listen to the peer; empty if it may. */
     Optional<String> objectionTo(NodeId peer);
 

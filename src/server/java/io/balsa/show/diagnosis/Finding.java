@@ -26,6 +26,7 @@ public record Finding(Kind kind, String where, Optional<Duration> since, String 
         POISON_COMMAND,
         REPLICA_SUSPENDED,
         REPLICAS_DIFFER,
+        MACHINES_DIFFER,
         QUOTA_EXCEEDED,
         SESSIONS_FULL,
         CERTIFICATE_EXPIRED,

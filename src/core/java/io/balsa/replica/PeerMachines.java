@@ -1,0 +1,124 @@
+package io.balsa.replica;
+
+import io.balsa.machine.HostedMachines;
+import io.balsa.machine.StateMachine;
+import io.balsa.model.MachineAddress;
+import io.balsa.model.NodeId;
+import io.balsa.protocol.ClientRequest;
+import io.balsa.protocol.reply.Alarm;
+import io.balsa.protocol.reply.Digests;
+import io.balsa.role.state.Node;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Compares the state machines of the members. A server without a machine passes over its commands, and would lack them
+ * for good after its next snapshot. So requests for a named machine wait while only some voters have it. Those for the
+ * main machine wait only at a server that differs from the majority: one wrong node must not stop the whole cluster.
+ */
+final class PeerMachines {
+    private static final String BUILT_IN = "balsa.";
+
+    /** It has a state of its own exactly when the main machine is not the key-value store. */
+    private static final String KEYS = "balsa.keys";
+
+    private final Node node;
+    private final PeerReplicas others;
+    private final List<String> own;
+    private Set<String> paused = Set.of();
+    private Optional<Alarm> alarm = Optional.empty();
+
+    PeerMachines(Node node, PeerReplicas others, StateMachine all) {
+        this.node = node;
+        this.others = others;
+        HostedMachines machines = HostedMachines.of(all);
+        this.own = Stream.concat(
+                        machines.sections().containsKey(KEYS) ? Stream.of(Digests.MAIN) : Stream.empty(),
+                        machines.names().stream().filter(name -> !name.isEmpty() && !name.startsWith(BUILT_IN)))
+                .toList();
+    }
+
+    /** Returns the names of the machines that are not Balsa's own, with {@link Digests#MAIN} for the main one. */
+    List<String> own() {
+        return own;
+    }
+
+    /** Compares with the last greetings. A member that has named no machines counts as equal. */
+    void compare() {
+        SortedMap<NodeId, List<String>> members = new TreeMap<>();
+        others.ofMembers().forEach((id, replica) -> replica.machines().ifPresent(names -> members.put(id, names)));
+        members.put(node.id(), own);
+        Set<String> nowPaused = new HashSet<>();
+        List<String> problems = new ArrayList<>();
+        for (String name :
+                members.values().stream().flatMap(List::stream).collect(Collectors.toCollection(TreeSet::new))) {
+            Set<NodeId> differing = those(members, name, !own.contains(name));
+            if (!differing.isEmpty()) {
+                problems.add(problem(name, those(members, name, true), those(members, name, false)));
+            }
+            if (mustWait(name, differing)) {
+                nowPaused.add(name);
+            }
+        }
+        paused = nowPaused;
+        alarm = problems.isEmpty() ? Optional.empty() : Optional.of(alarm(problems));
+    }
+
+    private static Set<NodeId> those(SortedMap<NodeId, List<String>> members, String name, boolean have) {
+        return members.keySet().stream()
+                .filter(id -> members.get(id).contains(name) == have)
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    private boolean mustWait(String name, Set<NodeId> differing) {
+        if (!name.equals(Digests.MAIN)) {
+            return differing.stream().anyMatch(node.configuration()::isVoter);
+        }
+        Set<NodeId> equal = new HashSet<>(node.configuration().members().keySet());
+        return equal.removeAll(differing) && !node.configuration().isQuorum(equal);
+    }
+
+    private static String problem(String name, Set<NodeId> with, Set<NodeId> without) {
+        return name.equals(Digests.MAIN)
+                ? "the main machine is the key-value store on " + without + ", and another one on " + with
+                : "the machine " + name + " runs on " + with + " and not on " + without + ", so its requests wait";
+    }
+
+    private static Alarm alarm(List<String> problems) {
+        return new Alarm(
+                Alarm.MACHINES_DIFFER,
+                true,
+                String.join("; ", problems),
+                "start all nodes with the same machines, as raft.state-machine and raft.machines name them");
+    }
+
+    Optional<Alarm> alarm() {
+        return alarm;
+    }
+
+    /** Returns whether a request has a command or query for a machine whose requests wait. */
+    boolean pauses(ClientRequest request) {
+        if (paused.isEmpty()) {
+            return false;
+        } else if (request instanceof ClientRequest.Submit submit) {
+            return isAnyPaused(submit.commands());
+        } else if (request instanceof ClientRequest.Bundle bundle) {
+            return isAnyPaused(bundle.commands());
+        }
+        return request instanceof ClientRequest.Query query && isAnyPaused(query.queries());
+    }
+
+    private boolean isAnyPaused(byte[][] messages) {
+        return Stream.of(messages)
+                .map(message -> MachineAddress.isIn(message) ? MachineAddress.name(message) : Digests.MAIN)
+                .anyMatch(paused::contains);
+    }
+}
