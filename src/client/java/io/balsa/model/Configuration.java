@@ -1,5 +1,6 @@
 package io.balsa.model;
 
+import io.balsa.InternalApi;
 import io.balsa.LowLevel;
 import java.util.Arrays;
 import java.util.Collections;
@@ -151,6 +152,12 @@ public record Configuration(
     /** The same configuration with other decisions. They need format level 4. */
     public Configuration with(Decisions others) {
         return new Configuration(members, voters, outgoing, leaving, storageIds, formatLevel, others);
+    }
+
+    /** The same configuration with other members or addresses. Votes and data folders stay as they are. */
+    @InternalApi
+    public Configuration withMembers(SortedMap<NodeId, String> others) {
+        return new Configuration(others, voters, outgoing, leaving, storageIds, formatLevel, decisions);
     }
 
     public boolean isJoint() {

@@ -137,7 +137,7 @@ public record MembershipChange(
         if (!isFirstStepDone(now)) {
             SortedMap<NodeId, String> members = new TreeMap<>(now.members());
             members.putAll(add);
-            return of(now, members);
+            return now.withMembers(members);
         }
         SortedSet<NodeId> voters = votersAfter(now);
         if (!voters.equals(now.voters())) {
@@ -147,7 +147,7 @@ public record MembershipChange(
         }
         SortedMap<NodeId, String> members = new TreeMap<>(now.members());
         members.keySet().removeAll(remove);
-        return of(now, members);
+        return now.withMembers(members);
     }
 
     /** The change that remains after voters with an empty data folder have lost their vote. */
@@ -200,17 +200,6 @@ public record MembershipChange(
         }
         members.replaceAll((member, address) -> HostName.canonicalIn(address));
         return new HashSet<>(members.values()).size() < members.size();
-    }
-
-    private static Configuration of(Configuration now, SortedMap<NodeId, String> members) {
-        return new Configuration(
-                members,
-                now.voters(),
-                now.outgoing(),
-                now.leaving(),
-                now.storageIds(),
-                now.formatLevel(),
-                now.decisions());
     }
 
     /** The joint configuration. It names the data folder of every voter, by which all servers recognize it. */

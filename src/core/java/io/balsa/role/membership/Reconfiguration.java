@@ -136,14 +136,7 @@ public final class Reconfiguration {
         Configuration now = node.configuration();
         SortedMap<NodeId, String> members = new TreeMap<>(now.members());
         members.putAll(moved);
-        append(new Configuration(
-                members,
-                now.voters(),
-                now.outgoing(),
-                now.leaving(),
-                now.storageIds(),
-                now.formatLevel(),
-                now.decisions()));
+        append(now.withMembers(members));
     }
 
     /** Whether a configuration may be appended for another reason than an operator's change of members. */
