@@ -21,6 +21,9 @@ final class LongRun {
     /** A run of this length must have had each kind of fault, and enough samples of resources. */
     private static final Duration COMPLETE = Duration.ofMinutes(60);
 
+    /** A run of this length goes on until it has had each mistake, which a slow machine may not reach in time. */
+    private static final Duration WITH_ALL_MISTAKES = Duration.ofMinutes(15);
+
     private final Duration duration;
     private final long seed;
     private final List<Fault> only;
@@ -93,6 +96,18 @@ final class LongRun {
         operator.awaitSound();
         clients.start(new SplittableRandom(seed));
         rounds.awaitProgress();
+        Duration lasted = playRounds(nodes, rounds);
+        clients.stop();
+        history.finish();
+        operator.compareReplicas();
+        nodes.requireNoAlarmOfReplicas();
+        resources.judge();
+        requireEnough(history, rounds);
+        return summary(lasted, history, rounds);
+    }
+
+    /** Returns how long they have taken. */
+    private Duration playRounds(FiveNodes nodes, Rounds rounds) throws Exception {
         long begin = System.nanoTime();
         for (double share = 0;
                 share < 1 || rounds.count() < only.size();
@@ -106,14 +121,10 @@ final class LongRun {
                 resources.sample(nodes);
             }
         }
-        Duration lasted = Duration.ofNanos(System.nanoTime() - begin);
-        clients.stop();
-        history.finish();
-        operator.compareReplicas();
-        nodes.requireNoAlarmOfReplicas();
-        resources.judge();
-        requireEnough(history, rounds);
-        return summary(lasted, history, rounds);
+        if (only.isEmpty() && duration.compareTo(WITH_ALL_MISTAKES) >= 0) {
+            rounds.playMissingMistakes();
+        }
+        return Duration.ofNanos(System.nanoTime() - begin);
     }
 
     private void requireEnough(History history, Rounds rounds) {

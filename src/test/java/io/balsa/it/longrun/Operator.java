@@ -7,7 +7,6 @@ import io.balsa.client.ClusterStatus;
 import io.balsa.client.ClusterStatus.Member;
 import io.balsa.client.Connection;
 import io.balsa.client.OutcomeUnknownException;
-import io.balsa.client.RefusedException;
 import io.balsa.client.UnavailableException;
 import io.balsa.client.Verification;
 import io.balsa.history.BrokenPromise;
@@ -61,15 +60,8 @@ final class Operator implements AutoCloseable {
         repeat("the addition of " + id, () -> admin.add(id, nodes.endpoint(id)));
     }
 
-    /** The repetition of a removal is refused. */
     void remove(String id) throws Exception {
-        repeat("the removal of " + id, () -> admin.remove(id)
-                .exceptionallyCompose(failure -> admin.status().thenAccept(status -> {
-                    if (!(cause(failure) instanceof RefusedException)
-                            || status.member(id).isPresent()) {
-                        throw new CompletionException(cause(failure));
-                    }
-                })));
+        repeat("the removal of " + id, () -> admin.remove(id));
     }
 
     void replace(String id) throws Exception {

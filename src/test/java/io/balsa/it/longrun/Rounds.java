@@ -120,6 +120,14 @@ final class Rounds {
         end(List.of(begin(fault, FiveNodes.ALL, FiveNodes.ALL, random)), random);
     }
 
+    void playMissingMistakes() throws Exception {
+        for (Fault fault : missingFaults()) {
+            if (fault.isMistake()) {
+                playOneOf(List.of(fault));
+            }
+        }
+    }
+
     /** A cluster is protected against mistakes from format level 5 on. */
     private List<Injection.End> beginMistake(Fault fault, Random random) throws Exception {
         operator.awaitFormats(FormatLevel.FIFTH);
