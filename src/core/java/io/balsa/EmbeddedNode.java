@@ -44,6 +44,7 @@ final class EmbeddedNode implements Guardian.Owner {
     private static final Logger LOG = QueuedLogger.of("io.balsa.EmbeddedGuardian");
 
     private final NodeConfig config;
+    private final NodeView view;
     private final RequestQueue requestQueue;
     private final Optional<Consumer<RaftEvent>> listener;
     private final CompletableFuture<ActorRef<RaftClient.Command>> client = new CompletableFuture<>();
@@ -62,6 +63,7 @@ final class EmbeddedNode implements Guardian.Owner {
             Guardian.Setup setup, RequestQueue requestQueue, Config network, Optional<Consumer<RaftEvent>> listener) {
         this.listener = listener;
         this.config = setup.config();
+        this.view = setup.view();
         this.requestQueue = requestQueue;
         this.system = ActorSystemStarter.start(
                 Guardian.create(setup, this),
@@ -76,7 +78,7 @@ final class EmbeddedNode implements Guardian.Owner {
         return system;
     }
 
-    NodeInternals internals(NodeView view) {
+    NodeInternals internals() {
         return new NodeInternals(system, failed, view);
     }
 
@@ -137,7 +139,7 @@ final class EmbeddedNode implements Guardian.Owner {
 
     @Override
     public Optional<ActorRef<?>> spawnClient(ActorContext<?> guardian, ActorRef<RaftMessage> server) {
-        LocalFirstDialer dialer = new LocalFirstDialer(config.settings(), server);
+        LocalFirstDialer dialer = new LocalFirstDialer(config.settings(), server, view::target);
         RaftClient.Setup setup = new RaftClient.Setup(
                 new Target(config.settings().clusterId(), config.settings().group()),
                 dialer.endpoints(),

@@ -227,7 +227,7 @@ public final class Raft implements BalsaClient, AutoCloseable {
     /** Returns what the test kit needs to inject faults into this server, and a framework to watch it. */
     @InternalApi
     public NodeInternals internals() {
-        return node.internals(view);
+        return node.internals();
     }
 
     private void onEnded() {

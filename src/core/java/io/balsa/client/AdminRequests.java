@@ -3,6 +3,7 @@ package io.balsa.client;
 import io.balsa.client.delivery.Outcome;
 import io.balsa.client.delivery.RequestDispatcher;
 import io.balsa.client.link.ActorEndpoint;
+import io.balsa.client.link.Dialer;
 import io.balsa.client.link.Endpoint;
 import io.balsa.client.link.Endpoints;
 import io.balsa.client.link.PendingAdminRequests;
@@ -36,6 +37,7 @@ final class AdminRequests implements RequestDispatcher.Context {
             AdminRequest.GetBackup.class);
 
     private final Endpoints<ActorEndpoint> endpoints;
+    private final Dialer dialer;
     private final LongSupplier nanos;
     private final Inbound inbound;
     private final PendingAdminRequests pendingAdminRequests;
@@ -54,6 +56,7 @@ final class AdminRequests implements RequestDispatcher.Context {
     AdminRequests(RaftClient.Setup setup, Endpoints<ActorEndpoint> endpoints, Inbound inbound) {
         this.target = setup.target();
         this.endpoints = endpoints;
+        this.dialer = setup.dialer();
         this.nanos = setup.nanos();
         this.inbound = inbound;
         this.pendingAdminRequests = new PendingAdminRequests(setup.numbers());
@@ -67,7 +70,7 @@ final class AdminRequests implements RequestDispatcher.Context {
 
     @Override
     public Target target() {
-        return target;
+        return dialer.target(target);
     }
 
     @Override
@@ -82,7 +85,7 @@ final class AdminRequests implements RequestDispatcher.Context {
     }
 
     private AdminRequest statusRequest(long number) {
-        return new GetStatus(target, number, inbound.small());
+        return new GetStatus(target(), number, inbound.small());
     }
 
     static RaftClient.Ask asQuestion(RaftClient.AskStatus ask) {
@@ -107,13 +110,13 @@ final class AdminRequests implements RequestDispatcher.Context {
 
     void ask(String address, AdminQuestion question, long deadline, Consumer<? super Outcome<AdminReply>> answer) {
         ActorRef<AdminReply> replyTo = question.hasLargeAnswer() ? inbound.bulk() : inbound.small();
-        LongFunction<AdminRequest> message = request -> AdminRequest.of(question, target, request, replyTo);
+        LongFunction<AdminRequest> message = request -> AdminRequest.of(question, target(), request, replyTo);
         send(address, message, question.isRepeatable(), deadline, answer);
     }
 
     /** Sends a message that a program creates itself. */
     void ask(RaftClient.AskServer ask, long deadline, Consumer<? super Outcome<AdminReply>> answer) {
-        LongFunction<AdminRequest> message = request -> ask.question().of(target, request, inbound.small());
+        LongFunction<AdminRequest> message = request -> ask.question().of(target(), request, inbound.small());
         send(ask.endpoint(), message, REPEATABLE.contains(message.apply(0).getClass()), deadline, answer);
     }
 
@@ -205,11 +208,17 @@ final class AdminRequests implements RequestDispatcher.Context {
             return new Outcome.Unavailable<>(endpoint + " does not answer");
         }
         if (reply.get() instanceof AdminReply.Foreign foreign) {
-            String reason = endpoint + " belongs to cluster \"" + foreign.cluster() + "\" group \"" + foreign.group()
-                    + "\", not to \"" + target.cluster() + "\" \"" + target.group() + "\"";
-            return new Outcome.Refused<>(Outcome.Refusal.FOREIGN, reason);
+            return new Outcome.Refused<>(Outcome.Refusal.FOREIGN, endpoint + " belongs to " + describe(foreign));
         }
         return new Outcome.Done<>(reply.get());
+    }
+
+    private String describe(AdminReply.Foreign foreign) {
+        if (target.cluster().equals(foreign.cluster()) && target.group().equals(foreign.group())) {
+            return "another history than the node that asks it; see backup.md#two-histories";
+        }
+        return "cluster \"" + foreign.cluster() + "\" group \"" + foreign.group() + "\", not to \"" + target.cluster()
+                + "\" \"" + target.group() + "\"";
     }
 
     private static Optional<String> address(AdminReply.Status status, String node) {

@@ -5,6 +5,7 @@ import io.balsa.LowLevel;
 import io.balsa.machine.context.AppliedIndex;
 import io.balsa.measure.Measures;
 import io.balsa.model.NodeId;
+import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.Alarm;
 import java.util.List;
 import java.util.Optional;
@@ -23,6 +24,7 @@ public final class NodeView {
     private volatile long term;
     private volatile Optional<NodeId> leader = Optional.empty();
     private volatile Optional<String> refusal = Optional.empty();
+    private volatile Target target = new Target("", "");
     private volatile List<Alarm> credentialAlarms = List.of();
 
     /** Whether this server leads, as far as it knows. Another server may have become leader a moment ago. */
@@ -67,6 +69,12 @@ public final class NodeView {
         return credentialAlarms;
     }
 
+    /** The cluster and the history of this server; not {@link Target#known} until it has read its data folder. */
+    @InternalApi
+    public Target target() {
+        return target;
+    }
+
     /** The index of the last entry that the state machine has applied; 0 before the first one. */
     public long appliedIndex() {
         return applied.get();
@@ -100,6 +108,10 @@ public final class NodeView {
     /** Notes that the server has stopped or failed. */
     public void stopped() {
         show("Stopped", term, Optional.empty());
+    }
+
+    void show(Target own) {
+        target = own;
     }
 
     void show(String newRole, long newTerm, Optional<NodeId> newLeader) {

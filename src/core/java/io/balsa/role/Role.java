@@ -83,7 +83,6 @@ abstract class Role extends AbstractBehavior<RaftMessage> {
 
     @Override
     public final Receive<RaftMessage> createReceive() {
-        Target own = new Target(node.settings().clusterId(), node.settings().group());
         AdminAnswers admin = new AdminAnswers(node, server.admission());
         ReceiveBuilder<RaftMessage> table = newReceiveBuilder()
                 .onMessage(Rpc.class, server.admission()::isForeign, this::ignore) // PeerAdmission reports why
@@ -92,8 +91,8 @@ abstract class Role extends AbstractBehavior<RaftMessage> {
                 .onMessage(Rpc.class, this::speaksOfNewerTerm, this::adoptTerm) // §5.1
                 .onMessage(Rpc.Request.class, this::isOutdated, this::refuse) // §5.1
                 .onMessage(Rpc.Response.class, this::isOutdated, this::ignore) // §5.1
-                .onMessage(ClientRequest.class, any -> !any.target().equals(own), any -> reject(any, Reason.FOREIGN))
-                .onMessage(AdminRequest.class, any -> !any.target().fits(own), stay(admin::refuseForeign))
+                .onMessage(ClientRequest.class, this::isForeign, any -> reject(any, Reason.FOREIGN))
+                .onMessage(AdminRequest.class, any -> isForeign(any.target()), stay(admin::refuseForeign))
                 .onMessage(ClientRequest.class, any -> !mayAnswer(any), this::putOff);
         return operatorRules(workerRules(commonRules(rules(table))), admin).build();
     }
@@ -296,8 +295,18 @@ abstract class Role extends AbstractBehavior<RaftMessage> {
         node.workers().applier().tell(new Applier.Subscribe(request));
     }
 
+    private boolean isForeign(ClientRequest request) {
+        return !request.target().known() || isForeign(request.target());
+    }
+
+    private boolean isForeign(Target target) {
+        return server.clients().isForeign(target, leader().equals(Optional.of(node.id())));
+    }
+
     private boolean mayAnswer(ClientRequest request) {
-        return node.replica().mayAnswer(request) && server.founding().mayAnswer();
+        return node.replica().mayAnswer(request)
+                && server.founding().mayAnswer()
+                && !server.clients().isBehind(request.target());
     }
 
     /** Clients wait if this server leads, because it knows no better one. Subscribers need no leader. */
@@ -339,6 +348,7 @@ abstract class Role extends AbstractBehavior<RaftMessage> {
 
     private Behavior<RaftMessage> onHelloTick() {
         node.history().tick();
+        server.showPosition();
         node.otherHistories().tick(node.peers()::isMember);
         node.replica().tick();
         server.joining().tick();

@@ -7,7 +7,9 @@ import io.balsa.protocol.PreVote;
 import io.balsa.protocol.RaftMessage;
 import io.balsa.protocol.RequestVote;
 import io.balsa.protocol.Rpc;
+import io.balsa.protocol.Target;
 import io.balsa.replica.LocalReplica;
+import io.balsa.role.admission.ClientAdmission;
 import io.balsa.role.admission.Greetings;
 import io.balsa.role.admission.PeerAdmission;
 import io.balsa.role.election.StallDetector;
@@ -40,6 +42,7 @@ final class Server {
     private final Founding founding;
     private final Greetings greetings;
     private final PeerAdmission admission;
+    private final ClientAdmission clients;
     private final StallDetector stallDetector;
 
     Server(ActorContext<RaftMessage> context, Environment environment, Clock clock, Supplier<Workers> spawn) {
@@ -65,6 +68,7 @@ final class Server {
         this.founding = new Founding(node, joining);
         this.greetings = new Greetings(node, joining);
         this.admission = new PeerAdmission(node, greetings, founding, joining);
+        this.clients = new ClientAdmission(node);
         this.stallDetector = new StallDetector(
                 clock.timing().heartbeat(), () -> clock.electionTimeout().max());
         node.start(replica, joining.hasJoined());
@@ -73,6 +77,7 @@ final class Server {
     /** Begins to take part in the cluster, as a follower (§5.2). */
     Behavior<RaftMessage> start() {
         environment.observer().recovered(new NodeInspection(node, view::role));
+        showPosition();
         node.clock().startHello();
         greet();
         node.recorder().started(node.configuration());
@@ -104,6 +109,18 @@ final class Server {
 
     PeerAdmission admission() {
         return admission;
+    }
+
+    ClientAdmission clients() {
+        return clients;
+    }
+
+    /** Tells the clients in this process which history they must keep to. */
+    void showPosition() {
+        view.show(new Target(
+                node.settings().clusterId(),
+                node.settings().group(),
+                node.history().position()));
     }
 
     /** Detects when this server's disk stalls while it leads. */

@@ -105,9 +105,9 @@ public final class HttpServer {
     public static Behavior<?> create(Setup setup, ActorRef<RaftMessage> server) {
         return Behaviors.<Event>setup(context -> {
             RequestQueue requestQueue = new RequestQueue(setup.config().client(), System::nanoTime);
-            Connection connection = connect(context, setup.config(), server, requestQueue, RaftClient.NAME);
+            Connection connection = connect(context, setup, server, requestQueue, RaftClient.NAME);
             RequestQueue waitingQueue = new RequestQueue(setup.config().client(), System::nanoTime);
-            Connection waiting = connect(context, setup.config(), server, waitingQueue, WAITING_CLIENT);
+            Connection waiting = connect(context, setup, server, waitingQueue, WAITING_CLIENT);
             setup.listener().meters().pendingBytes(requestQueue::pendingBytes);
             Gateway gateway = gateway(context, setup, connection, waiting);
             HttpSettings http = setup.config().http();
@@ -164,12 +164,13 @@ public final class HttpServer {
 
     private static Connection connect(
             ActorContext<Event> context,
-            NodeConfig config,
+            Setup node,
             ActorRef<RaftMessage> server,
             RequestQueue requestQueue,
             String name) {
+        NodeConfig config = node.config();
         Settings settings = config.settings();
-        LocalFirstDialer dialer = new LocalFirstDialer(settings, server);
+        LocalFirstDialer dialer = new LocalFirstDialer(settings, server, node.view()::target);
         Target target = new Target(settings.clusterId(), settings.group());
         RaftClient.Setup setup = new RaftClient.Setup(
                 target,

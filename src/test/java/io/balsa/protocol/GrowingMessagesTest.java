@@ -52,8 +52,9 @@ final class GrowingMessagesTest {
             "Subscription$Deliver.generation",
             "ClientReply$SessionOpened.expireAfterMillis");
 
-    /** The same for all messages between servers. */
-    private static final Set<String> ADDED_TO_SENDER = Set.of("/sender/history", "/sender/history/claim");
+    /** The same for all messages between servers, and for all requests of clients. */
+    private static final Set<String> ADDED_TO_ALL =
+            Set.of("/sender/history", "/sender/history/claim", "/target/position");
 
     /** Maps, whose keys are data and not field names. */
     private static final Set<String> MAPS = Set.of("/members/add", "/snapshots/0/members");
@@ -73,7 +74,7 @@ final class GrowingMessagesTest {
             String name = field.substring(field.lastIndexOf('/') + 1);
             ((ObjectNode) less.at(field.substring(0, field.lastIndexOf('/')))).remove(name);
 
-            if (ADDED_TO_SENDER.contains(field) || ADDED.contains(shortName(message) + field.replace('/', '.'))) {
+            if (ADDED_TO_ALL.contains(field) || ADDED.contains(shortName(message) + field.replace('/', '.'))) {
                 assertThatCode(() -> read(less, message)).as(field).doesNotThrowAnyException();
             } else {
                 assertThatThrownBy(() -> read(less, message))

@@ -30,7 +30,7 @@ final class SampleMessages {
     private static final Sender SENDER = new Sender("c", "g", NodeId.of("n1"), NodeId.of("n2"), Long.MIN_VALUE, 0)
             .with(new HistoryTag(-1, Optional.of(CLAIM)));
     private static final EntryId LAST = new EntryId(7, 3);
-    private static final Target TARGET = new Target("c", "g");
+    private static final Target TARGET = new Target("c", "g", Optional.of(CLAIM));
 
     private static final Digests DIGESTS = new Digests(
             7,

@@ -14,19 +14,23 @@ import io.balsa.model.HistoryTag;
 import io.balsa.model.Lineage;
 import io.balsa.model.NodeId;
 import io.balsa.model.Sender;
+import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.AppendEntries;
 import io.balsa.protocol.Hello;
 import io.balsa.protocol.InstallSnapshot;
 import io.balsa.protocol.PreVote;
 import io.balsa.protocol.RaftMessage;
 import io.balsa.protocol.RequestVote;
+import io.balsa.protocol.Target;
 import io.balsa.protocol.TimeoutNow;
+import io.balsa.protocol.reply.AdminReply;
 import io.balsa.protocol.reply.Alarm;
 import io.balsa.protocol.reply.Digests;
 import io.balsa.storage.offline.FolderCheck;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
@@ -92,6 +96,20 @@ final class HistoryAdmissionTest {
         server.tell(new PreVote.Request(voiceOf(N2), 1, EntryId.NONE));
 
         server.expectNothing(N2);
+    }
+
+    @Test
+    void anEmptyServerSaysWhyItFollowsNoLaterFounder() {
+        server.tell(hello(tagged(N3, OURS, 1), false, 0));
+
+        server.tell(from(tagged(N2, OTHER, 1), append(N2, 1, EntryId.NONE, 1)));
+
+        assertThat(server.status().last()).isEqualTo(EntryId.NONE);
+        TestProbe<AdminReply> operator = server.kit().createTestProbe();
+        server.tell(new AdminRequest.GetCondition(new Target("", ""), 1, operator.getRef()));
+        assertThat(operator.expectMessageClass(AdminReply.Condition.class).refused())
+                .singleElement()
+                .satisfies(refused -> assertThat(refused.reason()).contains("leads a new cluster"));
     }
 
     @Test

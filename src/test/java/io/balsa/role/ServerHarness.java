@@ -160,6 +160,10 @@ final class ServerHarness implements AutoCloseable {
         return view.measures();
     }
 
+    NodeView view() {
+        return view;
+    }
+
     /** Ends the server's process and starts it again with the same disk. */
     void restart() {
         KIT.stop(server);

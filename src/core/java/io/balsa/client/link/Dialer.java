@@ -1,5 +1,6 @@
 package io.balsa.client.link;
 
+import io.balsa.protocol.Target;
 import io.balsa.protocol.link.Link;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
@@ -7,4 +8,9 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 @FunctionalInterface
 public interface Dialer {
     Link dial(String address, ActorContext<?> context);
+
+    /** Returns the target for a request that is sent now. A client inside a node keeps to that node's history. */
+    default Target target(Target configured) {
+        return configured;
+    }
 }

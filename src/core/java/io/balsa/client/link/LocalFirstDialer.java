@@ -3,15 +3,22 @@ package io.balsa.client.link;
 import io.balsa.config.Settings;
 import io.balsa.model.HostName;
 import io.balsa.protocol.RaftMessage;
+import io.balsa.protocol.Target;
 import io.balsa.protocol.link.ArteryLink;
 import io.balsa.protocol.link.Link;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
-/** Connects a client that is in the same process as one of the servers. */
-public record LocalFirstDialer(Settings settings, ActorRef<RaftMessage> server) implements Dialer {
+/**
+ * Connects a client that is in the same process as one of the servers.
+ *
+ * @param own returns the cluster and the history of that server
+ */
+public record LocalFirstDialer(Settings settings, ActorRef<RaftMessage> server, Supplier<Target> own)
+        implements Dialer {
 
     /** Returns the addresses of all servers, the one in this process first. */
     public List<String> endpoints() {
@@ -21,6 +28,11 @@ public record LocalFirstDialer(Settings settings, ActorRef<RaftMessage> server) 
                 .filter(address -> !address.equals(settings.address()))
                 .forEach(endpoints::add);
         return endpoints;
+    }
+
+    @Override
+    public Target target(Target configured) {
+        return own.get();
     }
 
     @Override

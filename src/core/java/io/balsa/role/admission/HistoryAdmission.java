@@ -46,6 +46,15 @@ final class HistoryAdmission {
         return mayLead && others.differenceOf(rpc.from()).isEmpty() && (tag.isPresent() || !isUnexplained(rpc.from()));
     }
 
+    /** Whether this log can never have the committed entry that is another server's {@link OwnHistory#position}. */
+    boolean excludes(Claim position) {
+        if (own.isBlank() || own.hasSameLeader(position)) {
+            return false;
+        }
+        boolean lacksEntry = own.claim().lineage().differsAt(position.committed(), position.lineage());
+        return difference(position).isPresent() || (lacksEntry && !own.isBehind(position));
+    }
+
     private static boolean wantsToLead(Rpc rpc) {
         return rpc instanceof Rpc.Request && !(rpc instanceof Rpc.ReadIndex.Request);
     }
@@ -119,6 +128,16 @@ final class HistoryAdmission {
             own.committedMissingIn(claim.get().lineage()).ifPresent(index -> onContradiction(request.from(), index));
         }
         return true;
+    }
+
+    /** Whether the sender leads a cluster that {@link #admits} refuses because it was founded anew. */
+    boolean leadsNewFounding(Rpc rpc) {
+        return rpc instanceof AppendEntries.Request
+                && rpc.sender()
+                        .history()
+                        .flatMap(HistoryTag::claim)
+                        .filter(claim -> own.isBlank() && isFoundedAnew(claim.history()))
+                        .isPresent();
     }
 
     /** Whether other empty servers have founded this history, although this server has heard of an earlier one. */

@@ -41,6 +41,9 @@ public final class PeerAdmission {
             "another process runs under its name, with another data folder; stop that one, or"
                     + " give it a raft.node-id of its own";
 
+    private static final String FOUNDED_ANEW = "it leads a new cluster, but this empty node has heard of an earlier one"
+            + " with committed entries; see backup.md#an-empty-folder";
+
     private final Node node;
     private final Greetings greetings;
     private final Founding founding;
@@ -84,6 +87,9 @@ public final class PeerAdmission {
     public boolean isForeign(Rpc rpc) {
         if (isProven(rpc.sender()) && !histories.admits(rpc)) {
             reportOtherHistory(rpc.from());
+            if (histories.leadsNewFounding(rpc)) {
+                report(rpc.from(), FOUNDED_ANEW);
+            }
             return true;
         }
         boolean reportsMissingEntries =

@@ -1,5 +1,5 @@
 /**
- * Which peers a server listens to, and what it tells them of itself in its greetings.
+ * Which peers and clients a server listens to, and what it tells its peers of itself in its greetings.
  */
 @InternalApi
 package io.balsa.role.admission;

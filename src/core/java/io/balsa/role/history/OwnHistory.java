@@ -59,6 +59,26 @@ public final class OwnHistory {
         return new Claim(history(), lineage(), committed());
     }
 
+    /**
+     * Returns a claim that is short enough for every request of a client: its lineage has only the newest committed
+     * entry. Empty while the log does not belong to a history for good.
+     */
+    public Optional<Claim> position() {
+        long index = Math.min(committed(), log.last().index());
+        if (log.isEmpty() || (index == 0 && !history().binds())) {
+            return Optional.empty();
+        }
+        long term = log.idAt(index).term();
+        Lineage.Term newest = new Lineage.Term(term, index, store.current().nonceOf(term));
+        return Optional.of(new Claim(history(), new Lineage(List.of(newest)), index));
+    }
+
+    /** Whether the log ends in an earlier term than that of another server's {@link #position}. */
+    public boolean isBehind(Claim position) {
+        return log.last().term()
+                < position.lineage().termAt(position.committed()).orElse(0);
+    }
+
     private Lineage lineage() {
         HistoryStore.Content saved = store.current();
         return saved.followed().continuedBy(log.termStarts(), saved::nonceOf);

@@ -19,6 +19,9 @@
  * entries. So a new id is with a majority, and with every later leader, as soon as one entry is committed under it.
  * Only then is it settled: a founding whose leader fails at once does not keep the others from founding again.
  *
+ * <p>A node also passes requests on, for HTTP and for the program that embeds it. Its client names the node's newest
+ * committed entry in each request, and {@code admission.ClientAdmission} at the receiver makes the same comparison.
+ *
  * <p>Versions before format level 5 send no tag and keep no id. A log that one of them shares has no id that counts
  * until the cluster reaches that level; the other two comparisons work among the newer servers.
  *

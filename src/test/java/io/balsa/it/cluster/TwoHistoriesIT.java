@@ -1,14 +1,17 @@
 package io.balsa.it.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.client.Connection;
+import io.balsa.client.UnavailableException;
 import io.balsa.it.fixture.KeyValueClient;
 import io.balsa.it.fixture.NodeProcesses;
 import io.balsa.it.fixture.NodesInTestJvm;
 import io.balsa.it.fixture.Shell;
 import io.balsa.it.fixture.Version;
 import io.balsa.it.fixture.Waiting;
+import io.balsa.kv.KvQuery;
 import io.balsa.protocol.reply.Alarm;
 import io.balsa.released.Release;
 import java.io.IOException;
@@ -64,6 +67,15 @@ final class TwoHistoriesIT {
             Waiting.served(() -> client.startPut("after", "recover"));
             assertThat(client.get("precious")).contains("of the release");
         }
+        expectNoAnswerFromTheOtherHistory("node-2");
+    }
+
+    /** The client inside the node reaches the recovered one, which leads. */
+    private void expectNoAnswerFromTheOtherHistory(String id) {
+        byte[] query = new KvQuery.Get(KeyValueClient.bytes("after")).encode();
+        assertThatThrownBy(() -> Waiting.join(today.raft(id).read(query)))
+                .hasCauseInstanceOf(UnavailableException.class);
+        assertThat(Waiting.join(today.raft(id).admin().status()).leader()).isEmpty();
     }
 
     private void upgradeClusterOfTheLastRelease() throws Exception {

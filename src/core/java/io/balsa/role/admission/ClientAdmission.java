@@ -1,0 +1,43 @@
+package io.balsa.role.admission;
+
+import io.balsa.model.HistoryTag.Claim;
+import io.balsa.protocol.Target;
+import io.balsa.role.history.OwnHistory;
+import io.balsa.role.state.Node;
+import java.util.Optional;
+
+/**
+ * Decides whether a client's request is meant for this server. The client inside a node names that node's {@link
+ * OwnHistory#position position} in each request, so that no node passes requests on to another history.
+ */
+public final class ClientAdmission {
+    private final Node node;
+    private final HistoryAdmission histories;
+    private final Target own;
+
+    public ClientAdmission(Node node) {
+        this.node = node;
+        this.histories = new HistoryAdmission(node);
+        this.own = new Target(node.settings().clusterId(), node.settings().group());
+    }
+
+    /**
+     * Whether the request is meant for another cluster, group or history. An empty id matches any.
+     *
+     * @param leads whether this server leads. A leader that is behind the client's node has been deposed, or leads
+     *     another history
+     */
+    public boolean isForeign(Target target, boolean leads) {
+        return !target.fits(own) || isOfOtherHistory(target.position()) || (leads && isBehind(target));
+    }
+
+    private boolean isOfOtherHistory(Optional<Claim> position) {
+        return position.isPresent() && histories.excludes(position.get());
+    }
+
+    /** Whether this log has not reached the term of the client's position. It may then belong to any history. */
+    public boolean isBehind(Target target) {
+        return target.position().isPresent()
+                && node.history().isBehind(target.position().get());
+    }
+}
