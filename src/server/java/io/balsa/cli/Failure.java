@@ -123,7 +123,7 @@ final class Failure extends RuntimeException {
             case QUOTA, SESSIONS_FULL ->
                 new Failure(ClientExitCode.FULL, message, "send it again afterwards; with --session, use a new --seq");
             case DENIED ->
-                new Failure(ClientExitCode.CONFIGURATION, message, "security.md says which role a request needs");
+                new Failure(ClientExitCode.CONFIGURATION, message, "security.md says when a node refuses a request");
             case NO_READER -> new Failure(ClientExitCode.REFUSED, message, "client.sh readers lists the readers");
             case SKIPPED -> new Failure(ClientExitCode.REFUSED, message, "the log of each node has the exception");
         };
