@@ -42,6 +42,9 @@ final class RequiredPekkoEntries {
             "org.apache.pekko.serialization.jackson.PekkoTypedJacksonModule",
             "com.fasterxml.jackson.datatype.jdk8.Jdk8Module");
 
+    private static final List<String> STRICT =
+            List.of("FAIL_ON_NULL_FOR_PRIMITIVES", "FAIL_ON_NULL_CREATOR_PROPERTIES");
+
     private final ConfigReader configReader;
     private final Config config;
     private final Config balsa;
@@ -79,13 +82,19 @@ final class RequiredPekkoEntries {
 
     /**
      * Adds the Jackson modules that Balsa's messages need, if the user has set the list. Pekko's default list has them.
+     * The user's modules keep their order, which decides between two that read the same type.
      */
     static Config withModules(Config config) {
         return ConfigReader.find(config, JACKSON_MODULES)
                 .filter(ConfigList.class::isInstance)
                 .filter(modules -> !ConfigReader.isDefault(modules.origin()))
-                .map(modules ->
-                        config.withValue(JACKSON_MODULES, join(MODULES, ((ConfigList) modules).unwrapped(), modules)))
+                .map(modules -> {
+                    List<Object> theirs = ((ConfigList) modules).unwrapped();
+                    List<String> missing = MODULES.stream()
+                            .filter(module -> !theirs.contains(module))
+                            .toList();
+                    return config.withValue(JACKSON_MODULES, join(missing, theirs, modules));
+                })
                 .orElse(config);
     }
 
@@ -107,8 +116,8 @@ final class RequiredPekkoEntries {
      */
     static void check(ConfigReader configReader) {
         RequiredPekkoEntries needs = new RequiredPekkoEntries(configReader, file(configReader.config()));
-        needs.features();
         if (configReader.usable("raft.serializer")) {
+            needs.strictness();
             needs.bindings();
         }
         needs.entries(JACKSON_MODULES, MODULES, "without which messages cannot be read");
@@ -132,21 +141,21 @@ final class RequiredPekkoEntries {
     }
 
     /**
-     * Checks features of Jackson without which a missing field would be read as 0 or false: as term 0, or as a vote
-     * that was not granted.
+     * Checks that no missing field is read as 0 or false: as term 0, or as a vote that was not granted. A serializer of
+     * the user needs features of Jackson for that.
      */
-    private void features() {
+    private void strictness() {
         String serializer = configReader.read("raft.serializer", ValueType.TEXT);
-        String features = JACKSON + serializer + ".deserialization-features";
-        Set<String> needed = configReader.usable("raft.serializer") && balsa.hasPath(features)
-                ? balsa.getObject(features).keySet()
-                : Set.of();
-        for (String feature : needed) {
-            String key = features + "." + feature;
-            boolean on = config.hasPath(key) && configReader.read(key, ValueType.SWITCH);
-            if (!on) {
-                configReader.addProblem(key, key + " must be on: otherwise a missing number in a message is read as 0");
-            }
+        String key = "pekko.actor.serializers." + serializer;
+        String features = JACKSON + serializer + ".deserialization-features.";
+        boolean isOurs = ConfigReader.find(config, key)
+                .filter(name -> name.unwrapped().equals(balsa.getString(key)))
+                .isPresent();
+        if (!isOurs && !STRICT.stream().allMatch(feature -> PekkoSettings.isSwitchedOn(config, features + feature))) {
+            configReader.addProblem(
+                    key,
+                    key + " must be " + balsa.getString(key)
+                            + ": otherwise a missing number in a message is read as 0");
         }
     }
 

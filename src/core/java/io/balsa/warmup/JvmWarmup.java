@@ -93,9 +93,8 @@ public final class JvmWarmup {
             Target target =
                     new Target(config.settings().clusterId(), config.settings().group());
             CaughtUpProbe caughtUpProbe = new CaughtUpProbe(node, target, server);
-            String binding = config.actorSystemConfig().getString("raft.serializer");
             Step serializers = () -> {
-                SerializerWarmup.warmUp(Adapter.toClassic(node), binding);
+                SerializerWarmup.warmUp(Adapter.toClassic(node));
                 scheduleElection(caughtUpProbe, ATTEMPTS);
             };
             caughtUpProbe.await(BEFORE_SERIALIZERS, () -> begin(serializers));

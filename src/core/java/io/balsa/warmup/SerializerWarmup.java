@@ -1,6 +1,6 @@
 package io.balsa.warmup;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.balsa.config.system.MessageSerializer;
 import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.ClientRequest;
 import io.balsa.protocol.Hello;
@@ -9,11 +9,9 @@ import io.balsa.protocol.Subscription;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.protocol.reply.ClientReply;
 import java.io.NotSerializableException;
-import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.serialization.SerializationExtension;
-import org.apache.pekko.serialization.jackson.JacksonObjectMapperProvider;
 
 /**
  * Creates Jackson's readers and writers for all messages between processes. Jackson would create each at its first use,
@@ -22,18 +20,11 @@ import org.apache.pekko.serialization.jackson.JacksonObjectMapperProvider;
 final class SerializerWarmup {
     private SerializerWarmup() {}
 
-    /**
-     * Creates them for one actor system. Each system has its own.
-     *
-     * @param binding name of the serializer for the messages
-     */
-    static void warmUp(ActorSystem system, String binding) throws NotSerializableException {
-        SerializationExtension.get(system).serializerFor(Hello.class);
-        ObjectMapper mapper = JacksonObjectMapperProvider.get(system).getOrCreate(binding, Optional.empty());
-        all().forEach(message -> {
-            mapper.writerFor(message);
-            mapper.readerFor(message);
-        });
+    /** Creates them for one actor system. Each system has its own. */
+    static void warmUp(ActorSystem system) throws NotSerializableException {
+        if (SerializationExtension.get(system).serializerFor(Hello.class) instanceof MessageSerializer serializer) {
+            all().forEach(serializer::warmUp);
+        }
     }
 
     static Stream<Class<?>> all() {

@@ -52,6 +52,8 @@ final class WireFormatTest {
 
         assertThat(remote.flatMap(WireFormatTest::kinds)).isNotEmpty().allSatisfy(kind -> assertThat(tried)
                 .contains(kind));
+        assertThat(tried).as("MessageSerializer reads these packages strictly").allMatch(kind -> kind.getName()
+                .startsWith("io.balsa.protocol."));
     }
 
     @Test

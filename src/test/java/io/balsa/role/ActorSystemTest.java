@@ -71,8 +71,8 @@ final class ActorSystemTest {
                 "pekko.remote.artery.large-message-destinations += \"/user/raft/x\" | does not cover /user/raft/bulk",
                 "pekko.actor.serialization-bindings.\"io.balsa.protocol.Rpc\" = none | lacks io.balsa.protocol.Rpc",
                 "pekko.serialization.jackson.jackson-modules = [] | jackson-modules lacks org.apache.pekko",
-                "pekko.serialization.jackson.jackson-cbor.deserialization-features.FAIL_ON_NULL_FOR_PRIMITIVES = off"
-                        + " | FAIL_ON_NULL_FOR_PRIMITIVES must be on",
+                "pekko.actor.serializers.jackson-cbor = org.apache.pekko.serialization.jackson.JacksonCborSerializer"
+                        + " | jackson-cbor must be io.balsa.config.system.MessageSerializer",
             })
     void oneInWhichItCouldNotReceiveOrWouldBeOpenToUnknownNodes(String setting, String told) throws Exception {
         assertThat(refusal(INCLUDE, setting)).contains(told.strip());

@@ -70,7 +70,7 @@ final class JvmWarmupTest {
                 ConfigFactory.parseString("pekko.actor.provider = local").withFallback(ConfigFactory.load())));
         try {
             String binding = kit.system().settings().config().getString("raft.serializer");
-            SerializerWarmup.warmUp(Adapter.toClassic(kit.system()), binding);
+            SerializerWarmup.warmUp(Adapter.toClassic(kit.system()));
             ObjectMapper mapper = JacksonObjectMapperProvider.get(kit.system()).getOrCreate(binding, Optional.empty());
             DefaultSerializerProvider learnt = (DefaultSerializerProvider) mapper.getSerializerProvider();
             assertThat(mapper.getFactory().getFormatName()).isEqualTo("CBOR");

@@ -1,5 +1,6 @@
 package io.balsa.config.system;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.balsa.InternalApi;
 import java.lang.reflect.Field;
 import java.util.Arrays;
@@ -21,6 +22,7 @@ import org.apache.pekko.remote.artery.AssociationState;
 import org.apache.pekko.remote.artery.EnvelopeBuffer;
 import org.apache.pekko.remote.artery.OutboundHandshake;
 import org.apache.pekko.remote.artery.QuarantinedEvent;
+import org.apache.pekko.serialization.jackson.JacksonSerializer;
 import org.apache.pekko.stream.impl.FanIn;
 import org.apache.pekko.stream.impl.fusing.ActorGraphInterpreter.BatchingActorInputBoundary;
 import org.apache.pekko.stream.impl.fusing.GraphInterpreterShell;
@@ -111,6 +113,18 @@ public final class PekkoInternals {
         /** Returns the element that another actor of the stream passes on. Otherwise null. */
         public static Object element(Object message) {
             return message instanceof BatchingActorInputBoundary.OnNext next ? next.e() : null;
+        }
+    }
+
+    /** Pekko's Jackson serializer. It reads only the classes that are bound to a serializer of this family. */
+    public static class Jackson extends JacksonSerializer {
+        /** @param binding the name of its id and of its settings */
+        Jackson(ExtendedActorSystem system, String binding, ObjectMapper mapper) {
+            super(system, binding, mapper);
+        }
+
+        ObjectMapper mapper() {
+            return objectMapper();
         }
     }
 

@@ -3,6 +3,6 @@
  *
  * <p>Only {@code PekkoInternals} names internals. {@code PekkoVersions} has {@code Linkage} look for missing methods in
  * a Pekko that was not tested, and each protection shows with a {@code SelfTest} that it works. {@code
- * SleepingScheduler} replaces the timers of Pekko.
+ * SleepingScheduler} replaces the timers of Pekko, and {@code MessageSerializer} reads Balsa's messages strictly.
  */
 package io.balsa.config.system;
