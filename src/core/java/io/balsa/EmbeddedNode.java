@@ -100,6 +100,7 @@ final class EmbeddedNode implements Guardian.Owner {
      */
     boolean close(CompletionStage<?> ended) {
         long begin = System.nanoTime();
+        requestQueue.beginOrderlyClose();
         CompletableFuture<Object> left = new CompletableFuture<>();
         awaitUnlessEnded(
                 client.thenAccept(actor -> actor.tell(new RaftClient.Leave(left::complete)))

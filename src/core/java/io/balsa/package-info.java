@@ -145,6 +145,7 @@
  *                                               loss
  *   a program waits for a lock                  coordination.Acquisition; coordination.Operation makes a blocking call
  *                                               or a stage of it
+ *   an actor sends a command, or gets events    pekko.MachineRequests; pekko.EventSubscriptionActor, pekko.NamedReader
  *   a Pekko Lease is acquired                   pekko.BalsaLease, on a lock of coordination.AsyncLocks
  *
  * Processes, threads and security

@@ -131,6 +131,7 @@ public final class ConnectionRuntime {
             shared.get().close(requestQueue.closedReason());
             return;
         }
+        requestQueue.beginOrderlyClose();
         transport.stop();
         endRequests();
         callbacks.ifPresent(thread -> {
@@ -164,6 +165,16 @@ public final class ConnectionRuntime {
 
     boolean isClosed() {
         return futures.isClosed() || lifetime().isClosed();
+    }
+
+    /** Returns whether the program has begun to close this connection or its node, and no failure came before. */
+    public boolean isClosedInOrder() {
+        return requestQueue.isClosingInOrder() || (lifetime().isClosed() && !futures.isClosed());
+    }
+
+    /** Returns what requests are told when the client has ended. */
+    public String closedReason() {
+        return requestQueue.closedReason();
     }
 
     RequestQueue requestQueue() {
@@ -201,7 +212,7 @@ public final class ConnectionRuntime {
     }
 
     /** Fails with a {@link RefusedException} unless all nodes know named machines. */
-    CompletionStage<Void> requireNamedMachines() {
+    public CompletionStage<Void> requireNamedMachines() {
         return namedMachines.require(connection);
     }
 

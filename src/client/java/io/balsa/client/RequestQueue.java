@@ -29,6 +29,7 @@ import java.util.function.LongSupplier;
 @InternalApi
 public final class RequestQueue {
     private static final Call CLOSED = new Call(Call.Kind.COMMAND, new byte[0], 0, outcome -> {});
+    private static final String IN_ORDER = "the client is closed";
 
     private final ClientSettings settings;
     private final LongSupplier nanos;
@@ -36,7 +37,8 @@ public final class RequestQueue {
     private final AtomicLong pendingBytes = new AtomicLong();
     private final AtomicReference<Call> newest = new AtomicReference<>();
     private volatile Runnable waker = () -> {};
-    private volatile String closedReason = "the client is closed";
+    private volatile String closedReason = IN_ORDER;
+    private volatile boolean closingInOrder;
 
     /**
      * @param nanos the client's clock: monotonic time in nanoseconds
@@ -185,6 +187,17 @@ public final class RequestQueue {
 
     public String closedReason() {
         return closedReason;
+    }
+
+    /** Notes that the program closes the client, unless the client has ended or failed already. */
+    public void beginOrderlyClose() {
+        if (newest.get() != CLOSED && closedReason.equals(IN_ORDER)) {
+            closingInOrder = true;
+        }
+    }
+
+    boolean isClosingInOrder() {
+        return closingInOrder;
     }
 
     /** Rejects all calls in the queue, and all later ones. For a client that has ended without doing so. */

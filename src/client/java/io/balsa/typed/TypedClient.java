@@ -2,7 +2,9 @@ package io.balsa.typed;
 
 import io.balsa.Applied;
 import io.balsa.Consistency;
+import io.balsa.InternalApi;
 import io.balsa.client.BalsaClient;
+import io.balsa.client.Connection;
 import io.balsa.client.KeptSession;
 import io.balsa.client.OutcomeUnknownException;
 import io.balsa.client.RefusedException;
@@ -130,6 +132,12 @@ public final class TypedClient {
     /** Removes a reader, and the events that were kept only for it. Returns whether it has existed. */
     public CompletionStage<Boolean> removeReader(String reader) {
         return new ReaderRequests(client).remove(reader);
+    }
+
+    /** Returns the connection that this client uses. */
+    @InternalApi
+    public Connection connection() {
+        return client.connection();
     }
 
     private <R> RequestFormat<Object, R> formatOf(Object request) {

@@ -4,8 +4,10 @@ import io.balsa.Raft;
 import io.balsa.client.Connection;
 import io.balsa.client.ConnectionSource;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.AbstractExtensionId;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
@@ -13,6 +15,7 @@ import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Extension;
 import org.apache.pekko.actor.ExtensionIdProvider;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.coordination.lease.TimeoutSettings;
 
@@ -32,7 +35,9 @@ public final class Balsa implements Extension, ConnectionSource {
     private final RaftRuntime runtime;
     private final Connection connection;
     private final Leases leases;
+    private final ActorSystem<?> system;
     private final RequestActors actors;
+    private final Map<String, ActorRef<MachineActor.Request>> namedMachines = new ConcurrentHashMap<>();
 
     /** Starts the extension together with its actor system: {@code pekko.extensions += "io.balsa.pekko.Balsa$Id"}. */
     public static final class Id extends AbstractExtensionId<Balsa> implements ExtensionIdProvider {
@@ -50,12 +55,13 @@ public final class Balsa implements Extension, ConnectionSource {
     private Balsa(ExtendedActorSystem system) {
         List<TimeoutSettings> usedLeases =
                 LeaseChecks.usedLeases(system.settings().config());
+        this.system = Adapter.toTyped(system);
         runtime = RaftRuntime.start(system);
         try {
             connection = runtime.connectionFor(system);
             leases = new Leases(system, runtime.connection());
             runtime.endWith(system, leases::close);
-            actors = RequestActors.spawn(Adapter.toTyped(system), connection);
+            actors = RequestActors.spawn(this.system, connection);
             usedLeases.forEach(leases::locks);
         } catch (RuntimeException failed) {
             runtime.close();
@@ -88,12 +94,35 @@ public final class Balsa implements Extension, ConnectionSource {
         return connection;
     }
 
-    /** Returns the actor that applies commands. Like the two others, it serves only actors of this process. */
+    /**
+     * Returns the actor for the commands, queries and events of the main machine, which must be a typed one with the
+     * default codecs. Like all actors here, it serves only those of this process.
+     */
+    public ActorRef<MachineActor.Request> machine() {
+        return actors.machine();
+    }
+
+    /**
+     * Does {@link #machine()} for a named machine. Each name has one actor, which lives as long as the actor system.
+     *
+     * @throws IllegalArgumentException when no machine can have this name
+     */
+    public ActorRef<MachineActor.Request> machine(String name) {
+        return namedMachines.computeIfAbsent(
+                name, absent -> RequestActors.spawnForMachine(system, connection.machine(name), "-" + name));
+    }
+
+    /** Returns the actor that puts and gets texts in the key-value store. */
+    public ActorRef<KeyValueActor.Request> keyValues() {
+        return actors.keyValues();
+    }
+
+    /** Returns the actor that applies commands that are bytes. */
     public ActorRef<BalsaMessages.Submit> commands() {
         return actors.commands();
     }
 
-    /** Returns the actor that answers queries. */
+    /** Returns the actor that answers queries that are bytes. */
     public ActorRef<BalsaMessages.Query> queries() {
         return actors.queries();
     }

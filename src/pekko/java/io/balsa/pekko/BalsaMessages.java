@@ -9,7 +9,10 @@ import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.pattern.StatusReply;
 
-/** The messages for the actors of {@link Balsa}. An error has one of the exceptions of {@link io.balsa.Raft}. */
+/**
+ * The messages on bytes for the actors of {@link Balsa}; those for a typed machine are in {@link MachineActor}. An
+ * error has one of the exceptions of {@link io.balsa.Raft}.
+ */
 public final class BalsaMessages {
     private BalsaMessages() {}
 
@@ -37,7 +40,9 @@ public final class BalsaMessages {
     }
 
     /**
-     * Subscribes to the entries of {@link BalsaStreams#entries}, until the subscriber stops or gets an error.
+     * Subscribes to the entries of {@link BalsaStreams#entries}, until the subscriber stops or gets an error. It must
+     * answer each {@link Committed} with {@link Done}. When the node or the actor system shuts down in order, the
+     * subscription ends without an error.
      *
      * @param from index of the first entry, from 1 on
      */

@@ -2,14 +2,21 @@ package io.balsa.pekko;
 
 import io.balsa.Applied;
 import io.balsa.client.BalsaClient;
+import io.balsa.client.Connection;
 import io.balsa.client.ConnectionSource;
 import io.balsa.client.LogSubscription;
 import io.balsa.model.LogEntry;
+import io.balsa.typed.Event;
+import io.balsa.typed.TypedClient;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.ActorAttributes;
@@ -21,7 +28,7 @@ import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 
 /**
- * A source, flows and a sink for Pekko Streams. The cluster is a {@link Balsa} or any {@link BalsaClient}, also that of
+ * Sources, flows and a sink for Pekko Streams. The cluster is a {@link Balsa} or any {@link BalsaClient}, also that of
  * a named machine. In Scala, add {@code .asScala}.
  */
 public final class BalsaStreams {
@@ -31,20 +38,75 @@ public final class BalsaStreams {
     private BalsaStreams() {}
 
     /**
-     * Returns the entries of a {@link LogSubscription}. The source never completes, and fails as {@link
-     * LogSubscription#next} does.
+     * Returns the events of {@link TypedClient#events(String, Class)}. Confirm each when it is handled, and in order,
+     * because a confirmation includes all earlier events.
+     *
+     * <p>The source waits through outages, for a cluster that has not started, and for an upgrade that is under way. It
+     * completes when the node, the connection or the actor system shuts down in order. Otherwise it fails as {@link
+     * io.balsa.typed.EventSubscription#next} does.
+     */
+    public static <E> Source<EventDelivery<E>, NotUsed> events(TypedClient machine, String reader, Class<E> type) {
+        return events(machine, () -> new NamedReader<>(machine, reader, type, OptionalLong.empty()));
+    }
+
+    /**
+     * Does {@link #events(TypedClient, String, Class)} for a reader that stores its position.
+     *
+     * @param after the position of the last event that it has handled; 0 before the first
+     */
+    public static <E> Source<EventDelivery<E>, NotUsed> events(
+            TypedClient machine, String reader, Class<E> type, long after) {
+        return events(machine, () -> new NamedReader<>(machine, reader, type, OptionalLong.of(after)));
+    }
+
+    private static <E> Source<EventDelivery<E>, NotUsed> events(TypedClient machine, Supplier<NamedReader<E>> open) {
+        return blocks(machine.connection(), open, BalsaStreams::deliveries, NamedReader::close);
+    }
+
+    private static <E> CompletionStage<Optional<List<EventDelivery<E>>>> deliveries(NamedReader<E> reader) {
+        CompletableFuture<Optional<List<EventDelivery<E>>>> next = new CompletableFuture<>();
+        Function<Event<E>, EventDelivery<E>> delivery =
+                event -> EventDelivery.of(event, () -> reader.confirm(event.position()));
+        reader.next()
+                .handle((events, failure) -> failure == null
+                        ? next.complete(
+                                events.map(some -> some.stream().map(delivery).toList()))
+                        : next.completeExceptionally(failure));
+        return next;
+    }
+
+    /**
+     * Returns the entries of a {@link LogSubscription}. The source completes when the node, the connection or the actor
+     * system shuts down in order. Otherwise it fails as {@link LogSubscription#next} does.
      *
      * @param from index of the first entry, from 1 on; the source waits for one that is not committed yet
      */
     public static Source<LogEntry, NotUsed> entries(ConnectionSource cluster, long from) {
         checkIndex(from);
-        // Whatever the stream around it does: a restart would repeat entries, and resuming would hide a gap.
-        return Source.unfoldResourceAsync(
-                        () -> CompletableFuture.completedFuture(client(cluster).subscribe(from)),
-                        BalsaStreams::read,
-                        BalsaStreams::close)
-                .addAttributes(ActorAttributes.withSupervisionStrategy(Supervision.getStoppingDecider()))
-                .mapConcat(entries -> entries);
+        Connection connection = cluster.connection();
+        return blocks(
+                connection,
+                () -> client(cluster).subscribe(from),
+                log -> read(log, connection),
+                LogSubscription::close);
+    }
+
+    /** Returns a source of the elements that a subscription reads in blocks. */
+    private static <S, T> Source<T, NotUsed> blocks(
+            Connection connection,
+            Supplier<S> open,
+            Function<S, CompletionStage<Optional<List<T>>>> read,
+            Consumer<S> close) {
+        Source<List<T>, NotUsed> blocks = Source.unfoldResourceAsync(
+                () -> CompletableFuture.completedFuture(open.get()), read::apply, subscription -> {
+                    close.accept(subscription);
+                    return CompletableFuture.completedFuture(Done.done());
+                });
+        // Whatever the stream around it does: a restart would repeat elements, and resuming would hide a gap.
+        return Shutdown.completes(
+                blocks.addAttributes(ActorAttributes.withSupervisionStrategy(Supervision.getStoppingDecider()))
+                        .mapConcat(block -> block),
+                connection);
     }
 
     /**
@@ -76,17 +138,13 @@ public final class BalsaStreams {
     }
 
     /** Passes a failure on as it is: {@code thenApply} would wrap it, and {@code recover} would not match it. */
-    private static CompletionStage<Optional<List<LogEntry>>> read(LogSubscription log) {
+    private static CompletionStage<Optional<List<LogEntry>>> read(LogSubscription log, Connection connection) {
         CompletableFuture<Optional<List<LogEntry>>> next = new CompletableFuture<>();
         log.next(WAIT)
-                .handle((entries, failure) ->
-                        failure == null ? next.complete(Optional.of(entries)) : next.completeExceptionally(failure));
+                .handle((entries, failure) -> failure == null || Shutdown.isCauseOf(failure, connection)
+                        ? next.complete(Optional.ofNullable(entries))
+                        : next.completeExceptionally(failure));
         return next;
-    }
-
-    private static CompletionStage<Done> close(LogSubscription log) {
-        log.close();
-        return CompletableFuture.completedFuture(Done.done());
     }
 
     static void checkIndex(long from) {

@@ -17,12 +17,14 @@ import org.apache.pekko.pattern.StatusReply;
 
 /** Sends committed entries to one subscriber, and waits for its {@link Done} after each block. */
 final class SubscriptionActor extends AbstractBehavior<Object> {
+    private final Connection connection;
     private final LogSubscription log;
     private final ActorRef<StatusReply<Committed>> subscriber;
     private boolean reading;
 
     private SubscriptionActor(ActorContext<Object> context, Connection connection, Subscribe request) {
         super(context);
+        this.connection = connection;
         this.log = connection.subscribe(request.from());
         this.subscriber = request.subscriber();
         context.watch(subscriber);
@@ -65,7 +67,9 @@ final class SubscriptionActor extends AbstractBehavior<Object> {
     }
 
     private Behavior<Object> onFailure(Throwable failure) {
-        subscriber.tell(StatusReply.error(failure));
+        if (!Shutdown.isCauseOf(failure, connection)) {
+            subscriber.tell(StatusReply.error(failure));
+        }
         return Behaviors.stopped();
     }
 

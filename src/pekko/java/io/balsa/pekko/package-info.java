@@ -3,8 +3,11 @@
  *
  * <pre>
  * the node      RaftRuntime starts and ends it, in an actor system of its own; BalsaSetup passes a state machine
- * actors        BalsaMessages has the protocol; RequestActors and SubscriptionActor serve it
+ * actors        MachineActor has the protocol of typed machines; MachineRequests and EventSubscriptionActor serve it.
+ *               KeyValueActor puts and gets. BalsaMessages is for bytes; RequestActors and SubscriptionActor serve it
  * streams       BalsaStreams
+ * events        NamedReader waits through outages and upgrades, for actors and streams; they get an EventDelivery
+ * the end       Shutdown keeps an orderly one from being an error
  * the Lease     BalsaLease is one lease, with its LeaseOperations and its LeaseGrant; Leases has what all leases of an
  *               actor system share; LeaseChecks and LeaseTrial report a wrong set-up at the start
  * its callers   LeaseCaller knows Pekko's resolver and singletons; SingletonAnnouncer leads proxies to a new instance

@@ -7,7 +7,6 @@ import io.balsa.Applied;
 import io.balsa.Consistency;
 import io.balsa.client.LogGapException;
 import io.balsa.client.RefusedException;
-import io.balsa.client.UnavailableException;
 import io.balsa.it.fixture.CountingMachine;
 import io.balsa.it.fixture.FirstAnswer;
 import io.balsa.it.fixture.PekkoApplications;
@@ -149,7 +148,7 @@ final class ActorsAndStreamsIT {
     }
 
     @Test
-    void cancelledSourcesMakeRoomForOthersAndAClosedClientFailsThem() {
+    void cancelledSourcesMakeRoomForOthersAndAClosedNodeCompletesThem() {
         start(1, 1);
         write(10);
         for (int from = 1; from <= 10; from++) {
@@ -161,7 +160,7 @@ final class ActorsAndStreamsIT {
 
         balsa.raft().close();
 
-        assertThatThrownBy(() -> Waiting.join(endless)).hasCauseInstanceOf(UnavailableException.class);
+        assertThat(Waiting.join(endless)).isEqualTo(Done.done());
     }
 
     /** A source without back-pressure would have read all entries before the snapshot. */

@@ -19,7 +19,7 @@ final class PekkoExamplesIT {
     @CsvSource({
         "Singleton, report with fence \\d+",
         "Sharding, bob: deposit 20 with fence \\d+",
-        "Projection, \\d+: rice = in stock"
+        "Projection, order \\d: rice"
     })
     void runsAndEndsOnSigterm(String example, String output, @TempDir Path folder) throws Exception {
         List<String> settings = List.of(

@@ -1,0 +1,172 @@
+package io.balsa.pekko;
+
+import io.balsa.pekko.MachineActor.SubscribeToEvents;
+import io.balsa.threads.QueuedLogger;
+import io.balsa.typed.Event;
+import io.balsa.typed.TypedClient;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.PostStop;
+import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.Receive;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.slf4j.Logger;
+
+/**
+ * Sends the events of one reader to its subscriber, and waits for the confirmation of each. Another {@link
+ * SubscribeToEvents} ends it.
+ *
+ * @param <E> the type of the events
+ */
+final class EventSubscriptionActor<E> extends AbstractBehavior<Object> {
+    static final Duration WARN_AFTER = Duration.ofSeconds(30);
+
+    private static final Logger LOG = QueuedLogger.of(Balsa.class);
+
+    private final TimerScheduler<Object> timers;
+    private final SubscribeToEvents<E> request;
+    private final NamedReader<E> reader;
+
+    /** The events that are read and not confirmed. The subscriber has the first. */
+    private final Deque<Event<E>> unconfirmed = new ArrayDeque<>();
+
+    private CompletableFuture<Optional<List<Event<E>>>> fetch;
+    private boolean hasWarned;
+
+    private enum Signal {
+        OVERDUE,
+        SUBSCRIBER_STOPPED
+    }
+
+    /** @param failure null when {@link #fetch} has a result */
+    private record Fetched(Throwable failure) {}
+
+    private record Confirmed(long position) {}
+
+    private EventSubscriptionActor(
+            ActorContext<Object> context,
+            TimerScheduler<Object> timers,
+            SubscribeToEvents<E> request,
+            NamedReader<E> reader) {
+        super(context);
+        this.timers = timers;
+        this.request = request;
+        this.reader = reader;
+        context.watchWith(request.subscriber(), Signal.SUBSCRIBER_STOPPED);
+    }
+
+    static <E> Behavior<Object> create(TypedClient client, SubscribeToEvents<E> request) {
+        return Behaviors.setup(context -> {
+            try {
+                NamedReader<E> reader = request.open(client);
+                return Behaviors.withTimers(
+                        timers -> new EventSubscriptionActor<>(context, timers, request, reader).deliver());
+            } catch (RuntimeException invalid) {
+                fail(request, invalid);
+                return Behaviors.stopped();
+            }
+        });
+    }
+
+    /** A subscriber that subscribes again has restarted, and must not fail for that. */
+    static void tellIfReplacedByAnother(SubscribeToEvents<?> earlier, SubscribeToEvents<?> later) {
+        if (!earlier.subscriber().equals(later.subscriber())) {
+            String why = later.subscriber().path() + " has taken over the reader \"" + later.reader() + "\"";
+            fail(earlier, new IllegalStateException(why + ": give each subscriber a name of its own"));
+        }
+    }
+
+    /** The function that makes the subscriber's message may expect an event. */
+    private static void fail(SubscribeToEvents<?> request, Throwable failure) {
+        try {
+            request.deliver(EventDelivery.failed(failure));
+        } catch (RuntimeException mistake) {
+            LOG.error("the reader \"{}\" has failed, and its subscriber cannot be told", request.reader(), failure);
+        }
+    }
+
+    @Override
+    public Receive<Object> createReceive() {
+        return newReceiveBuilder()
+                .onMessage(Fetched.class, this::onFetched)
+                .onMessage(Confirmed.class, this::onConfirmed)
+                .onMessageEquals(Signal.OVERDUE, this::onOverdue)
+                .onMessageEquals(Signal.SUBSCRIBER_STOPPED, this::end)
+                .onMessage(SubscribeToEvents.class, this::onReplaced)
+                .onSignal(PostStop.class, this::onStop)
+                .build();
+    }
+
+    private Behavior<Object> deliver() {
+        Event<E> next = unconfirmed.peek();
+        if (next == null) {
+            fetch = reader.next().toCompletableFuture();
+            getContext().pipeToSelf(fetch, (events, failure) -> new Fetched(failure));
+            return this;
+        }
+        ActorRef<Object> self = getContext().getSelf();
+        if (!hasWarned) {
+            timers.startSingleTimer(Signal.OVERDUE, WARN_AFTER);
+        }
+        request.deliver(EventDelivery.of(next, () -> self.tell(new Confirmed(next.position()))));
+        return this;
+    }
+
+    private Behavior<Object> onFetched(Fetched fetched) {
+        if (fetched.failure() != null) {
+            fail(request, fetched.failure());
+            return end();
+        }
+        fetch.join().ifPresent(unconfirmed::addAll);
+        return unconfirmed.isEmpty() ? end() : deliver();
+    }
+
+    /** A second confirmation of an event must not count for the next one. */
+    private Behavior<Object> onConfirmed(Confirmed confirmed) {
+        if (unconfirmed.isEmpty() || unconfirmed.element().position() != confirmed.position()) {
+            return this;
+        }
+        timers.cancel(Signal.OVERDUE);
+        reader.confirm(unconfirmed.remove().position());
+        return deliver();
+    }
+
+    private Behavior<Object> onOverdue() {
+        hasWarned = true;
+        LOG.warn(
+                "{} has not confirmed the event at position {} of the reader \"{}\" for {} s, and gets no other until"
+                        + " it does: call confirm() of each EventDelivery",
+                request.subscriber().path(),
+                unconfirmed.element().position(),
+                request.reader(),
+                WARN_AFTER.toSeconds());
+        return this;
+    }
+
+    private Behavior<Object> onReplaced(SubscribeToEvents<?> successor) {
+        tellIfReplacedByAnother(request, successor);
+        return end();
+    }
+
+    /** Stops after the last confirmation, so that a successor does not get the confirmed events again. */
+    private Behavior<Object> end() {
+        timers.cancelAll();
+        getContext().pipeToSelf(reader.close(), (done, failure) -> Done.done());
+        return Behaviors.receive(
+                (context, message) -> message instanceof Done ? Behaviors.stopped() : Behaviors.same());
+    }
+
+    private Behavior<Object> onStop(PostStop signal) {
+        reader.close();
+        return this;
+    }
+}

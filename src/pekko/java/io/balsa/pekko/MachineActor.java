@@ -1,0 +1,165 @@
+package io.balsa.pekko;
+
+import io.balsa.Consistency;
+import io.balsa.typed.Command;
+import io.balsa.typed.Query;
+import io.balsa.typed.TypedClient;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.pattern.StatusReply;
+
+/**
+ * A {@link TypedClient} as an actor, for the actors of one process. {@link Balsa#machine()} returns one that all share.
+ *
+ * <p>An error reply has the exception of the client, also for a request that cannot be encoded. No message stops the
+ * actor. Requests that are under way together may be carried out in any order.
+ */
+public final class MachineActor {
+    private MachineActor() {}
+
+    /**
+     * Returns the actor for a client with other codecs, in a session, or of a test's cluster. When it stops, its
+     * subscriptions end and its commands are taken from the stash.
+     */
+    public static Behavior<Request> create(TypedClient client) {
+        Objects.requireNonNull(client, "client");
+        return Behaviors.<Object>setup(context -> new MachineRequests(context, client))
+                .narrow();
+    }
+
+    /** A message for this actor. */
+    public sealed interface Request {}
+
+    /**
+     * Does {@link TypedClient#submit}. A stashed command is taken from the stash when {@code replyTo} stops. That of an
+     * {@code ask} stops at its timeout, and not with the actor that has asked: let such an actor {@link #create} its
+     * own child.
+     */
+    public record Execute<R>(Command<R> command, ActorRef<StatusReply<R>> replyTo) implements Request {
+        public Execute {
+            Objects.requireNonNull(command, "command");
+            Objects.requireNonNull(replyTo, "replyTo");
+        }
+    }
+
+    /** Does {@link Execute} for a command without a reply, because {@code context.askWithStatus} fails on a null. */
+    public record ExecuteVoid(Command<Void> command, ActorRef<StatusReply<Done>> replyTo) implements Request {
+        public ExecuteVoid {
+            Objects.requireNonNull(command, "command");
+            Objects.requireNonNull(replyTo, "replyTo");
+        }
+    }
+
+    /** Does {@link TypedClient#read(Query, Consistency)}. */
+    public record Read<R>(Query<R> query, Consistency consistency, ActorRef<StatusReply<R>> replyTo)
+            implements Request {
+        public Read {
+            Objects.requireNonNull(query, "query");
+            Objects.requireNonNull(consistency, "consistency");
+            Objects.requireNonNull(replyTo, "replyTo");
+        }
+
+        /** The answer includes every command that was acknowledged before. */
+        public Read(Query<R> query, ActorRef<StatusReply<R>> replyTo) {
+            this(query, Consistency.LINEARIZABLE, replyTo);
+        }
+    }
+
+    /**
+     * Does {@link TypedClient#await}.
+     *
+     * @param maxWait after it the query is answered although its condition does not hold
+     */
+    public record Await<R>(Query<R> query, Duration maxWait, ActorRef<StatusReply<R>> replyTo) implements Request {
+        public Await {
+            Objects.requireNonNull(query, "query");
+            Objects.requireNonNull(maxWait, "maxWait");
+            Objects.requireNonNull(replyTo, "replyTo");
+        }
+    }
+
+    /**
+     * Sends the events of {@link TypedClient#events} to a subscriber, in order. It gets the next event when it has
+     * {@linkplain EventDelivery#confirm confirmed} the last one. The first time that this takes half a minute, the log
+     * has a warning.
+     *
+     * <p>The subscription waits through outages, for a cluster that has not started, and for an upgrade that is under
+     * way. Any other failure is its last delivery. It ends without a message when the subscriber stops, and when the
+     * node or the connection is closed.
+     *
+     * <p>It replaces this actor's earlier subscription of the same reader, whose subscriber gets a failure unless it is
+     * the same actor. So a subscriber that has restarted just subscribes again. It then gets the event again that it
+     * had not confirmed, which may also still be in its mailbox.
+     *
+     * @param <E> the type of the events
+     */
+    public static final class SubscribeToEvents<E> implements Request {
+        private final String reader;
+        private final Class<E> type;
+        private final OptionalLong position;
+        private final ActorRef<?> subscriber;
+        private final Consumer<EventDelivery<E>> send;
+
+        /** Subscribes to the events that the reader has not confirmed. */
+        public SubscribeToEvents(String reader, Class<E> type, ActorRef<EventDelivery<E>> subscriber) {
+            this(reader, type, subscriber, delivery -> delivery);
+        }
+
+        /**
+         * Does the same for an actor with messages of its own.
+         *
+         * @param toMessage wraps a delivery; it runs outside the subscriber, and must not use its state
+         */
+        public <M> SubscribeToEvents(
+                String reader, Class<E> type, ActorRef<M> subscriber, Function<EventDelivery<E>, M> toMessage) {
+            this.reader = Objects.requireNonNull(reader, "reader");
+            this.type = Objects.requireNonNull(type, "type");
+            this.position = OptionalLong.empty();
+            this.subscriber = Objects.requireNonNull(subscriber, "subscriber");
+            Objects.requireNonNull(toMessage, "toMessage");
+            this.send = delivery -> subscriber.tell(toMessage.apply(delivery));
+        }
+
+        private SubscribeToEvents(SubscribeToEvents<E> other, long position) {
+            this.reader = other.reader;
+            this.type = other.type;
+            this.position = OptionalLong.of(position);
+            this.subscriber = other.subscriber;
+            this.send = other.send;
+        }
+
+        /**
+         * Returns this message for a subscriber that stores its position together with its results.
+         *
+         * @param position of the last event that it has handled; 0 before the first
+         */
+        public SubscribeToEvents<E> after(long position) {
+            return new SubscribeToEvents<>(this, position);
+        }
+
+        /** Returns the name of the reader. */
+        public String reader() {
+            return reader;
+        }
+
+        /** Sends a delivery to the subscriber. A test may call it on a message that its probe has received. */
+        public void deliver(EventDelivery<E> delivery) {
+            send.accept(delivery);
+        }
+
+        ActorRef<?> subscriber() {
+            return subscriber;
+        }
+
+        NamedReader<E> open(TypedClient client) {
+            return new NamedReader<>(client, reader, type, position);
+        }
+    }
+}
