@@ -211,7 +211,7 @@ final class HttpTransport implements Transport {
 
     private void sendPending(long now) {
         requestQueue.drainTo(dispatcher.sendQueue());
-        pendingClose.filter(answer -> dispatcher.isIdle()).ifPresent(this::closeOwnSession);
+        pendingClose.filter(answer -> dispatcher.mayCloseSession()).ifPresent(this::closeOwnSession);
         tunnel.refusal().ifPresent(this::refuseAll);
         boolean needed = !dispatcher.isIdle() || !adminRequests.isIdle() || !subscriptions.isIdle();
         tunnel.check(needed, now);

@@ -298,7 +298,7 @@ final class ClientActor {
     private Behavior<Command> sendPending() {
         requestQueue.drainTo(dispatcher.sendQueue());
         dispatcher.sendPending(adminRequests);
-        pendingClose.filter(request -> dispatcher.isIdle()).ifPresent(this::closeOwnSession);
+        pendingClose.filter(request -> dispatcher.mayCloseSession()).ifPresent(this::closeOwnSession);
         boolean idle = dispatcher.isIdle() && adminRequests.isIdle() && subscriptions.isIdle();
         if (!idle && (!ticking || dispatcher.mustPollSooner(adminRequests))) {
             ticking = true;

@@ -75,6 +75,14 @@ public final class RequestDispatcher {
         return inFlight.isEmpty() && sendQueue.isEmpty();
     }
 
+    /**
+     * Returns whether the session may be closed: all requests are answered, except queries that wait for a change.
+     * Those may wait for minutes, and a stashed command of the session would meanwhile be given what no program takes.
+     */
+    public boolean mayCloseSession() {
+        return sendQueue.isEmpty() && inFlight.count(pending -> pending.lane() != Lane.WAITING_QUERY) == 0;
+    }
+
     /** Returns whether a request waits for its turn, so that the next {@link #tick} must come soon. */
     public boolean hasUnsent(Context context) {
         return sender.hasMoreToSend() || !sendQueue.isEmpty() || isPaused(context);
