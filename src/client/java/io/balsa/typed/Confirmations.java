@@ -10,6 +10,7 @@ final class Confirmations {
     private final BalsaClient client;
     private final LongFunction<CompletionStage<Long>> send;
     private boolean sending;
+    private boolean closed;
 
     /** The newest position that waits to be sent, and the stage of all that wait; null when none does. */
     private long waiting;
@@ -40,6 +41,14 @@ final class Confirmations {
         return own;
     }
 
+    /** Sends what waits without its turn, because the program may close its client next. */
+    void close() {
+        synchronized (this) {
+            closed = true;
+        }
+        sendNext();
+    }
+
     private void sendNext() {
         long position;
         CompletableFuture<Void> stage;
@@ -50,10 +59,27 @@ final class Confirmations {
             sending = stage != null;
         }
         if (stage != null) {
+            long sentAt = System.nanoTime();
             send.apply(position).whenComplete((confirmed, failure) -> {
-                sendNext();
+                if (Polling.mayPass(client, failure)) {
+                    Polling.again(client, sentAt, () -> repeat(position));
+                } else {
+                    sendNext();
+                }
                 boolean unused = failure == null ? stage.complete(null) : stage.completeExceptionally(failure);
             });
         }
+    }
+
+    /** Events that fill the quota let no further event come, and so no later confirmation. */
+    private void repeat(long position) {
+        boolean isOpen;
+        synchronized (this) {
+            isOpen = !closed;
+        }
+        if (isOpen) {
+            add(position);
+        }
+        sendNext();
     }
 }

@@ -30,24 +30,26 @@ public final class EncodedClient {
     private final Function<byte[], CompletionStage<Applied>> commands;
 
     /** The stashed commands whose answers have arrived, and that the cluster still keeps. */
-    private final List<Ticket> collected = new ArrayList<>();
+    private final List<Ticket> collected;
 
     public EncodedClient(BalsaClient client) {
-        this(client, client::submit);
+        this(client, client::submit, new ArrayList<>());
     }
 
-    private EncodedClient(BalsaClient client, Function<byte[], CompletionStage<Applied>> commands) {
+    private EncodedClient(
+            BalsaClient client, Function<byte[], CompletionStage<Applied>> commands, List<Ticket> collected) {
         this.client = client;
         this.commands = commands;
+        this.collected = collected;
     }
 
     /** Returns a client of the same machine whose commands belong to a session. */
     public EncodedClient in(KeptSession session) {
         if (client instanceof MachineClient named) {
             BalsaClient inSession = session.machine(named.name());
-            return new EncodedClient(client, inSession::submit);
+            return new EncodedClient(client, inSession::submit, collected);
         }
-        return new EncodedClient(client, session::submit);
+        return new EncodedClient(client, session::submit, collected);
     }
 
     /**
@@ -69,23 +71,39 @@ public final class EncodedClient {
     private CompletionStage<Applied> follow(StashReply stashed, CompletableFuture<?> result) {
         CompletableFuture<Applied> answer =
                 StashedCommand.answerTo(client, stashed, result).toCompletableFuture();
-        Future<?> unused = result.whenComplete(
-                (reply, failure) -> release(stashed.ticket(), answer.isDone() && !answer.isCompletedExceptionally()));
+        long until = System.nanoTime() + Duration.ofMillis(stashed.waitMillis()).toNanos();
+        Future<?> unused = result.whenComplete((reply, failure) -> {
+            if (answer.isDone() && !answer.isCompletedExceptionally()) {
+                release(stashed.ticket());
+            } else {
+                withdraw(stashed.ticket(), until);
+            }
+        });
         return answer;
     }
 
-    /** A release that fails is not repeated: the cluster drops commands and answers when their time is over. */
-    private void release(Ticket ticket, boolean isAnswered) {
+    /** A release that fails is not repeated: the cluster drops an answer when its time is over. */
+    private void release(Ticket ticket) {
         List<Ticket> batch;
         synchronized (collected) {
             collected.add(ticket);
-            if (isAnswered && collected.size() < EffectRequest.MOST_TICKETS) {
+            if (collected.size() < EffectRequest.MOST_TICKETS) {
                 return;
             }
             batch = List.copyOf(collected);
             collected.clear();
         }
         client.submit(new EffectRequest.Release(batch).encode());
+    }
+
+    /** Is repeated through an outage until the wait is over, because the command could still be given something. */
+    private void withdraw(Ticket ticket, long until) {
+        long askedAt = System.nanoTime();
+        client.submit(new EffectRequest.Release(List.of(ticket)).encode()).whenComplete((applied, failure) -> {
+            if (Polling.mayPass(client, failure) && askedAt - until < 0) {
+                Polling.again(client, askedAt, () -> withdraw(ticket, until));
+            }
+        });
     }
 
     /** Does {@link TypedClient#await}. */

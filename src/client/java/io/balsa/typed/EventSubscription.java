@@ -136,7 +136,7 @@ public final class EventSubscription<E> implements AutoCloseable {
         requests.read(reader, after, Duration.ofNanos(wait))
                 .thenApply(this::decode)
                 .whenComplete((events, failure) -> {
-                    if (failure != null && !mayPass(Polling.causeOf(failure))) {
+                    if (failure != null && !Polling.mayPass(client, failure)) {
                         result.completeExceptionally(Polling.causeOf(failure));
                     } else if (failure == null && !events.isEmpty()) {
                         result.complete(events);
@@ -146,10 +146,6 @@ public final class EventSubscription<E> implements AutoCloseable {
                         Polling.again(client, askedAt, () -> ask(after, until, result));
                     }
                 });
-    }
-
-    private boolean mayPass(Throwable failure) {
-        return failure instanceof UnavailableException && !client.connection().isClosed();
     }
 
     /** Returns the events before one that cannot be read, and fails when that one is the first. */
@@ -180,8 +176,8 @@ public final class EventSubscription<E> implements AutoCloseable {
      * Says that this reader needs no event up to a position any more. Call it as often as you like: one confirmation
      * is under way at a time, and the next one has the newest position.
      *
-     * @return completes when the cluster has stored it, and fails as a command does. You need not wait for it: after a
-     *     failure the events are only kept until a later confirmation
+     * @return completes when the cluster has stored it, and fails as a command does. You need not wait for it: after an
+     *     outage it is sent again, until the subscription is closed
      * @throws IllegalArgumentException when the position is negative
      */
     public CompletionStage<Void> confirm(long position) {
@@ -189,7 +185,8 @@ public final class EventSubscription<E> implements AutoCloseable {
     }
 
     /**
-     * Ends the subscription; a stage of {@link #next} that is waiting fails. The reader stays, and so do its events.
+     * Ends the subscription; a stage of {@link #next} that is waiting fails. A confirmation that has queued up is sent
+     * at once. The reader stays, and so do its events.
      */
     @Override
     public void close() {
@@ -198,6 +195,7 @@ public final class EventSubscription<E> implements AutoCloseable {
             closed = true;
             waiting = stage;
         }
+        confirmations.close();
         waiting.completeExceptionally(closedException());
     }
 

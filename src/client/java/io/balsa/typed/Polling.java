@@ -1,6 +1,8 @@
 package io.balsa.typed;
 
 import io.balsa.client.BalsaClient;
+import io.balsa.client.OutcomeUnknownException;
+import io.balsa.client.UnavailableException;
 import io.balsa.threads.TimerThread;
 import java.time.Duration;
 import java.util.concurrent.CompletionException;
@@ -19,6 +21,13 @@ final class Polling {
     static void again(BalsaClient client, long askedAt, Runnable ask) {
         Duration rest = PAUSE.minusNanos(System.nanoTime() - askedAt);
         client.connection().runtime().handOver(TimerThread.pause(rest)).thenRun(ask);
+    }
+
+    /** Returns whether a request that may be repeated has failed for an outage. The failure may be null. */
+    static boolean mayPass(BalsaClient client, Throwable failure) {
+        Throwable cause = causeOf(failure);
+        return (cause instanceof UnavailableException || cause instanceof OutcomeUnknownException)
+                && !client.connection().isClosed();
     }
 
     static Throwable causeOf(Throwable failure) {

@@ -3,7 +3,6 @@ package io.balsa.typed;
 import io.balsa.Applied;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.OutcomeUnknownException;
-import io.balsa.client.UnavailableException;
 import io.balsa.typed.protocol.EffectRequest;
 import io.balsa.typed.protocol.StashReply;
 import java.time.Duration;
@@ -67,9 +66,7 @@ final class StashedCommand {
     }
 
     private void onFailure(Throwable failure, long askedAt) {
-        boolean mayPass =
-                failure instanceof UnavailableException && !client.connection().isClosed();
-        if (mayPass && askedAt - patientUntil < 0) {
+        if (Polling.mayPass(client, failure) && askedAt - patientUntil < 0) {
             Polling.again(client, askedAt, this::ask);
         } else {
             fail("its reply could not be fetched: " + failure.getMessage());

@@ -2,7 +2,7 @@ package io.balsa.machine;
 
 import io.balsa.InternalApi;
 import io.balsa.machine.SessionMachine.Origin;
-import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 
 /**
  * The timers, stashed commands and events that a typed machine keeps beside its state, as its host sees them. They run
@@ -12,8 +12,8 @@ import java.util.function.BooleanSupplier;
 @InternalApi
 public interface KeptEffects extends Holdings {
 
-    /** Gives the condition that the machine's quota is reached. It depends only on the replicated state. */
-    void underQuota(BooleanSupplier isReached);
+    /** Gives how much of the machine's quota is used, in percent. That depends only on the replicated state. */
+    void underQuota(LongSupplier percentUsed);
 
     /**
      * Returns whether a command of a machine on the heap must be refused while the quota is reached, for what it would

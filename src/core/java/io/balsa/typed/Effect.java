@@ -79,6 +79,9 @@ public final class Effect<S, R> {
      * Starts a timer, and replaces the one that has this key. It fires once, before the first entry whose log time is
      * so much later. Log time stands still while there is no leader, so a timer is never early, and may be late.
      *
+     * <p>At most 10,000 timers fire at one entry, and the others at the next ones. All timers wait while the state is a
+     * tenth beyond its quota, if the machine keeps more than 1 MiB of events.
+     *
      * @param timer a record that has a handler; see {@link Handlers#onTimer(Class, java.util.function.BiFunction)}
      * @param delay less than a millisecond counts as one
      */
@@ -89,7 +92,7 @@ public final class Effect<S, R> {
                 Math.max(1, millis(delay))));
     }
 
-    /** Cancels the timer that has this key, if there is one. It will not fire, even if it is due at this entry. */
+    /** Cancels the timer that has this key, if there is one that has not fired. */
     public Effect<S, R> thenCancelTimer(String key) {
         return then(new Action.CancelTimer(Objects.requireNonNull(key, "key")));
     }
@@ -108,8 +111,11 @@ public final class Effect<S, R> {
      * with the index and session that the command had and with the present log time. If the handler stashes it again,
      * it keeps its place and the end of its first wait.
      *
-     * <p>A command whose client has cancelled it, or whose session has ended, never runs again. A machine stashes at
-     * most 10,000 commands; a further one gets {@code otherwise} at once.
+     * <p>A command whose client has cancelled it, or whose session has ended, never runs again. A client
+     * that is killed can say nothing, so let waiters use {@link TypedClient#in} with a short time to live.
+     *
+     * <p>A machine stashes at most 10,000 commands, and none while 16 MiB of its replies to such commands are kept. A
+     * further one gets {@code otherwise} at once. A reply is kept until its client has released it, or for a minute.
      *
      * @param wait at most an hour; with less than a millisecond the command does not wait
      * @param otherwise the reply when the wait is over

@@ -4,6 +4,7 @@ import io.balsa.machine.SessionMachine.Origin;
 import io.balsa.typed.Handlers.WithOrigin;
 import io.balsa.typed.json.Verdict;
 import java.io.IOException;
+import java.lang.reflect.RecordComponent;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -65,6 +66,10 @@ final class EffectTable<S> {
     }
 
     EffectTable<S> withEvents(Class<?> type) {
+        if (emits()) {
+            throw new IllegalArgumentException("a reader names one type for all events of a machine: call emits once,"
+                    + " with a sealed interface of them");
+        }
         return changed(next -> next.events = events.with(type, codecs, Codecs.Use.STATE));
     }
 
@@ -97,10 +102,32 @@ final class EffectTable<S> {
                 query -> requests.types().noneMatch(query::equals),
                 " has a condition and no handler: add one with onQuery");
         before.ifPresent(old -> refuseAny(
+                events.types().stream(),
+                event -> old.events.types().stream().anyMatch(kept -> isMistakenFor(kept, event)),
+                " has the name of an event of the version before, which may still be kept, and other fields: give it"
+                        + " another name, or only add fields that are Optional"));
+        before.ifPresent(old -> refuseAny(
                 old.timers.types().stream(),
                 timer -> !timerHandlers.containsKey(timer) && !timerMigrations.containsKey(timer),
                 " is a timer of the version before, which may be running at the upgrade: give it a handler with"
                         + " onTimer, or turn it into another one with migrateTimers"));
+    }
+
+    /** A reader finds the record by its name, and would get zeros and nulls for the fields that it does not find. */
+    private static boolean isMistakenFor(Class<?> kept, Class<?> event) {
+        Map<String, String> added = fieldsOf(event);
+        boolean hasAll = added.entrySet().containsAll(fieldsOf(kept).entrySet());
+        added.keySet().removeAll(fieldsOf(kept).keySet());
+        return kept.getSimpleName().equals(event.getSimpleName())
+                && !(hasAll && added.values().stream().allMatch(schema -> schema.startsWith("Optional<")));
+    }
+
+    private static Map<String, String> fieldsOf(Class<?> record) {
+        Map<String, String> fields = new HashMap<>();
+        for (RecordComponent field : record.getRecordComponents()) {
+            fields.put(field.getName(), Schemas.of(field.getGenericType()));
+        }
+        return fields;
     }
 
     private static void refuseAny(Stream<Class<?>> types, Predicate<Class<?>> isWrong, String why) {

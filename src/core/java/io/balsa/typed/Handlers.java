@@ -114,10 +114,12 @@ public final class Handlers<S> {
     }
 
     /**
-     * Declares events that the handlers may {@link Effect#thenEmit emit}.
+     * Declares all events that the handlers may {@link Effect#thenEmit emit}. Events outlive an upgrade, so a record
+     * that keeps its name in the next version may only get new fields that are {@code Optional}.
      *
      * @param type a record, or a sealed interface of records. An event has the simple name of its record
-     * @throws IllegalArgumentException when two records have one name, or the codecs cannot handle a type
+     * @throws IllegalArgumentException when it was called before, two records have one name, or the codecs cannot
+     *     handle a type
      */
     public Handlers<S> emits(Class<?> type) {
         return with(tables.with(tables.effects().withEvents(type)));

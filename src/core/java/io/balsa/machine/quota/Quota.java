@@ -49,8 +49,8 @@ public final class Quota {
         limitDisk(DiskQuota.NONE);
         for (HostedMachine machine : machines.all()) {
             machine.effects()
-                    .ifPresent(effects ->
-                            effects.underQuota(machine.stored().isPresent() ? this::isDiskFull : this::isHeapFull));
+                    .ifPresent(effects -> effects.underQuota(
+                            machine.stored().isPresent() ? this::percentOfDisk : this::percentOfHeap));
         }
     }
 
@@ -64,6 +64,18 @@ public final class Quota {
 
     private boolean isHeapFull() {
         return limit > 0 && used(onHeap) >= limit;
+    }
+
+    private long percentOfHeap() {
+        return limit > 0 ? percent(used(onHeap), limit) : 0;
+    }
+
+    private long percentOfDisk() {
+        return onDisk.bytes() > 0 ? percent(storedBytes(), onDisk.bytes()) : 0;
+    }
+
+    private static long percent(long part, long whole) {
+        return Math.min(part, Long.MAX_VALUE / 100) * 100 / whole;
     }
 
     private boolean isDiskFull() {

@@ -7,7 +7,7 @@ public final class PoisonCommandException extends IllegalStateException {
     private static final int LONGEST_CAUSE = 500;
 
     private static final String OF_A_TIMER = ". A timer takes two skips: after the first the due timers fire one at"
-            + " each entry, and the second drops the one that fails";
+            + " each entry, and the second puts the one that fails off by a day";
 
     private final long index;
     private final String problem;

@@ -16,6 +16,8 @@ final class CountedPairs implements SortedPairs.Mutable {
     private final SortedPairs.Mutable pairs;
     private final EffectSummary summary;
     private final List<Change> changes = new ArrayList<>();
+    private boolean keepsAll;
+    private long touchedBytes;
 
     /** A value is null when the key has none. */
     record Change(byte[] key, byte[] before, byte[] after) {}
@@ -44,7 +46,10 @@ final class CountedPairs implements SortedPairs.Mutable {
             case Keys.ANSWER, Keys.EXPIRY -> summary.answerBytes += growth;
             default -> summary.otherBytes += growth;
         }
-        changes.add(new Change(key, before, value));
+        touchedBytes += Math.abs(growth);
+        if (keepsAll || key[0] == Keys.SESSION) {
+            changes.add(new Change(key, before, value));
+        }
         return before;
     }
 
@@ -52,6 +57,17 @@ final class CountedPairs implements SortedPairs.Mutable {
         return value == null ? 0 : NODE_BYTES + Sized.ofArray(key.length) + Sized.ofArray(value.length);
     }
 
+    /** Returns the size of all pairs that were added or removed. */
+    long touchedBytes() {
+        return touchedBytes;
+    }
+
+    /** Must be called before the first change, for {@link #undo}. */
+    void keepAllChanges() {
+        keepsAll = true;
+    }
+
+    /** Returns at least the changes of the sessions' marks. */
     List<Change> changes() {
         return changes;
     }

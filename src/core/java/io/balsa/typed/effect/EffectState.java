@@ -5,16 +5,18 @@ import io.balsa.machine.KeptEffects;
 import io.balsa.machine.SessionMachine.Origin;
 import io.balsa.model.Holding;
 import io.balsa.store.SortedPairs;
+import io.balsa.threads.QueuedLogger;
 import io.balsa.typed.effect.BoundHandlers.Handled;
 import io.balsa.typed.effect.EffectStep.Turn;
 import io.balsa.typed.protocol.EffectRequest;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiPredicate;
-import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
 
 /**
  * The effects of one typed machine, through all its versions. The pairs are the state; this object has a copy of what
@@ -22,21 +24,32 @@ import java.util.stream.Stream;
  */
 @InternalApi
 public final class EffectState implements KeptEffects {
+    private static final Logger LOG = QueuedLogger.of(EffectState.class);
+
     /**
-     * While the quota is reached, events may still grow to this size, and so may the other effects together. So a full
-     * queue can still be worked off. Replicas decide by it, so it must not change.
+     * A queue that has filled the quota must still be worked off, and that takes timers and events. So events below
+     * this size never make a command be refused, and neither do the other effects together. Replicas decide by this
+     * constant and the next one, so they must not change.
      */
     private static final long GRACE_BYTES = 1 << 20;
+
+    /** Timers and stashed commands may grow up to this share of the quota, and so may the events of timers. */
+    private static final long OVERDRAWN_PERCENT = 110;
 
     private final Predicate<byte[]> watchesSenderOf;
     private final BiPredicate<Origin, byte[]> wouldGrow;
     private final SessionMarks marks = new SessionMarks();
     private EffectSummary summary = new EffectSummary();
-    private BooleanSupplier isQuotaReached = () -> false;
+    private LongSupplier percentUsed = () -> 0;
     private UnaryOperator<BoundHandlers> observed = UnaryOperator.identity();
     private long generation;
     private boolean isGenerationOver;
     private long skipped;
+
+    /** Whether the next entry is skipped, and needs a step although nothing may be due. */
+    private boolean isSkipDue;
+
+    private boolean hasWarnedOfPause;
 
     /**
      * @param watchesSenderOf asks the running version; see {@link BoundHandlers#watchesSenderOf}
@@ -51,6 +64,7 @@ public final class EffectState implements KeptEffects {
     public void load(SortedPairs pairs) {
         summary = EffectSummary.in(pairs);
         marks.load(pairs);
+        isSkipDue = false;
     }
 
     /** Returns whether there is no pair. */
@@ -85,7 +99,10 @@ public final class EffectState implements KeptEffects {
             return handled.reply();
         }
         EffectStep step = begin(handlers, origin);
-        byte[] reply = carryOut(step, command, handled, watches);
+        if (watches) {
+            step.watch(origin.session());
+        }
+        byte[] reply = step.afterCommand(command, handled);
         commit(step, handlers);
         return reply;
     }
@@ -104,13 +121,6 @@ public final class EffectState implements KeptEffects {
                 && !marks.isWatched(origin.session());
     }
 
-    private static byte[] carryOut(EffectStep step, byte[] command, Handled handled, boolean watches) {
-        if (watches) {
-            step.watchSession();
-        }
-        return step.afterCommand(command, handled);
-    }
-
     /**
      * Applies a command, and takes back what it has done to the effects. The caller takes back the rest.
      *
@@ -119,27 +129,32 @@ public final class EffectState implements KeptEffects {
     public boolean tryCommand(BoundHandlers handlers, Origin origin, byte[] command) {
         Handled handled = handlers.onCommand(origin, command);
         EffectStep step = new EffectStep(handlers, summary.copy(), origin, generation);
+        step.pairs().keepAllChanges();
         try {
-            carryOut(step, command, handled, beginsWatch(handlers, origin, command, handled));
+            step.afterCommand(command, handled);
         } finally {
             step.pairs().undo();
         }
-        return (summary.eventBytes >= GRACE_BYTES && step.summary().eventBytes > summary.eventBytes)
-                || (summary.otherBytes >= GRACE_BYTES && step.summary().otherBytes > summary.otherBytes);
+        return (hasManyEvents() && step.summary().eventBytes > summary.eventBytes)
+                || (hasManyOthers() && step.summary().otherBytes > summary.otherBytes);
     }
 
-    /** Returns whether a trial of a command could find anything. */
-    public boolean isBeyondGrace() {
-        return Math.max(summary.eventBytes, summary.otherBytes) >= GRACE_BYTES;
+    private boolean hasManyEvents() {
+        return summary.eventBytes >= GRACE_BYTES;
+    }
+
+    private boolean hasManyOthers() {
+        return summary.otherBytes + summary.answerBytes >= GRACE_BYTES && percentUsed.getAsLong() >= OVERDRAWN_PERCENT;
     }
 
     public long nextExpiry() {
-        return summary.nextDue();
+        return isSkipDue ? 0 : summary.nextDue();
     }
 
     public void expire(BoundHandlers handlers, Origin origin) {
         EffectStep step = begin(handlers, origin);
-        step.expire(turnAt(origin));
+        isSkipDue = false;
+        step.expire(turnAt(handlers, origin));
         commit(step, handlers);
     }
 
@@ -150,18 +165,26 @@ public final class EffectState implements KeptEffects {
     /** Call it only for a {@link #isHolder holder}. */
     public void sessionEnded(BoundHandlers handlers, Origin origin) {
         EffectStep step = begin(handlers, origin);
-        step.sessionEnded(turnAt(origin));
+        step.sessionEnded(turnAt(handlers, origin));
         commit(step, handlers);
     }
 
     /** Nothing can refuse a timer, so one that starts itself again would emit events without a limit. */
-    private Turn turnAt(Origin origin) {
-        if (isGenerationOver) {
-            return Turn.AWAIT_GENERATION;
-        } else if (origin.index() == skipped) {
+    private Turn turnAt(BoundHandlers handlers, Origin origin) {
+        if (origin.index() == skipped) {
             return Turn.SKIP;
+        } else if (isGenerationOver) {
+            return Turn.AWAIT_GENERATION;
         }
-        return summary.eventBytes >= GRACE_BYTES && isQuotaReached.getAsBoolean() ? Turn.AWAIT_ROOM : Turn.FIRE;
+        boolean pauses = hasManyEvents() && percentUsed.getAsLong() >= OVERDRAWN_PERCENT;
+        if (pauses && !hasWarnedOfPause) {
+            LOG.warn(
+                    "The timers of {} wait, because the state is beyond its quota and its events are not confirmed:"
+                            + " start their reader, or remove one that has gone; client.sh readers lists them",
+                    handlers.machine());
+        }
+        hasWarnedOfPause = pauses;
+        return pauses ? Turn.AWAIT_ROOM : Turn.FIRE;
     }
 
     /** Replaces the record of each timer, at an upgrade. */
@@ -216,13 +239,13 @@ public final class EffectState implements KeptEffects {
     }
 
     @Override
-    public void underQuota(BooleanSupplier isReached) {
-        isQuotaReached = isReached;
+    public void underQuota(LongSupplier percent) {
+        percentUsed = percent;
     }
 
     @Override
     public boolean wouldGrow(Origin origin, byte[] command) {
-        return isBeyondGrace() && wouldGrow.test(origin, command);
+        return (hasManyEvents() || hasManyOthers()) && wouldGrow.test(origin, command);
     }
 
     @Override
@@ -234,6 +257,7 @@ public final class EffectState implements KeptEffects {
     @Override
     public void skip(long index) {
         skipped = index;
+        isSkipDue = summary.stashed > 0;
     }
 
     @Override

@@ -22,8 +22,16 @@ import org.slf4j.Logger;
 final class EffectStep {
     private static final Logger LOG = QueuedLogger.of(EffectStep.class);
 
-    /** How long timers wait before they look at the quota again. Replicas decide by it, so it must not change. */
+    /** How long timers wait before they look at the quota again. Replicas decide by these, so they must not change. */
     private static final long QUOTA_PAUSE = 1000;
+
+    /** How long a timer that fails is put off, so that its handler can be fixed. */
+    private static final long AFTER_SKIP = 24 * 3_600_000;
+
+    /** When so many timers have fired, or have changed so many bytes, the others wait for the next entry. */
+    private static final int TIMERS_AT_ONCE = 10_000;
+
+    private static final long BYTES_AT_ONCE = 16 << 20;
 
     private final BoundHandlers handlers;
     private final EffectSummary summary;
@@ -37,10 +45,12 @@ final class EffectStep {
     /** The keys whose commands will run again. */
     private final Deque<byte[]> unstashed = new ArrayDeque<>();
 
+    private int fired;
+
     /** What the host says about the timers that are due at an entry. */
     enum Turn {
         FIRE,
-        /** An operator has skipped the entry. */
+        /** An operator has skipped the entry. A stashed command may be what fails, so the wait of all of them ends. */
         SKIP,
         /** The next generation has not begun, so an event could get a position of the lost history. */
         AWAIT_GENERATION,
@@ -68,8 +78,8 @@ final class EffectStep {
         return pairs;
     }
 
-    void watchSession() {
-        pairs.exchange(Keys.of(Keys.SESSION, entry.session(), 0), Keys.NO_VALUE);
+    void watch(long session) {
+        pairs.exchange(Keys.of(Keys.SESSION, session, 0), Keys.NO_VALUE);
     }
 
     /** Carries out what the handler of the entry's command has returned, and returns the reply for its client. */
@@ -121,6 +131,9 @@ final class EffectStep {
     /** Does all that is due, in the order of the times. Afterwards nothing is due before the next millisecond. */
     void expire(Turn turn) {
         long now = entry.time();
+        if (turn == Turn.SKIP) {
+            stash.clear(now);
+        }
         while (Math.min(nextTimer(), summary.nextExpiry) <= now) {
             if (nextTimer() <= summary.nextExpiry) {
                 onTimerDue(turn);
@@ -138,21 +151,26 @@ final class EffectStep {
     }
 
     /**
-     * An operator can skip only an entry, at which many timers may be due. So the first skip drops none of them, and
-     * lets them fire one at each entry. The second skip then drops the one that fails.
+     * An operator can skip only an entry, at which many timers may be due, or none may be at fault. So the first skip
+     * only lets them fire one at each entry. The second skip then puts off the one that fails. No timer is ever
+     * dropped.
      */
     private void onTimerDue(Turn turn) {
         boolean singly = summary.nextTimer <= summary.singlyUntil;
-        if (turn != Turn.FIRE || singly) {
-            summary.timersWaitUntil = entry.time() + (turn == Turn.AWAIT_ROOM ? QUOTA_PAUSE : 1);
-        }
         if (turn == Turn.FIRE) {
             fire(timers.takeFirst());
         } else if (turn == Turn.SKIP && singly) {
-            String name = timers.takeFirst().name().replaceAll("\\p{Cc}", " ");
-            LOG.warn("{} drops {} at index {}, as an operator has decided", handlers.machine(), name, entry.index());
+            String name = timers.postponeFirst(entry.time() + AFTER_SKIP).name();
+            LOG.warn(
+                    "{} puts {} off by a day, because an operator has skipped index {}: fix its handler before then",
+                    handlers.machine(),
+                    name,
+                    entry.index());
         } else if (turn == Turn.SKIP) {
             summary.singlyUntil = entry.time();
+        }
+        if (turn != Turn.FIRE || singly || ++fired >= TIMERS_AT_ONCE || pairs.touchedBytes() >= BYTES_AT_ONCE) {
+            summary.timersWaitUntil = entry.time() + (turn == Turn.AWAIT_ROOM ? QUOTA_PAUSE : 1);
         }
     }
 
@@ -209,7 +227,7 @@ final class EffectStep {
      */
     private boolean leavesQueue(Waiter waiter, Set<Long> stashedAgain) {
         long index = waiter.ticket().index();
-        Handled handled = handlers.onCommand(new Origin(index, entry.time(), waiter.session()), waiter.command());
+        Handled handled = runAgain(waiter);
         int keysBefore = unstashed.size();
         Optional<StashCommand> wait = carryOut(handled.actions()).filter(again -> again.longestWait() > 0);
         if (wait.isEmpty()) {
@@ -223,5 +241,19 @@ final class EffectStep {
         byte[] key = Keys.bytesOf(wait.get().key());
         stash.replace(waiter, key, handled.reply());
         return !Arrays.equals(key, waiter.key());
+    }
+
+    /** The version that has stashed the command may not have watched its session. */
+    private Handled runAgain(Waiter waiter) {
+        long index = waiter.ticket().index();
+        if (waiter.session() != 0 && handlers.watchesSenderOf(waiter.command())) {
+            watch(waiter.session());
+        }
+        try {
+            return handlers.onCommand(new Origin(index, entry.time(), waiter.session()), waiter.command());
+        } catch (RuntimeException failure) {
+            throw new IllegalStateException(
+                    "the stashed command of index " + index + " has thrown " + failure, failure);
+        }
     }
 }

@@ -22,6 +22,9 @@ final class Stash {
     static final int MOST_COMMANDS = 10_000;
     static final long LONGEST_WAIT = 3_600_000;
 
+    /** No command is stashed while the answers that no client has released take so much. */
+    static final long MOST_ANSWER_BYTES = 16 << 20;
+
     /**
      * How long an answer is kept, unless its client releases it. Answers expire together, at multiples of ten seconds.
      */
@@ -91,7 +94,7 @@ final class Stash {
     }
 
     boolean isFull() {
-        return summary.stashed >= MOST_COMMANDS;
+        return summary.stashed >= MOST_COMMANDS || summary.answerBytes >= MOST_ANSWER_BYTES;
     }
 
     void add(Waiter waiter) {
@@ -139,9 +142,17 @@ final class Stash {
 
     /** Ends the wait of all commands of a session, without their handlers. */
     void sessionEnded(long session, long now) {
+        endWaits(Keys.of(Keys.SESSION, session), now);
+    }
+
+    /** Ends the wait of all commands, without their handlers. */
+    void clear(long now) {
+        endWaits(Keys.of(Keys.SESSION), now);
+    }
+
+    private void endWaits(byte[] marks, long now) {
         List<Long> indexes = new ArrayList<>();
-        pairs.iterate(KeyRange.withPrefix(Keys.of(Keys.SESSION, session)))
-                .forEachRemaining(mark -> indexes.add(Keys.lastNumber(mark.key())));
+        pairs.iterate(KeyRange.withPrefix(marks)).forEachRemaining(mark -> indexes.add(Keys.lastNumber(mark.key())));
         indexes.forEach(index -> find(pairs, index).ifPresent(waiter -> answer(waiter, waiter.otherwise(), now)));
     }
 

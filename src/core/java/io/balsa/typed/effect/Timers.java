@@ -28,9 +28,14 @@ final class Timers {
      * A timer that has fired.
      *
      * @param session the one that has ended; 0 for a timer with a key
-     * @param name says which it is, for people to read
      */
-    record Fired(long session, byte[] timer, String name) {}
+    record Fired(long session, String key, byte[] timer) {
+        /** Says which it is, for people to read. */
+        String name() {
+            String shown = key.substring(0, Math.min(key.length(), LONGEST_SHOWN_KEY));
+            return session == 0 ? "the timer \"" + shown.replaceAll("\\p{Cc}", " ") + "\"" : "the end of a session";
+        }
+    }
 
     Timers(SortedPairs.Mutable pairs, EffectSummary summary) {
         this.pairs = pairs;
@@ -67,12 +72,21 @@ final class Timers {
         byte[] id = Arrays.copyOfRange(first.key(), KIND_AT + 1, first.key().length);
         remove(first.key());
         if (first.key()[KIND_AT] == OF_SESSION) {
-            return new Fired(Keys.lastNumber(id), first.value(), "the end of a session");
+            return new Fired(Keys.lastNumber(id), "", first.value());
         }
         pairs.exchange(Keys.of(Keys.TIMER_BY_KEY, id), null);
-        String key = Keys.textIn(id);
-        String shown = key.substring(0, Math.min(key.length(), LONGEST_SHOWN_KEY));
-        return new Fired(0, first.value(), "the timer \"" + shown + "\"");
+        return new Fired(0, Keys.textIn(id), first.value());
+    }
+
+    /** Makes the timer that is due first due at a later time, and returns it. There must be one. */
+    Fired postponeFirst(long due) {
+        Fired first = takeFirst();
+        if (first.session() == 0) {
+            start(first.key(), first.timer(), due);
+        } else {
+            sessionEnded(first.session(), due);
+        }
+        return first;
     }
 
     private void remove(byte[] key) {
