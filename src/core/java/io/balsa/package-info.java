@@ -133,6 +133,8 @@
  *   a state machine gets its next version       replica.MachineVersions#raised decides; in machine.version,
  *                                               VersionChanges applies it, SupportedVersions refuses other code
  *   a record becomes a command or a snapshot    typed.RequestFormat, typed.json.Mappers
+ *   a timer fires, or a command is stashed      typed.effect has the overview; typed.effect.EffectStep
+ *   a reader gets events                        typed.EventSubscription asks, typed.effect.KeptEvents answers
  *   a value is shown to survive its bytes       typed.json.TypeTrial, typed.StateReadBack, machine.version.ReplayCheck
  *   a command finds its named machine           machine.HostedMachines, model.MachineAddress
  *   what a machine can do                       machine.HostedMachine

@@ -23,6 +23,7 @@ import picocli.CommandLine.Command;
             Locks.class,
             Watches.class,
             Banks.class,
+            WorkQueues.class,
             Recovery.class,
             Starts.class,
             LargeStates.class,

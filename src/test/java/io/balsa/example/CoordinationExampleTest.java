@@ -103,11 +103,9 @@ final class CoordinationExampleTest {
         raft.close();
     }
 
-    // begin machines
     static Raft start(Config config) {
         return Raft.start(config, NamedMachines.of(new KeyValueMachine()).with("doors", new DoorMachine()));
     }
-    // end machines
 
     @Test
     void allInOne() throws InterruptedException {
@@ -210,7 +208,6 @@ final class CoordinationExampleTest {
 
     @Test
     void aMachineOfYourOwn() throws Exception {
-        // begin doors
         KeptSession ann = KeptSession.open(raft, Duration.ofSeconds(10))
                 .toCompletableFuture()
                 .get();
@@ -222,7 +219,6 @@ final class CoordinationExampleTest {
                 .await(bytes("door"), Duration.ofMinutes(1))
                 .thenAccept(free -> jobs.note("the door is " + text(free.reply())));
         ann.close();
-        // end doors
 
         assertThat(jobs.next()).isEqualTo("the door is free");
     }

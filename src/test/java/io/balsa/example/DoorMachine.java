@@ -12,7 +12,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 
-// begin machine
 /** Locks by name. Each grant has a fence, larger than those of all grants before: the index of its command. */
 public final class DoorMachine implements SessionMachine, Watchable {
     private static final int MOST_BYTES = 1_000;
@@ -57,9 +56,7 @@ public final class DoorMachine implements SessionMachine, Watchable {
         Grant grant = grants.get(text(lock));
         return bytes(grant == null ? "free" : "held by " + grant.owner());
     }
-    // end machine
 
-    // begin sessions
     /** The owner has closed its session, or has died. */
     @Override
     public void sessionEnded(Origin origin) {
@@ -86,9 +83,7 @@ public final class DoorMachine implements SessionMachine, Watchable {
         String name = text(lock);
         return () -> !grants.containsKey(name);
     }
-    // end sessions
 
-    // begin snapshot
     @Override
     public void snapshot(OutputStream out) throws IOException {
         DataOutputStream data = new DataOutputStream(out);
@@ -112,7 +107,6 @@ public final class DoorMachine implements SessionMachine, Watchable {
         grants.clear();
         grants.putAll(saved);
     }
-    // end snapshot
 
     static byte[] bytes(String text) {
         return text.getBytes(StandardCharsets.UTF_8);

@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -43,6 +44,17 @@ final class WorkQueueTest {
         }
     }
     // end worker
+
+    // begin reader
+    static void report(TypedClient queue, Consumer<Dead> pager) {
+        try (EventSubscription<Dead> events = queue.events("pager", Dead.class)) {
+            for (Event<Dead> event : join(events.next(Duration.ofMinutes(1)))) { // a program repeats this
+                pager.accept(event.value());
+                events.confirm(event.position());
+            }
+        }
+    }
+    // end reader
 
     @Test
     void aQueryWaitsUntilAWorkerHasFinishedTheJob(TestCluster cluster) {
@@ -67,9 +79,10 @@ final class WorkQueueTest {
             leader.restart();
         }
 
-        try (EventSubscription<Dead> dead = queue.events("report", Dead.class)) {
-            assertThat(join(dead.next(LONG))).extracting(Event::value).containsExactly(new Dead(id, "mail"));
-        }
+        List<Dead> dead = new ArrayList<>();
+        report(queue, dead::add);
+        assertThat(dead).containsExactly(new Dead(id, "mail"));
+        cluster.await("the event is confirmed", () -> join(queue.readers()).kept() == 0);
         assertThat(join(queue.submit(new Finish(id, 3)))).isFalse();
         assertThat(join(queue.read(new Backlog()))).isZero();
     }

@@ -33,9 +33,10 @@ final class ExamplePagesTest {
         "tutorial.md, Teller, teller",
         "tutorial.md, BankV2, second",
         "tutorial.md, Counter, counter",
-        "tutorial.md, DoorMachine, machine",
-        "tutorial.md, DoorMachine, sessions",
-        "tutorial.md, DoorMachine, snapshot",
+        "tutorial.md, WorkQueue, queue",
+        "tutorial.md, WorkQueueTest, worker",
+        "events.md, WorkQueueTest, reader",
+        "events.md, DeadJobTable, copy",
         "testing.md, BankSimulationTest, simulation",
         "testing.md, BankSimulationTest, upgrade",
         "testing.md, WorkQueueKitTest, unit",
@@ -48,9 +49,7 @@ final class ExamplePagesTest {
         "coordination.md, CoordinationExampleTest, values",
         "coordination.md, CoordinationExampleTest, stages",
         "coordination.md, Invoices, storage",
-        "coordination.md, CoordinationExampleTest, shedlock",
-        "tutorial.md, CoordinationExampleTest, machines",
-        "tutorial.md, CoordinationExampleTest, doors"
+        "coordination.md, CoordinationExampleTest, shedlock"
     })
     void showsTheCodeThatRuns(String page, String file, String part) throws IOException {
         List<String> source = Files.readAllLines(Path.of("src/test/java/io/balsa/example", file + ".java"));
