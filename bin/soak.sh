@@ -69,6 +69,7 @@ seeds() {
     step seeds-mistakes bin/sim.sh --seeds 2000 --profile mistakes
     step seeds-store bin/sim.sh --seeds 1000 --profile store
     step seeds-locks bin/sim.sh --seeds 1000 --profile locks
+    longer EffectSeedsTest simulation.seeds=500
     step schedules bin/schedules.sh --seeds 3000
 }
 
@@ -106,6 +107,7 @@ rounds() {
     longer DiscoverySeedsTest,DivergenceTest,PoisonCommandTest,QuotaSeedsTest,RestoreSeedsTest,VersionSeedsTest \
         sim.incidents=100
     longer PlantedBugsTest,SoundMachinesTest simulation.runs=100 simulation.seeds=1000
+    longer EffectSimulationTest simulation.seeds=100
     longer RocksEngineTest,SimEngineContractTest balsa.engine.flips=300
     longer CodecPropertiesTest balsa.types.seeds=10000
     step ScheduledJobIT mvn -B -ntp -b singlethreaded -Pall -pl src/spring/test/boot3,src/spring/test/boot4 -am \

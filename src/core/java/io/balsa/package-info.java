@@ -164,6 +164,7 @@
  *   a node is ready, or healthy                 monitor.Health, monitor.CatchUpCheck, http.monitoring.WriteCheck
  *   an operator verifies, refills or skips      client.ReplicaAdmin, for client.Admin, the verbs and the routes
  *   a test simulates a user's machine           testkit.Simulation, sim.machine.MachineRun, sim.replay.ReplayChecks
+ *   a test checks timers, waiters and events    testkit.MachineTestKit; in a simulation sim.effects.EffectModel
  *   a test crashes or cuts off a real node      testkit.TestCluster, testkit.TestNode, testkit.MessageFilter
  *
  * Changes; src/site/markdown/contributing.md has the steps

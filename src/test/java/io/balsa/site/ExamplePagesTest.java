@@ -39,6 +39,7 @@ final class ExamplePagesTest {
         "events.md, DeadJobTable, copy",
         "testing.md, BankSimulationTest, simulation",
         "testing.md, BankSimulationTest, upgrade",
+        "testing.md, WorkQueueSimulationTest, simulation",
         "testing.md, WorkQueueKitTest, unit",
         "testing.md, BankClusterTest, cluster",
         "testing.md, BankClusterTest, upgrade",

@@ -14,12 +14,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.random.RandomGenerator;
 
 /**
  * A machine that uses every effect, with the same rules on the heap and on disk. It counts items on shelves. Version 1
  * knows only {@link Put} and has no effect, version 2 has them all, and version 3 has another record for its timers.
  */
-final class Depot {
+public final class Depot {
     static final List<String> SHELVES = List.of("a", "b", "c");
 
     /** The reply to a command that has waited in vain. */
@@ -55,6 +56,30 @@ final class Depot {
     record Counts(Map<String, Long> items) {}
 
     private Depot() {}
+
+    /** More items are wanted than come, so that commands wait. Some timers repeat for ever. */
+    public static Command<?> command(RandomGenerator random) {
+        return switch (random.nextInt(10)) {
+            case 0 -> new Put(shelf(random));
+            case 1 -> new Cancel(shelf(random));
+            case 2, 3 -> new Order(shelf(random), millis(random), random.nextInt(-1, 3), shelf(random));
+            case 4, 5 -> new Roam(shelf(random), millis(random));
+            default -> new Take(shelf(random), millis(random));
+        };
+    }
+
+    public static Query<?> query(RandomGenerator random) {
+        return new Stock(shelf(random));
+    }
+
+    private static String shelf(RandomGenerator random) {
+        return SHELVES.get(random.nextInt(SHELVES.size()));
+    }
+
+    /** Few values, so that timers and waits are due together. */
+    private static long millis(RandomGenerator random) {
+        return List.of(0, 30, 30, 100, 100, 1000, 100_000).get(random.nextInt(7));
+    }
 
     /** The state during one call of a handler. */
     private interface Shelves<S> {
@@ -107,10 +132,10 @@ final class Depot {
         return order.repeats() == 0 ? done : order(done, next, version);
     }
 
-    static final class OnHeap extends TypedMachine<Counts> {
+    public static final class OnHeap extends TypedMachine<Counts> {
         private final int version;
 
-        OnHeap(int version) {
+        public OnHeap(int version) {
             this.version = version;
         }
 
@@ -163,11 +188,11 @@ final class Depot {
         }
     }
 
-    static final class OnDisk extends TypedDiskMachine {
+    public static final class OnDisk extends TypedDiskMachine {
         private final Table<String, Long> items = table("items", String.class, Long.class);
         private final int version;
 
-        OnDisk(int version) {
+        public OnDisk(int version) {
             this.version = version;
         }
 

@@ -11,6 +11,7 @@
  * disk      keeps synced and unsynced data apart
  * server    puts a production server on these three; starts and crashes its processes
  * replay    repeats the steps of a user's state machine without a cluster
+ * effects   checks the timers, stashed commands and events of a typed machine against a model
  * machine   runs a user's state machine in a cluster, for testkit.Simulation
  * </pre>
  *

@@ -3,9 +3,11 @@ package io.balsa.testkit;
 import io.balsa.machine.StateMachine;
 import io.balsa.model.MachineAddress;
 import io.balsa.sim.machine.MachineSimulation;
+import io.balsa.sim.machine.MachineSimulation.FollowUp;
 import io.balsa.sim.machine.MachineSimulation.Generator;
 import io.balsa.sim.replay.Code;
 import io.balsa.sim.replay.Step;
+import io.balsa.typed.Command;
 import java.io.Serializable;
 import java.time.Duration;
 import java.util.List;
@@ -33,6 +35,11 @@ import java.util.stream.Stream;
  * replayed with a snapshot after each one, and in a second JVM with another salt for hashes, locale, time zone, charset
  * and clock. A failure is shrunk to a few commands, and says what differs.
  *
+ * <p>The effects of a typed machine need no set-up. Clients wait for their stashed commands, cancel some, and die, so
+ * that their sessions end. Readers confirm events, crash, go on, and are removed. In three seeds of four, the machine's
+ * log time leaps by delays that its handlers have asked for, so that long timers fire too. Each timer must fire once
+ * and on time, each stashed command must have one answer, and each reader must get each event.
+ *
  * <p>Further replays find a query that writes, a {@code restore} that keeps old entries, and a {@code freeze} or {@code
  * digest} that does not copy. The nodes of a {@code DiskMachine} keep their store on the simulated disks, without
  * RocksDB.
@@ -53,13 +60,21 @@ public final class Simulation<M extends StateMachine> {
     private final Code<M> code;
     private final Optional<Code<?>> old;
     private final List<Generator> generators;
+    private final List<FollowUp<?, ?>> followUps;
     private final long firstSeed;
     private final int seeds;
 
-    private Simulation(Code<M> code, Optional<Code<?>> old, List<Generator> generators, long firstSeed, int seeds) {
+    private Simulation(
+            Code<M> code,
+            Optional<Code<?>> old,
+            List<Generator> generators,
+            List<FollowUp<?, ?>> followUps,
+            long firstSeed,
+            int seeds) {
         this.code = code;
         this.old = old;
         this.generators = generators;
+        this.followUps = followUps;
         this.firstSeed = firstSeed;
         this.seeds = seeds;
     }
@@ -73,10 +88,22 @@ public final class Simulation<M extends StateMachine> {
     @FunctionalInterface
     public interface Factory<M extends StateMachine> extends Supplier<M>, Serializable {}
 
+    /**
+     * Makes a command from a reply; see {@link #onReply}.
+     *
+     * @param <C> the type of the command that was answered
+     * @param <R> the type of its reply
+     */
+    @FunctionalInterface
+    public interface ReplyGenerator<C, R> {
+        /** Returns the next command, if there is one. It must depend on nothing but the arguments. */
+        Optional<? extends Command<?>> next(C command, R reply, RandomGenerator random);
+    }
+
     /** Begins a simulation of 20 seeds, from seed 1 on. The machine may be typed, on bytes, or several. */
     public static <M extends StateMachine> Simulation<M> of(Factory<M> machine) {
         Code<M> code = new Code<>(Objects.requireNonNull(machine, "machine"), List.of());
-        return new Simulation<>(code, Optional.empty(), List.of(), 1, DEFAULT_SEEDS);
+        return new Simulation<>(code, Optional.empty(), List.of(), List.of(), 1, DEFAULT_SEEDS);
     }
 
     /**
@@ -92,6 +119,19 @@ public final class Simulation<M extends StateMachine> {
     /** Adds a generator of commands for the machine of this name in a {@code NamedMachines}. */
     public Simulation<M> commands(String machine, Function<RandomGenerator, ?> generator) {
         return with(Step.Kind.COMMAND, MachineAddress.check(machine), generator);
+    }
+
+    /**
+     * Adds a generator that sees the replies to one kind of command of a typed machine, for commands that need them: a
+     * worker can finish only a job that it has claimed. It also sees the replies to stashed commands, and to its own.
+     * The same client sends its command to the same machine within 200 ms, unless that client has died or is busy.
+     *
+     * @param type a record, or an interface of records
+     */
+    public <R, C extends Command<R>> Simulation<M> onReply(Class<C> type, ReplyGenerator<C, R> generator) {
+        FollowUp<C, R> followUp = new FollowUp<>(
+                Objects.requireNonNull(type, "type"), Objects.requireNonNull(generator, "generator")::next);
+        return new Simulation<>(code, old, generators, append(followUps, followUp), firstSeed, seeds);
     }
 
     /**
@@ -111,7 +151,7 @@ public final class Simulation<M extends StateMachine> {
 
     private Simulation<M> with(Step.Kind kind, String machine, Function<RandomGenerator, ?> function) {
         Generator generator = new Generator(kind, machine, Objects.requireNonNull(function, "generator"));
-        return new Simulation<>(code, old, append(generators, generator), firstSeed, seeds);
+        return new Simulation<>(code, old, append(generators, generator), followUps, firstSeed, seeds);
     }
 
     /**
@@ -130,7 +170,7 @@ public final class Simulation<M extends StateMachine> {
     private Simulation<M> withInvariant(String name, Predicate<? super M> condition) {
         Code.Invariant<M> invariant = new Code.Invariant<>(name, Objects.requireNonNull(condition, "condition"));
         Code<M> checked = new Code<>(code.factory(), append(code.invariants(), invariant));
-        return new Simulation<>(checked, old, generators, firstSeed, seeds);
+        return new Simulation<>(checked, old, generators, followUps, firstSeed, seeds);
     }
 
     /**
@@ -140,7 +180,7 @@ public final class Simulation<M extends StateMachine> {
      */
     public Simulation<M> upgradeFrom(Factory<?> oldMachine) {
         Code<?> before = Code.withoutInvariants(Objects.requireNonNull(oldMachine, "oldMachine"));
-        return new Simulation<>(code, Optional.of(before), generators, firstSeed, seeds);
+        return new Simulation<>(code, Optional.of(before), generators, followUps, firstSeed, seeds);
     }
 
     /**
@@ -152,12 +192,12 @@ public final class Simulation<M extends StateMachine> {
         if (count < 1) {
             throw new IllegalArgumentException(count + " seeds would test nothing: run at least 1");
         }
-        return new Simulation<>(code, old, generators, firstSeed, count);
+        return new Simulation<>(code, old, generators, followUps, firstSeed, count);
     }
 
     /** Sets the first seed; the others follow it. Pass a number that changes to run new seeds in each build. */
     public Simulation<M> firstSeed(long seed) {
-        return new Simulation<>(code, old, generators, seed, seeds);
+        return new Simulation<>(code, old, generators, followUps, seed, seeds);
     }
 
     /** Runs only this seed, to repeat a failure. A seed takes another course with another version of Balsa. */
@@ -169,12 +209,13 @@ public final class Simulation<M extends StateMachine> {
      * Runs the seeds until one fails.
      *
      * @throws AssertionError when a seed fails; when a step of the machine takes more than a minute; when the
-     *     seeds have run no fault, or no command that changed the state; when this thread is interrupted
+     *     seeds have run no fault, or no command that changed the state; when an {@link #onReply} has made no command;
+     *     when this thread is interrupted
      * @throws IllegalArgumentException when the factory cannot be serialized, or lacks a machine that is named
      */
     public Report run() {
-        return new Report(
-                MachineSimulation.run(new MachineSimulation.Plan(code, old, generators, firstSeed, seeds, PATIENCE)));
+        return new Report(MachineSimulation.run(
+                new MachineSimulation.Plan(code, old, generators, followUps, firstSeed, seeds, PATIENCE)));
     }
 
     private static <T> List<T> append(List<T> list, T last) {
@@ -239,12 +280,33 @@ public final class Simulation<M extends StateMachine> {
             return counts.applyAsLong("upgrades");
         }
 
+        /** Returns how many timers of typed machines have fired. */
+        public long timers() {
+            return counts.applyAsLong("timers");
+        }
+
+        /** Returns how many commands typed machines have stashed. */
+        public long waiters() {
+            return counts.applyAsLong("waiters");
+        }
+
+        /** Returns how many events typed machines have emitted. */
+        public long events() {
+            return counts.applyAsLong("events");
+        }
+
+        /** Returns how often a handler of {@code onSessionEnded} has run. */
+        public long endedSessions() {
+            return counts.applyAsLong("endedSessions");
+        }
+
         @Override
         public String toString() {
             return seeds() + " seeds: " + commands() + " commands, " + repeatedCommands() + " repeated, " + queries()
                     + " queries, " + crashes() + " crashes, " + powerCuts() + " power cuts, " + partitions()
                     + " partitions, " + snapshots() + " snapshots, " + snapshotsInstalled() + " installed, "
-                    + upgrades() + " upgrades";
+                    + upgrades() + " upgrades, " + timers() + " timers, " + waiters() + " waiters, " + events()
+                    + " events, " + endedSessions() + " ended sessions";
         }
     }
 }

@@ -113,7 +113,7 @@ final class MachineSimulationTest {
         List<MachineSimulation.Generator> commands =
                 List.of(new MachineSimulation.Generator(Step.Kind.COMMAND, "", random -> "wait"));
         MachineSimulation.Plan plan = new MachineSimulation.Plan(
-                Code.withoutInvariants(factory), Optional.empty(), commands, 5, 1, Duration.ofSeconds(1));
+                Code.withoutInvariants(factory), Optional.empty(), commands, List.of(), 5, 1, Duration.ofSeconds(1));
 
         assertThatThrownBy(() -> MachineSimulation.run(plan))
                 .isInstanceOf(AssertionError.class)

@@ -1,115 +1,142 @@
 package io.balsa.sim.machine;
 
-import io.balsa.Applied;
 import io.balsa.Consistency;
-import io.balsa.client.RaftClient;
 import io.balsa.client.delivery.Freshness;
-import io.balsa.client.delivery.Outcome;
-import io.balsa.config.ClientSettings;
-import io.balsa.model.MachineAddress;
-import io.balsa.model.NodeId;
+import io.balsa.sim.machine.MachineSimulation.FollowUp;
 import io.balsa.sim.machine.MachineSimulation.Generator;
 import io.balsa.sim.replay.Requests;
-import io.balsa.sim.runtime.SimProcess;
-import io.balsa.sim.server.SimDialer;
-import io.balsa.sim.server.SimEnvironment;
+import io.balsa.sim.replay.Step;
+import io.balsa.sim.runtime.EventCounts;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.SplittableRandom;
-import java.util.function.Consumer;
-import org.apache.pekko.actor.typed.ActorRef;
 
 /**
  * A program that sends what the user's generators return through the production client. Now and then it closes its
- * session or crashes, and begins again with another one.
+ * session or crashes, and begins again with another one. For a machine with effects it does that more often, and half
+ * of its processes have sessions that expire within a second.
  */
 final class GeneratedLoad {
     private static final int MAX_REQUESTS = 6;
     private static final int LONGEST_PAUSE_MILLIS = 200;
     private static final int MEAN_BURSTS_OF_A_PROCESS = 20;
-    private static final ClientSettings SETTINGS =
-            new ClientSettings(Duration.ofSeconds(5), 4, 1024 * 1024, SimEnvironment.LARGEST_COMMAND, 16, false);
+    private static final int MEAN_BURSTS_WITH_EFFECTS = 8;
     private static final List<Freshness> LINEARIZABLE = List.of(
             Freshness.of(Consistency.LINEARIZABLE), Freshness.linearizableAnywhere(), Freshness.of(Consistency.LEASE));
 
     private final String name;
-    private final MachineCluster cluster;
-    private final MachineHistory history;
+    private final ClientProcess.Context context;
+    private final Requests requests;
     private final List<Generator> commands;
     private final List<Generator> queries;
-    private final Requests requests;
+    private final List<FollowUp<?, ?>> followUps;
+    private final EventCounts counts;
     private final SplittableRandom random;
-    private ClientProcess current;
+    private Sender current;
     private int starts;
     private boolean closed;
 
-    GeneratedLoad(
-            String name,
-            MachineCluster cluster,
-            MachineHistory history,
-            List<Generator> generators,
-            Requests requests) {
+    GeneratedLoad(String name, ClientProcess.Context context, MachineSimulation.Plan plan, EventCounts counts) {
         this.name = name;
-        this.cluster = cluster;
-        this.history = history;
-        this.commands = generators.stream().filter(Generator::makesCommands).toList();
-        this.queries = generators.stream().filter(each -> !each.makesCommands()).toList();
-        this.requests = requests;
-        this.random = cluster.environment().random().split();
-        this.current = new ClientProcess();
+        this.context = context;
+        this.requests = context.requests();
+        this.commands =
+                plan.generators().stream().filter(Generator::makesCommands).toList();
+        this.queries =
+                plan.generators().stream().filter(each -> !each.makesCommands()).toList();
+        this.followUps = plan.followUps();
+        this.counts = counts;
+        this.random = context.environment().random().split();
+        this.current = new Sender();
         scheduleNext();
     }
 
-    /** One process with one client. */
-    private final class ClientProcess {
-        private final SimProcess process;
-        private Optional<ActorRef<RaftClient.Command>> client = Optional.empty();
+    /** One process, with the requests that it waits for. */
+    private final class Sender {
+        private final ClientProcess process = new ClientProcess(name + "-" + ++starts, context, this::chooseSession);
+        private final Waiters waiters = new Waiters(process, random);
+
+        /** A command that is stashed no longer counts. */
         private int open;
 
-        ClientProcess() {
-            SimEnvironment environment = cluster.environment();
-            NodeId id = NodeId.of(name + "-" + ++starts);
-            RaftClient.Setup setup = new RaftClient.Setup(
-                    SimEnvironment.TARGET,
-                    MachineCluster.IDS.stream().map(SimEnvironment::address).toList(),
-                    SETTINGS,
-                    environment.runtime()::nanos,
-                    new SimDialer(id, environment, cluster.servers()),
-                    0);
-            process = environment
-                    .system()
-                    .boot(id.name(), itself -> RaftClient.create(setup), ref -> client = Optional.of(ref));
+        private void chooseSession(ClientProcess started) {
+            if (requests.declareEffects() && random.nextBoolean()) {
+                started.useShortSessions(Duration.ofMillis(random.nextInt(200, 1000)));
+            }
         }
 
-        void kill() {
-            cluster.environment().system().kill(process);
+        void sendGenerated() {
+            List<Generator> generators = queries.isEmpty() || random.nextInt(4) > 0 ? commands : queries;
+            Generator generator = generators.get(random.nextInt(generators.size()));
+            Object request = generator.next(random.split());
+            if (generator.makesCommands()) {
+                submit(generator.machine(), request);
+                return;
+            }
+            byte[] query = requests.encode(Step.Kind.QUERY, requests.sectionOf(generator.machine()), request);
+            open++;
+            process.read(
+                    generator.machine(), query, LINEARIZABLE.get(random.nextInt(LINEARIZABLE.size())), any -> open--);
+        }
+
+        private void submit(String machine, Object command) {
+            byte[] bytes = requests.encode(Step.Kind.COMMAND, requests.sectionOf(machine), command);
+            open++;
+            process.submit(machine, bytes, outcome -> {
+                open--;
+                outcome.ifPresent(reply -> requests.ticketIn(requests.sectionOf(machine), reply)
+                        .ifPresentOrElse(
+                                ticket -> waiters.follow(machine, ticket, last -> onReply(machine, command, last)),
+                                () -> onReply(machine, command, reply)));
+            });
+        }
+
+        private void onReply(String machine, Object command, byte[] reply) {
+            for (FollowUp<?, ?> followUp : followUps) {
+                if (followUp.type().isInstance(command)) {
+                    process.later(
+                            random.nextInt(LONGEST_PAUSE_MILLIS), () -> follow(followUp, machine, command, reply));
+                }
+            }
+        }
+
+        /** Commands that lead to each other would multiply without the limit. */
+        private <R> void follow(FollowUp<?, R> followUp, String machine, Object command, byte[] reply) {
+            String section = requests.sectionOf(machine);
+            if (!closed && open < 2 * MAX_REQUESTS && !requests.isUnreadable(section, reply)) {
+                followUp.next(command, requests.<R>decodeReply(section, command, reply), random.split())
+                        .ifPresent(next -> {
+                            counts.add(followUp.count(), 1);
+                            submit(machine, next);
+                        });
+            }
         }
     }
 
-    /** Begins no more requests. */
+    /** Begins no more requests, and cancels those that are stashed. */
     void close() {
         closed = true;
+        current.waiters.close();
     }
 
     boolean isIdle() {
-        return current.open == 0;
+        return current.open == 0 && current.waiters.isIdle();
     }
 
     private void scheduleNext() {
         long pause = Duration.ofMillis(random.nextInt(LONGEST_PAUSE_MILLIS)).toNanos();
-        cluster.environment().runtime().after(pause, this::next);
+        context.environment().runtime().after(pause, this::next);
     }
 
     private void next() {
         if (closed) {
             return;
         }
-        if (current.client.isPresent() && current.open < MAX_REQUESTS) {
+        if (current.process.hasStarted() && current.open < MAX_REQUESTS) {
             for (int left = random.nextInt(MAX_REQUESTS); left >= 0; left--) {
-                current.client.get().tell(request(current));
+                current.sendGenerated();
             }
-            if (random.nextInt(MEAN_BURSTS_OF_A_PROCESS) == 0) {
+            if (random.nextInt(requests.declareEffects() ? MEAN_BURSTS_WITH_EFFECTS : MEAN_BURSTS_OF_A_PROCESS) == 0) {
                 replaceProcess();
             }
         }
@@ -117,31 +144,12 @@ final class GeneratedLoad {
     }
 
     private void replaceProcess() {
-        ClientProcess ending = current;
-        current = new ClientProcess();
+        ClientProcess ending = current.process;
+        current = new Sender();
         if (random.nextBoolean()) {
             ending.kill();
         } else {
-            ending.client.orElseThrow().tell(new RaftClient.Leave(outcome -> ending.kill()));
+            ending.leave();
         }
-    }
-
-    private RaftClient.Command request(ClientProcess sender) {
-        List<Generator> generators = queries.isEmpty() || random.nextInt(4) > 0 ? commands : queries;
-        Generator generator = generators.get(random.nextInt(generators.size()));
-        String machine = requests.sectionOf(generator.machine());
-        byte[] bytes = requests.encode(generator.kind(), machine, generator.next(random.split()));
-        Consumer<Outcome<Applied>> record = history.begin(generator.kind(), machine, bytes);
-        Consumer<Outcome<Applied>> answer = outcome -> {
-            sender.open--;
-            if (sender.process.isUp()) {
-                record.accept(outcome);
-            }
-        };
-        sender.open++;
-        byte[] addressed = generator.machine().isEmpty() ? bytes : MachineAddress.put(generator.machine(), bytes);
-        return generator.makesCommands()
-                ? new RaftClient.Submit(addressed, answer)
-                : new RaftClient.Query(addressed, LINEARIZABLE.get(random.nextInt(LINEARIZABLE.size())), answer);
     }
 }

@@ -2,6 +2,7 @@ package io.balsa.sim.machine;
 
 import io.balsa.config.Settings;
 import io.balsa.machine.StateMachine;
+import io.balsa.model.EntryId;
 import io.balsa.model.NodeId;
 import io.balsa.sim.runtime.SimProcess;
 import io.balsa.sim.server.BasicChecks;
@@ -26,6 +27,9 @@ final class MachineCluster {
     /** A session then lasts for 1.5 seconds, so that those of crashed clients expire within a run. */
     private static final int SESSIONS = 6;
 
+    /** Readers and short sessions need room too, and a session that holds something is not removed to make it. */
+    private static final int SESSIONS_WITH_EFFECTS = 12;
+
     private final SimEnvironment environment;
     private final SimSettings settings;
     private final Function<NodeId, StateMachine> machines;
@@ -34,9 +38,9 @@ final class MachineCluster {
     private final SimDialer operator;
 
     /** @param machines makes the machine for each new process of a server */
-    MachineCluster(long seed, Function<NodeId, StateMachine> machines) {
+    MachineCluster(long seed, boolean hasEffects, Function<NodeId, StateMachine> machines) {
         this.environment = new SimEnvironment(seed);
-        this.settings = SimSettings.usual(tuning(seed));
+        this.settings = SimSettings.usual(tuning(seed).withSessions(hasEffects ? SESSIONS_WITH_EFFECTS : SESSIONS));
         this.machines = machines;
         this.servers = IDS.stream().<SimServer>map(Server::new).toList();
         this.operator = new SimDialer(NodeId.of("operator"), environment, servers);
@@ -50,7 +54,7 @@ final class MachineCluster {
         int entries = new SplittableRandom(seed).nextInt(10, 40);
         Settings.Snapshots snapshots = new Settings.Snapshots(
                 1 << 20, 2, 1 << 20, entries, 0, 1, 2, 16 * 1024, 4, Duration.ofMillis(200), Long.MAX_VALUE);
-        return Tuning.LOOSE.withSessions(SESSIONS).withSnapshots(snapshots);
+        return Tuning.LOOSE.withSnapshots(snapshots);
     }
 
     SimEnvironment environment() {
@@ -81,6 +85,11 @@ final class MachineCluster {
 
     boolean isSettled() {
         return SimServer.areSettled(running());
+    }
+
+    /** Returns the end of the log of a cluster that {@link #isSettled}. */
+    EntryId lastEntry() {
+        return servers.get(0).inspection().orElseThrow().last();
     }
 
     @Override

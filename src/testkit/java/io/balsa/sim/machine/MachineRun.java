@@ -6,6 +6,8 @@ import io.balsa.machine.StateMachine;
 import io.balsa.model.FormatLevel;
 import io.balsa.model.NodeId;
 import io.balsa.protocol.ClientRequest;
+import io.balsa.sim.effects.ObservedEffects;
+import io.balsa.sim.effects.SentEntries;
 import io.balsa.sim.network.SimNetwork;
 import io.balsa.sim.network.SimNetwork.Transmission;
 import io.balsa.sim.replay.ByteText;
@@ -21,6 +23,7 @@ import io.balsa.sim.runtime.Violation;
 import io.balsa.sim.server.SimEnvironment;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
@@ -53,11 +56,13 @@ final class MachineRun {
         this.plan = plan;
         this.requests = requests;
         this.progress = progress;
-        this.recorder = new StepRecorder(progress);
-        this.cluster = new MachineCluster(seed, this::host);
+        SentEntries entries = new SentEntries();
+        this.recorder = new StepRecorder(progress, name -> new ObservedEffects(name, seed, entries));
+        this.cluster = new MachineCluster(seed, requests.declareEffects(), this::host);
         this.environment = cluster.environment();
         this.faults = new MachineFaults(cluster, counts);
         environment.network().addTap(new Repetitions());
+        environment.network().addTap(entries);
     }
 
     private StateMachine host(NodeId id) {
@@ -71,15 +76,20 @@ final class MachineRun {
     List<Step> toEnd() {
         try {
             start();
+            ClientProcess.Context context = new ClientProcess.Context(cluster, history, requests);
             List<GeneratedLoad> clients = Stream.of("a", "b", "c")
-                    .map(name -> new GeneratedLoad(name, cluster, history, plan.generators(), requests))
+                    .map(name -> new GeneratedLoad(name, context, plan, counts))
                     .toList();
+            List<EventReader> readers = startReaders(context);
             plan.old().ifPresent(old -> faults.scheduleUpgrades());
             faults.run();
             until(this::runsNewestVersions, "the machines run their newest versions");
             cluster.runFor(CALM);
             clients.forEach(GeneratedLoad::close);
+            readers.forEach(EventReader::close);
             until(() -> clients.stream().allMatch(GeneratedLoad::isIdle), "all clients have their answers");
+            recorder.effects().values().forEach(ObservedEffects::stopTime);
+            readers.forEach(this::finish);
             cluster.runFor(CALM); // for the last snapshots to be written
             until(cluster::isSettled, "all servers have applied the whole log");
             problem = differentStates();
@@ -99,6 +109,22 @@ final class MachineRun {
             cluster.triggerSnapshots();
             cluster.runFor(CALM);
         }
+    }
+
+    /** Each machine with events gets a reader that stores its position, and one that relies on its confirmations. */
+    private static List<EventReader> startReaders(ClientProcess.Context context) {
+        List<EventReader> readers = new ArrayList<>();
+        for (String machine : context.requests().machinesWithEvents()) {
+            readers.add(new EventReader("storing" + readers.size(), machine, true, context));
+            readers.add(new EventReader("confirming" + readers.size(), machine, false, context));
+        }
+        return readers;
+    }
+
+    private void finish(EventReader reader) {
+        long newest = recorder.effects().get(reader.machine()).emitted();
+        until(() -> reader.hasHandled(newest), "a reader has all " + newest + " events");
+        reader.kill();
     }
 
     /** Whether the new code cannot apply the beginning of the log, so that an operator must have it compacted first. */
@@ -145,10 +171,15 @@ final class MachineRun {
 
     /** Returns the first sign that the cluster has not behaved like one machine with these observations. */
     Optional<String> problem(List<Step> steps, List<Observation> model) {
-        return recorder.difference().or(() -> problem).or(() -> history.contradiction(steps, model));
+        return recorder.difference()
+                .or(() -> problem)
+                .or(() -> history.contradiction(steps, model))
+                .or(() -> recorder.effects().values().stream()
+                        .flatMap(effects -> effects.problem(steps, model, cluster.lastEntry(), counts).stream())
+                        .findFirst());
     }
 
-    /** Returns the faults and events of the run. */
+    /** Returns the faults of the run; after {@link #problem} also its timers, waiters and events. */
     EventCounts counts() {
         return counts;
     }

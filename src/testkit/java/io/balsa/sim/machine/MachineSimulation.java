@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
@@ -51,6 +52,7 @@ public final class MachineSimulation {
             Code<?> code,
             Optional<Code<?>> old,
             List<Generator> generators,
+            List<FollowUp<?, ?>> followUps,
             long firstSeed,
             int seeds,
             Duration patience) {}
@@ -67,6 +69,28 @@ public final class MachineSimulation {
             } catch (RuntimeException failure) {
                 throw new AssertionError("A generator has thrown " + StackText.of(failure), failure);
             }
+        }
+    }
+
+    /** Makes a command from the reply to a command of a type. */
+    public record FollowUp<C, R>(Class<C> type, Rule<C, R> rule) {
+        /** The user's function. */
+        public interface Rule<C, R> {
+            Optional<?> next(C command, R reply, RandomGenerator random);
+        }
+
+        Optional<?> next(Object command, R reply, RandomGenerator random) {
+            try {
+                return Objects.requireNonNull(
+                        rule.next(type.cast(command), reply, random), "null in place of an Optional");
+            } catch (RuntimeException failure) {
+                throw new AssertionError("A generator has thrown " + StackText.of(failure), failure);
+            }
+        }
+
+        /** Returns the name under which its commands are counted. */
+        String count() {
+            return "after " + type.getName();
         }
     }
 
@@ -139,7 +163,15 @@ public final class MachineSimulation {
         }
         checkCounts(counts, plan.generators().stream().anyMatch(generator -> !generator.makesCommands()));
         requests.checkHandled();
+        plan.followUps().forEach(this::checkUsed);
         return counts;
+    }
+
+    private void checkUsed(FollowUp<?, ?> followUp) {
+        if (counts.get(followUp.count()) == 0) {
+            throw new AssertionError("No reply to a " + followUp.type().getName() + " has led to a command. Generate"
+                    + " such commands with .commands(...), and those that they need to succeed.");
+        }
     }
 
     private void await(FutureTask<Void> seeds, Thread thread) {
@@ -211,7 +243,11 @@ public final class MachineSimulation {
     private void count(List<Step> steps, List<Observation> model) {
         for (int at = 1; at < steps.size(); at++) {
             Step step = steps.get(at);
-            boolean readable = !requests.isUnreadable(step, model.get(at).reply());
+            if (requests.isOfBalsa(step)) {
+                continue;
+            }
+            boolean readable =
+                    !requests.isUnreadable(step.machine(), model.get(at).reply());
             boolean changes =
                     !Arrays.equals(model.get(at - 1).state(), model.get(at).state());
             if (step.kind() == Step.Kind.COMMAND) {

@@ -6,9 +6,12 @@ import io.balsa.machine.NamedMachines;
 import io.balsa.machine.SessionMachine.Origin;
 import io.balsa.machine.StateMachine;
 import io.balsa.model.NodeId;
+import io.balsa.sim.effects.HandlerSpy;
+import io.balsa.sim.effects.ObservedEffects;
 import io.balsa.sim.replay.ByteText;
 import io.balsa.sim.replay.Step;
 import io.balsa.sim.replay.StepProgress;
+import io.balsa.typed.Typed;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
@@ -17,6 +20,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
 
 /**
  * Records the steps of the user's machines in a cluster, and compares the replies of the replicas. The steps at an
@@ -24,6 +29,8 @@ import java.util.Optional;
  */
 final class StepRecorder {
     private final StepProgress progress;
+    private final Function<String, ObservedEffects> newEffects;
+    private final Map<String, ObservedEffects> effects = new TreeMap<>();
     private final List<Step> steps = new ArrayList<>(List.of(Step.START));
     private final Map<Long, Reply> replies = new HashMap<>();
     private final Map<String, Integer> versions = new HashMap<>();
@@ -35,8 +42,10 @@ final class StepRecorder {
     private long snapshots;
     private long installed;
 
-    StepRecorder(StepProgress progress) {
+    /** @param newEffects makes the observer for the machine of a name */
+    StepRecorder(StepProgress progress, Function<String, ObservedEffects> newEffects) {
         this.progress = progress;
+        this.newEffects = newEffects;
     }
 
     private record Reply(NodeId server, byte[] bytes) {}
@@ -58,6 +67,11 @@ final class StepRecorder {
 
     List<Step> steps() {
         return steps;
+    }
+
+    /** What the handlers of each machine have done, by its name. */
+    Map<String, ObservedEffects> effects() {
+        return effects;
     }
 
     /** The newest version that any replica of a machine has run. */
@@ -91,6 +105,8 @@ final class StepRecorder {
         private final int process;
         private final String name;
         private final HostedMachine machine;
+        private final ObservedEffects observed;
+        private final HandlerSpy spy = new HandlerSpy();
         private boolean hasState;
 
         /** The index of the last configuration, which is where an upgrade happens. */
@@ -101,6 +117,9 @@ final class StepRecorder {
             this.process = process;
             this.name = name;
             this.machine = machine;
+            this.observed = effects.computeIfAbsent(name, newEffects);
+            HostedMachine.as(machine.code(), Typed.class)
+                    .ifPresent(typed -> typed.inspectForTestKit().observeHandlers(spy::around));
             if (!versions.containsKey(name)) {
                 versions.put(name, 1);
                 recordVersion(machine.oldestVersion());
@@ -109,13 +128,30 @@ final class StepRecorder {
 
         @Override
         public Object invoke(Object proxy, Method method, Object[] arguments) throws Throwable {
+            if (arguments != null && arguments[0] instanceof Origin entry) {
+                arguments[0] = observed.inMachineTime(entry);
+            }
+            return switch (method.getName()) {
+                case "apply" -> take(Step.Kind.COMMAND, method, arguments);
+                case "sessionEnded" -> take(Step.Kind.END_OF_SESSION, method, arguments);
+                case "expire" -> take(Step.Kind.EXPIRY, method, arguments);
+                case "nextExpiry" -> observed.inClusterTime((Long) MachineProxy.call(machine, method, arguments));
+                default -> pass(method, arguments);
+            };
+        }
+
+        private Object take(Step.Kind kind, Method method, Object[] arguments) throws Throwable {
+            boolean isCommand = kind == Step.Kind.COMMAND;
+            Origin origin = arguments[0] instanceof Origin given ? given : new Origin((Long) arguments[0], 0, 0);
+            Step step = Step.of(kind, name, origin, isCommand ? ((byte[]) arguments[1]).clone() : new byte[0]);
+            boolean isFirst = record(step);
+            Object reply = MachineProxy.call(machine, method, arguments);
+            observed.afterStep(server, step, spy, isFirst);
+            return isCommand ? compared(origin.index(), (byte[]) reply) : reply;
+        }
+
+        private Object pass(Method method, Object[] arguments) throws Throwable {
             switch (method.getName()) {
-                case "apply" -> {
-                    Origin origin =
-                            arguments[0] instanceof Origin given ? given : new Origin((Long) arguments[0], 0, 0);
-                    record(Step.of(Step.Kind.COMMAND, name, origin, ((byte[]) arguments[1]).clone()));
-                    return compared(origin.index(), (byte[]) MachineProxy.call(machine, method, arguments));
-                }
                 case "formatLevel" -> {
                     formatLevel = Math.max(formatLevel, (Integer) arguments[0]);
                     configurationIndex = (Long) arguments[1];
@@ -123,9 +159,6 @@ final class StepRecorder {
                 case "query", "queryInBackground" ->
                     progress.begin(
                             Step.of(Step.Kind.QUERY, name, new Origin(newestIndex, 0, 0), (byte[]) arguments[0]));
-                case "sessionEnded" ->
-                    record(Step.of(Step.Kind.END_OF_SESSION, name, (Origin) arguments[0], new byte[0]));
-                case "expire" -> record(Step.of(Step.Kind.EXPIRY, name, (Origin) arguments[0], new byte[0]));
                 case "upgrade" -> recordVersion((Integer) arguments[0]);
                 case "snapshot", "freeze" -> snapshots += name.isEmpty() ? 1 : 0;
                 case "restore" -> countRestore();
@@ -139,16 +172,15 @@ final class StepRecorder {
             hasState = true;
         }
 
-        private void record(Step step) {
+        /** Returns whether no other replica has taken the step before. */
+        private boolean record(Step step) {
             progress.begin(step);
             hasState = true;
             if (step.index() > newestIndex) {
                 newestIndex = step.index();
                 firstAtNewestIndex = process;
             }
-            if (step.index() == newestIndex && firstAtNewestIndex == process) {
-                steps.add(step);
-            }
+            return step.index() == newestIndex && firstAtNewestIndex == process && steps.add(step);
         }
 
         private void recordVersion(int version) {

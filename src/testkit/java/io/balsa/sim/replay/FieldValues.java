@@ -4,6 +4,7 @@ import io.balsa.machine.HostedMachine;
 import io.balsa.store.KeyRange;
 import io.balsa.store.Space;
 import io.balsa.typed.Table;
+import io.balsa.typed.Typed;
 import io.balsa.typed.TypedDiskMachine;
 import io.balsa.typed.TypedMachine;
 import java.lang.reflect.Array;
@@ -43,8 +44,15 @@ final class FieldValues {
                 fields.add(join(name, "state"), stateOf(typed));
             }
             fields.add(name, machine.code());
+            HostedMachine.as(machine.code(), Typed.class).ifPresent(typed -> fields.addEffects(name, typed));
         });
         return fields.values;
+    }
+
+    /** On disk, these texts replace the pairs of the effects, whose keys begin with a zero. */
+    private void addEffects(String name, Typed machine) {
+        values.keySet().removeIf(path -> path.startsWith(join(name, "store[" + ByteText.of(new byte[1]))));
+        machine.inspectForTestKit().effectsAsText().forEach((what, text) -> values.put(join(name, what), text));
     }
 
     /** While an earlier version runs, the state is migrated for this call, which may fail. */

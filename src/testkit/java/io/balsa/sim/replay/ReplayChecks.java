@@ -54,6 +54,11 @@ public final class ReplayChecks implements AutoCloseable {
         return model;
     }
 
+    /** Returns what one machine shows after each step, up to its first failure, and checks nothing. */
+    public List<Observation> model(List<Step> steps) {
+        return local.model(steps);
+    }
+
     /** Returns the failure for a problem of the cluster that {@link #check} has not explained. */
     public AssertionError onlyInCluster(long seed, List<Step> steps, String problem) {
         return new AssertionError(new CounterexampleReport(seed, steps, requests).ofCluster(problem));

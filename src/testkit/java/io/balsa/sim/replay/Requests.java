@@ -9,10 +9,19 @@ import io.balsa.machine.StateMachine;
 import io.balsa.typed.Command;
 import io.balsa.typed.Query;
 import io.balsa.typed.Typed;
+import io.balsa.typed.TypedInspection;
+import io.balsa.typed.protocol.EffectRequest;
+import io.balsa.typed.protocol.StashReply;
+import io.balsa.typed.protocol.Ticket;
+import java.io.IOException;
 import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /** Turns what the user's generators return into bytes, and steps into text. */
 @InternalApi
@@ -24,12 +33,55 @@ public final class Requests {
     /** For each class of the generated commands, whether the machine could read one of them. */
     private final Map<String, Boolean> readable = new TreeMap<>();
 
+    /** The machines that are known to use effects. A stash is not declared, so it shows only in a reply. */
+    private final Set<String> withEffects = new HashSet<>();
+
+    private final boolean declareEffects;
+
     /** @param machine lends its codec, and takes no step */
     public Requests(StateMachine machine) {
         this.group = HostedMachines.of(machine);
         this.machines = group.sections();
         machines.forEach((name, part) ->
                 HostedMachine.as(part.code(), Typed.class).ifPresent(typed -> typedMachines.put(name, typed)));
+        withEffects.addAll(namesOf(TypedInspection::declaresEffects));
+        this.declareEffects = !withEffects.isEmpty();
+    }
+
+    private List<String> namesOf(Predicate<TypedInspection> condition) {
+        return typedMachines.keySet().stream()
+                .filter(name -> condition.test(typedMachines.get(name).inspectForTestKit()))
+                .toList();
+    }
+
+    /** Returns whether any machine has timers, events, or a handler for the end of a session. */
+    public boolean declareEffects() {
+        return declareEffects;
+    }
+
+    public List<String> machinesWithEvents() {
+        return namesOf(TypedInspection::emits);
+    }
+
+    /** Returns the ticket in the reply to a command that a typed machine has stashed. */
+    public Optional<Ticket> ticketIn(String machine, byte[] reply) {
+        Optional<StashReply> stashed = StashReply.in(reply).filter(any -> typedMachines.containsKey(machine));
+        stashed.ifPresent(any -> withEffects.add(machine));
+        return stashed.map(StashReply::ticket);
+    }
+
+    /** Reads the reply of a typed machine to one of the user's commands. */
+    public <R> R decodeReply(String machine, Object command, byte[] reply) {
+        try {
+            return typedMachines.get(machine).inspectForTestKit().decodeReply(command, reply);
+        } catch (IOException e) {
+            throw new AssertionError("No client can read the reply to " + command + ": " + e.getMessage(), e);
+        }
+    }
+
+    /** Returns whether a step is a request of a reader or of a waiter, and not one of the user's. */
+    public boolean isOfBalsa(Step step) {
+        return typedMachines.containsKey(step.machine()) && EffectRequest.isIn(step.bytes());
     }
 
     Collection<StateMachine> machines() {
@@ -98,8 +150,8 @@ public final class Requests {
     }
 
     /** Returns whether a typed machine has refused a request because it cannot read it. */
-    public boolean isUnreadable(Step step, byte[] reply) {
-        return typedMachines.containsKey(step.machine()) && reply.length > 0 && reply[0] == '-';
+    public boolean isUnreadable(String machine, byte[] reply) {
+        return typedMachines.containsKey(machine) && reply.length > 0 && reply[0] == '-';
     }
 
     /** Returns a step in the user's terms, with its index. */
@@ -118,11 +170,12 @@ public final class Requests {
 
     private String command(Step step) {
         Typed typed = typedMachines.get(step.machine());
+        String origin = " (session " + step.session() + ", log time " + step.time() + ")";
         if (typed != null) {
             Optional<String> text = typed.decode(step.bytes()).map(Object::toString);
-            return text.orElseGet(() -> ByteText.of(step.bytes()));
+            return text.orElseGet(() -> ByteText.of(step.bytes()))
+                    + (withEffects.contains(step.machine()) ? origin : "");
         }
-        String origin = " (session " + step.session() + ", log time " + step.time() + ")";
         return ByteText.of(step.bytes()) + (machines.get(step.machine()).timed().isPresent() ? origin : "");
     }
 }
