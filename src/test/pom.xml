@@ -124,6 +124,12 @@
       <version>2.3.232</version>
       <scope>test</scope>
     </dependency>
+    <!-- The jar of balsa-testkit has a copy of it, but its folder of classes has none. -->
+    <dependency>
+      <groupId>org.ow2.asm</groupId>
+      <artifactId>asm</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- Optional in balsa-core. -->
     <dependency>
       <groupId>net.javacrumbs.shedlock</groupId>

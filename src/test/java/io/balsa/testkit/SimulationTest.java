@@ -85,6 +85,9 @@ final class SimulationTest {
 
         assertThatIllegalArgumentException().isThrownBy(() -> counter.seeds(0)).withMessageContaining("at least 1");
         assertThatIllegalArgumentException()
+                .isThrownBy(() -> counter.allowRead(" "))
+                .withMessageContaining("failure gives");
+        assertThatIllegalArgumentException()
                 .isThrownBy(counter.commands("stock", random -> "")::run)
                 .withMessageContaining("NamedMachines.with");
         assertThatIllegalArgumentException()
@@ -278,7 +281,8 @@ final class SimulationTest {
 
     @Test
     void outputOfTheMachineDoesNotDisturbTheSecondJvm() {
-        assertThat(table(Talkative::new).run().commands()).isPositive();
+        assertThat(table(Talkative::new).allowRead("sun.java.command").run().commands())
+                .isPositive();
     }
 
     static final class ShopV2 extends Shop {

@@ -35,6 +35,10 @@ import java.util.stream.Stream;
  * replayed with a snapshot after each one, and in a second JVM with another salt for hashes, locale, time zone, charset
  * and clock. A failure is shrunk to a few commands, and says what differs.
  *
+ * <p>The second JVM also watches what the machine reads: a clock, unseeded random numbers, the default time zone,
+ * locale or charset, a system property, an environment variable, a file, or a fact about the host. Such a read fails
+ * even if it has no effect in these seeds; see {@link #allowRead}.
+ *
  * <p>The effects of a typed machine need no set-up. Clients wait for their stashed commands, cancel some, and die, so
  * that their sessions end. Readers confirm events, crash, go on, and are removed. In three seeds of four, the machine's
  * log time leaps by delays that its handlers have asked for, so that long timers fire too. Each timer must fire once
@@ -102,7 +106,7 @@ public final class Simulation<M extends StateMachine> {
 
     /** Begins a simulation of 20 seeds, from seed 1 on. The machine may be typed, on bytes, or several. */
     public static <M extends StateMachine> Simulation<M> of(Factory<M> machine) {
-        Code<M> code = new Code<>(Objects.requireNonNull(machine, "machine"), List.of());
+        Code<M> code = new Code<>(Objects.requireNonNull(machine, "machine"), List.of(), List.of());
         return new Simulation<>(code, Optional.empty(), List.of(), List.of(), 1, DEFAULT_SEEDS);
     }
 
@@ -169,8 +173,33 @@ public final class Simulation<M extends StateMachine> {
 
     private Simulation<M> withInvariant(String name, Predicate<? super M> condition) {
         Code.Invariant<M> invariant = new Code.Invariant<>(name, Objects.requireNonNull(condition, "condition"));
-        Code<M> checked = new Code<>(code.factory(), append(code.invariants(), invariant));
+        Code<M> checked = new Code<>(code.factory(), append(code.invariants(), invariant), code.allowedReads());
         return new Simulation<>(checked, old, generators, followUps, firstSeed, seeds);
+    }
+
+    /**
+     * Allows a read that cannot change a state, a reply or an event: the {@code System.nanoTime} of a metric, or a
+     * property that is the same on all nodes for ever. The replays still fail if they see an effect of it.
+     *
+     * <p>Any other read of what can differ between nodes fails at once, because its effect may need a date, a letter or
+     * a setting that no seed has. It counts in all code that the machine runs on its own thread, from static
+     * initializers to libraries. It does not count where a logger, Jackson, Balsa or a common library for metrics reads
+     * for itself, or where the JDK sets itself up. {@code String.format} and {@code DateTimeFormatter.ofPattern} fetch
+     * the locale always, so they count only with a format that uses it. Identity hash codes and the order of sets are
+     * everywhere and mostly harmless, so they fail only by their effect.
+     *
+     * <p>A read in the static initializer of the test counts only if the machine's classes use the field that it sets.
+     *
+     * @param name as the failure gives it: that of a property or variable, or a call such as {@code "System.nanoTime"}.
+     *     The full name of a class or package allows all that is read while its code runs
+     * @throws IllegalArgumentException when the name is blank
+     */
+    public Simulation<M> allowRead(String name) {
+        if (name.isBlank()) {
+            throw new IllegalArgumentException("a blank name allows no read: pass the name that the failure gives");
+        }
+        Code<M> allowing = new Code<>(code.factory(), code.invariants(), append(code.allowedReads(), name));
+        return new Simulation<>(allowing, old, generators, followUps, firstSeed, seeds);
     }
 
     /**

@@ -7,16 +7,21 @@ import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** One release of the user's program: what makes its machine, and what must hold in that machine. */
+/**
+ * One release of the user's program: what makes its machine, and what must hold in that machine.
+ *
+ * @param allowedReads the names of the reads that the user calls harmless, and of classes and packages that make such
+ */
 @InternalApi
-public record Code<M extends StateMachine>(Supplier<? extends M> factory, List<Invariant<M>> invariants) {
+public record Code<M extends StateMachine>(
+        Supplier<? extends M> factory, List<Invariant<M>> invariants, List<String> allowedReads) {
 
     /** A condition that must hold after each step. */
     @InternalApi
     public record Invariant<M>(String name, Predicate<? super M> condition) {}
 
     public static Code<StateMachine> withoutInvariants(Supplier<? extends StateMachine> factory) {
-        return new Code<>(factory, List.of());
+        return new Code<>(factory, List.of(), List.of());
     }
 
     public M newMachine() {

@@ -16,6 +16,7 @@ import java.util.TreeSet;
 final class CounterexampleReport {
     private static final int MOST_STEPS = 30;
     private static final int MOST_FIELDS = 8;
+    private static final int MOST_READS = 8;
     private static final int LONGEST_VALUE = 200;
     private static final int WIDTH = 100;
 
@@ -31,7 +32,8 @@ final class CounterexampleReport {
         this.requests = requests;
     }
 
-    String of(Counterexample found) {
+    /** @param reads of the machine, which may be the reason */
+    String of(Counterexample found, List<Read> reads) {
         Cause cause = found.cause();
         addHeadline(cause);
         addSteps(found.steps());
@@ -44,7 +46,32 @@ final class CounterexampleReport {
             addDifferences(found);
         }
         addHintsForTypedMachines(found);
+        reads.stream().limit(MOST_READS).forEach(this::addRead);
         return withAdvice(cause);
+    }
+
+    /** Reports reads that have shown no effect. */
+    String ofReads(List<Read> reads) {
+        lines.add("Seed " + seed + " fails: the machine reads what can differ between nodes.");
+        for (Read read : reads.subList(0, Math.min(reads.size(), MOST_READS))) {
+            addRead(read);
+            lines.add("  first at " + requests.describe(read.step()));
+            lines.add("  " + read.source().advice);
+            lines.add("  If the read is harmless, add .allowRead(\"" + read.name() + "\") before .run().");
+        }
+        if (reads.size() > MOST_READS) {
+            lines.add("There are " + (reads.size() - MOST_READS) + " more. allowRead also takes a class or a package.");
+        }
+        addHowToRepeat();
+        return String.join("\n", lines);
+    }
+
+    private void addRead(Read read) {
+        lines.add("It reads " + read.describe());
+    }
+
+    private void addHowToRepeat() {
+        lines.add("To repeat only this seed, add .seed(" + seed + ") before .run().");
     }
 
     private void addHintsForTypedMachines(Counterexample found) {
@@ -180,7 +207,7 @@ final class CounterexampleReport {
         lines.add(adviceFor(cause)
                 .replaceAll("(.{1," + WIDTH + "})(?: |$)", "$1\n")
                 .strip());
-        lines.add("To repeat only this seed, add .seed(" + seed + ") before .run().");
+        addHowToRepeat();
         if (cause == Cause.OTHER_JVM || cause == Cause.NOT_EMPTY) {
             lines.add("If it passes alone, an earlier seed has left something in a static field.");
         }

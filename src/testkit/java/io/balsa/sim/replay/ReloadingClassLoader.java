@@ -5,7 +5,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.URL;
 import java.security.CodeSource;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 
@@ -22,8 +24,15 @@ final class ReloadingClassLoader extends ClassLoader {
             .map(URL::getPath)
             .toList();
 
+    private final Map<String, byte[]> files = new HashMap<>();
+
     ReloadingClassLoader() {
         super(getSystemClassLoader());
+    }
+
+    /** Returns the classes that this loader has loaded again so far, by their names. */
+    synchronized Map<String, byte[]> files() {
+        return Map.copyOf(files);
     }
 
     @Override
@@ -41,6 +50,7 @@ final class ReloadingClassLoader extends ClassLoader {
         }
         try (InputStream in = file.openStream()) {
             byte[] bytes = in.readAllBytes();
+            files.put(name, bytes);
             return defineClass(name, bytes, 0, bytes.length);
         } catch (IOException e) {
             throw new ClassNotFoundException(name, e);

@@ -44,14 +44,24 @@ public final class ReplayChecks implements AutoCloseable {
     public List<Observation> check(long seed, List<Step> steps, boolean last) {
         List<Observation> model = local.model(steps);
         Optional<Counterexample> found = local.findAny(steps, model).or(() -> secondJvm.findAny(steps, model));
-        while (found.isEmpty() && last && secondJvm.rounds() < SecondJvmReplays.FEWEST_ROUNDS) {
+        while (found.isEmpty() && last && needsRounds()) {
             found = secondJvm.findAny(steps, model);
         }
         if (found.isPresent()) {
-            throw new AssertionError(
-                    new CounterexampleReport(seed, steps, requests).of(shrink(confirm(found.get(), steps))));
+            Counterexample smallest = shrink(confirm(found.get(), steps));
+            if (smallest.cause() == Cause.NOT_DETERMINISTIC || smallest.cause() == Cause.NOT_EMPTY) {
+                secondJvm.watch(steps);
+            }
+            throw new AssertionError(new CounterexampleReport(seed, steps, requests).of(smallest, secondJvm.reads()));
+        }
+        if (!secondJvm.reads().isEmpty()) {
+            throw new AssertionError(new CounterexampleReport(seed, steps, requests).ofReads(secondJvm.reads()));
         }
         return model;
+    }
+
+    private boolean needsRounds() {
+        return secondJvm.reads().isEmpty() && secondJvm.rounds() < SecondJvmReplays.FEWEST_ROUNDS;
     }
 
     /** Returns what one machine shows after each step, up to its first failure, and checks nothing. */

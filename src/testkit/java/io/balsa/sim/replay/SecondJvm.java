@@ -65,7 +65,7 @@ final class SecondJvm implements AutoCloseable {
         command.addAll(List.of("-XX:+IgnoreUnrecognizedVMOptions", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
         command.add("-XX:-UsePerfData"); // a killed JVM would leave its file behind
         command.add("-Dfile.encoding=" + (Charset.defaultCharset().equals(UTF_8) ? ISO_8859_1 : UTF_8));
-        command.addAll(List.of("-Xbootclasspath/a:" + writeBootClass(), "-javaagent:" + jar));
+        command.addAll(List.of("-Xbootclasspath/a:" + writeBootClasses(), "-javaagent:" + jar));
         command.addAll(List.of("-cp", jar.toString(), SecondJvmMain.class.getName()));
         return command;
     }
@@ -97,12 +97,14 @@ final class SecondJvm implements AutoCloseable {
         return urls;
     }
 
-    private Path writeBootClass() throws IOException {
-        String name = ClockAndSalt.class.getName().replace('.', '/') + ".class";
+    private Path writeBootClasses() throws IOException {
         Path boot = folder.resolve("boot");
-        Files.createDirectories(boot.resolve(name).getParent());
-        try (InputStream in = ClockAndSalt.class.getResourceAsStream("/" + name)) {
-            Files.copy(in, boot.resolve(name));
+        for (Class<?> type : List.of(ClockAndSalt.class, ReadSignal.class)) {
+            String name = type.getName().replace('.', '/') + ".class";
+            Files.createDirectories(boot.resolve(name).getParent());
+            try (InputStream in = type.getResourceAsStream("/" + name)) {
+                Files.copy(in, boot.resolve(name));
+            }
         }
         return boot;
     }

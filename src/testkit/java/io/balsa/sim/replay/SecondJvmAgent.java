@@ -7,8 +7,8 @@ import java.lang.instrument.UnmodifiableClassException;
 import java.security.ProtectionDomain;
 
 /**
- * Lets the classes of the second JVM use {@link ClockAndSalt}. It runs while classes are loaded, so it has no lambdas,
- * which would load more of them.
+ * Lets the classes of the second JVM use {@link ClockAndSalt} and {@link ReadSignal}. It transforms while classes are
+ * loaded, so it does that without lambdas, which would load more of them.
  */
 @InternalApi
 public final class SecondJvmAgent implements ClassFileTransformer {
@@ -33,6 +33,21 @@ public final class SecondJvmAgent implements ClassFileTransformer {
             if (isChosen(loaded.getName().replace('.', '/')) && instrumentation.isModifiableClass(loaded)) {
                 instrumentation.retransformClasses(loaded);
             }
+        }
+        insertSignals(instrumentation);
+    }
+
+    private static void insertSignals(Instrumentation instrumentation) throws UnmodifiableClassException {
+        ReadSignal.send(null, 0); // loads the class before the JDK calls it while it loads one
+        SignalInserter inserter = new SignalInserter();
+        Class<?>[] owners =
+                WatchedMethod.ALL.stream().map(WatchedMethod::owner).distinct().toArray(Class<?>[]::new);
+        instrumentation.addTransformer(inserter, true);
+        instrumentation.retransformClasses(owners);
+        instrumentation.removeTransformer(inserter);
+        if (!inserter.missed().isEmpty()) {
+            throw new IllegalStateException("this JDK is too new for the test kit, which cannot watch "
+                    + inserter.missed() + ": run the simulation on an older JDK, or use a newer Balsa");
         }
     }
 

@@ -3,6 +3,7 @@ package io.balsa.sim.replay;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.balsa.InternalApi;
+import io.balsa.machine.HostedMachines;
 import io.balsa.machine.StateMachine;
 import java.io.BufferedReader;
 import java.io.FileDescriptor;
@@ -30,6 +31,7 @@ public final class SecondJvmMain {
     static final String MARK = "balsa-replay ";
 
     private final OutputStream answers = new FileOutputStream(FileDescriptor.out);
+    private ReloadingClassLoader loader = new ReloadingClassLoader();
     private Optional<Code<?>> code = Optional.empty();
 
     private SecondJvmMain() {}
@@ -40,18 +42,20 @@ public final class SecondJvmMain {
      * @param factory of the machine, serialized
      * @param properties the system properties that the user's build has set
      * @param reload whether the user's classes are loaded again first
+     * @param restore whether a further replay restores snapshots, only so that the reads of that code show
      */
     record Request(
             String factory,
             Map<String, String> properties,
             boolean reload,
+            boolean restore,
             Conditions conditions,
             List<Step> steps,
             boolean detailed)
             implements Serializable {}
 
     /** @param problem why there was no replay; empty when there was one */
-    record Answer(List<Observation> observations, String problem) implements Serializable {}
+    record Answer(List<Observation> observations, List<Read> reads, String problem) implements Serializable {}
 
     public static void main(String[] arguments) throws IOException {
         BufferedReader requests = new BufferedReader(new InputStreamReader(System.in, US_ASCII));
@@ -77,22 +81,36 @@ public final class SecondJvmMain {
 
     private Answer attempt(String line) {
         try {
-            return new Answer(replay((Request) SerializedText.read(line, ClassLoader.getSystemClassLoader())), "");
+            return replay((Request) SerializedText.read(line, ClassLoader.getSystemClassLoader()));
         } catch (Exception | Error failure) {
-            return new Answer(List.of(), StackText.of(failure));
+            return new Answer(List.of(), List.of(), StackText.of(failure));
         }
     }
 
-    private List<Observation> replay(Request request) throws IOException {
+    private Answer replay(Request request) throws IOException {
         request.properties().forEach(System.getProperties()::putIfAbsent);
         request.conditions().establish();
+        StepProgress progress = new StepProgress();
+        ReadWatcher watcher = ReadWatcher.start(progress);
         if (request.reload() || code.isEmpty()) {
-            ClassLoader loader = new ReloadingClassLoader();
+            loader = new ReloadingClassLoader();
             Thread.currentThread().setContextClassLoader(loader);
             Supplier<?> factory = (Supplier<?>) SerializedText.read(request.factory(), loader);
             code = Optional.of(Code.withoutInvariants(() -> (StateMachine) factory.get()));
         }
-        return new LocalReplays(code.orElseThrow(), Optional.empty(), new StepProgress(), request.detailed())
-                .model(request.steps());
+        watcher.factoryIsLoaded();
+        LocalReplays replays = new LocalReplays(code.orElseThrow(), Optional.empty(), progress, request.detailed());
+        List<Observation> model = replays.model(request.steps());
+        if (request.restore()) {
+            replays.find(Cause.RESTORE_KEEPS_OLD_STATE, request.steps(), model);
+        }
+        return new Answer(model, watcher.reads(this::staticFields), "");
+    }
+
+    private StaticFields staticFields() {
+        List<String> machines = HostedMachines.of(code.orElseThrow().newMachine()).sections().values().stream()
+                .map(machine -> machine.code().getClass().getName())
+                .toList();
+        return new StaticFields(loader.files(), machines);
     }
 }

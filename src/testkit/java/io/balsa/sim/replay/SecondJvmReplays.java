@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.NotSerializableException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,8 +28,14 @@ final class SecondJvmReplays implements AutoCloseable {
     private final StepProgress progress;
     private final Conditions here = Conditions.here();
     private final Map<String, String> properties = new TreeMap<>();
+    private final List<String> allowedReads;
+    private final Map<String, Read> reads = new LinkedHashMap<>();
     private Conditions other = here;
     private Optional<SecondJvm> jvm = Optional.empty();
+
+    /** The steps that were last run through snapshots too. Once is enough for the steps of a seed. */
+    private List<Step> restored = List.of();
+
     private boolean closed;
     private int rounds;
 
@@ -37,6 +44,7 @@ final class SecondJvmReplays implements AutoCloseable {
         this.factory = serialized(code);
         this.loader = code.factory().getClass().getClassLoader();
         this.progress = progress;
+        this.allowedReads = code.allowedReads();
         System.getProperties().stringPropertyNames().stream()
                 .filter(name -> !name.matches("(java|jdk|sun|user|file|native)\\..*"))
                 .forEach(name -> properties.put(name, System.getProperty(name, "")));
@@ -58,6 +66,16 @@ final class SecondJvmReplays implements AutoCloseable {
 
     int rounds() {
         return rounds;
+    }
+
+    /** Returns what the machine has read in all rounds and must not read, in the order in which it did. */
+    List<Read> reads() {
+        return List.copyOf(reads.values());
+    }
+
+    /** Runs the steps only for their {@link #reads}. */
+    void watch(List<Step> steps) {
+        replay(steps, here, false, false);
     }
 
     /** Runs an even and an odd round, because these steps may be the only ones that reach a mistake. */
@@ -94,11 +112,13 @@ final class SecondJvmReplays implements AutoCloseable {
 
     private List<Observation> replay(List<Step> steps, Conditions conditions, boolean reload, boolean detailed) {
         progress.begin(Step.START);
+        boolean restore = !detailed && !steps.equals(restored);
+        restored = restore ? steps : restored;
         SecondJvmMain.Answer answer;
         try {
             answer = started()
                     .ask(new SecondJvmMain.Request(
-                            factory, properties, reload, conditions, new ArrayList<>(steps), detailed));
+                            factory, properties, reload, restore, conditions, new ArrayList<>(steps), detailed));
         } catch (IOException e) {
             throw new AssertionError("The second JVM of the simulation has failed: " + e.getMessage(), e);
         }
@@ -106,6 +126,9 @@ final class SecondJvmReplays implements AutoCloseable {
             throw new AssertionError("The second JVM cannot make the machine. Its factory must not rely on anything"
                     + " that the test has set up, or on the locale: " + answer.problem());
         }
+        answer.reads().stream()
+                .filter(read -> !detailed && !read.isAmong(allowedReads)) // fields are read with the user's toString
+                .forEach(read -> reads.putIfAbsent(read.place(), read));
         return answer.observations();
     }
 

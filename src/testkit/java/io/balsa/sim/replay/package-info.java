@@ -13,5 +13,10 @@
  * The JDK has no option for the clock or for the salt of {@code Set.of}, and a salt that is drawn often gives a small
  * set the same order again. So {@link SecondJvmAgent} redirects both to {@link ClockAndSalt}. Enums get other hash
  * codes because {@link ReloadingClassLoader} loads the user's classes again. No class of the first JVM is changed.
+ *
+ * <p><b>Reads</b> of a {@link Source} are found without an effect. {@link SignalInserter} lets each {@link
+ * WatchedMethod} of the JDK send a {@link ReadSignal}, and {@link ReadWatcher} keeps a {@link Read} if the stack shows
+ * that the user is its {@link Author}. The clocks are native, and have no code to change; that is why {@link
+ * ConstantPool} redirects their callers, which needs no parsing of the methods of every class.
  */
 package io.balsa.sim.replay;
