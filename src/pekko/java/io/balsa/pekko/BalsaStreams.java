@@ -141,7 +141,7 @@ public final class BalsaStreams {
     private static CompletionStage<Optional<List<LogEntry>>> read(LogSubscription log, Connection connection) {
         CompletableFuture<Optional<List<LogEntry>>> next = new CompletableFuture<>();
         log.next(WAIT)
-                .handle((entries, failure) -> failure == null || Shutdown.isCauseOf(failure, connection)
+                .handle((entries, failure) -> (failure == null || Shutdown.isCauseOf(failure, connection))
                         ? next.complete(Optional.ofNullable(entries))
                         : next.completeExceptionally(failure));
         return next;

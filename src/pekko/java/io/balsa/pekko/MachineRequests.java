@@ -10,9 +10,7 @@ import io.balsa.pekko.MachineActor.SubscribeToEvents;
 import io.balsa.typed.Command;
 import io.balsa.typed.TypedClient;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.function.Function;
@@ -29,8 +27,10 @@ import org.apache.pekko.pattern.StatusReply;
 final class MachineRequests extends AbstractBehavior<Object> {
     private final TypedClient client;
 
-    /** The commands under way, by the actor that waits for them. The client and the machine's stash limit them. */
-    private final Map<ActorRef<?>, Set<CompletableFuture<?>>> commands = new HashMap<>();
+    /**
+     * The commands under way, by the actor that waits and their number. The client and the machine's stash limit them.
+     */
+    private final Map<ActorRef<?>, Map<Long, CompletableFuture<?>>> commands = new HashMap<>();
 
     /** The subscription of each reader. */
     private final Map<String, ActorRef<Object>> subscriptions = new HashMap<>();
@@ -38,7 +38,9 @@ final class MachineRequests extends AbstractBehavior<Object> {
     /** Each begins when the reader's subscription has ended, and so has sent its last confirmation. */
     private final Map<String, SubscribeToEvents<?>> successors = new HashMap<>();
 
-    private record Answered(ActorRef<?> replyTo, CompletableFuture<?> command) {}
+    private long lastNumber;
+
+    private record Answered(ActorRef<?> replyTo, long number) {}
 
     private record WaiterStopped(ActorRef<?> replyTo) {}
 
@@ -91,22 +93,23 @@ final class MachineRequests extends AbstractBehavior<Object> {
         CompletableFuture<R> result =
                 Replies.begin(() -> client.submit(command)).toCompletableFuture();
         if (!commands.containsKey(replyTo)) {
-            commands.put(replyTo, new HashSet<>());
+            commands.put(replyTo, new HashMap<>());
             getContext().watchWith(replyTo, new WaiterStopped(replyTo));
         }
-        commands.get(replyTo).add(result);
+        long number = ++lastNumber;
+        commands.get(replyTo).put(number, result);
         ActorRef<Object> self = getContext().getSelf();
         Future<?> unused = result.whenComplete((value, failure) -> {
             if (!result.isCancelled()) {
-                self.tell(new Answered(replyTo, result));
+                self.tell(new Answered(replyTo, number));
                 replyTo.tell(Replies.status(reply.apply(value), failure));
             }
         });
     }
 
     private Behavior<Object> onAnswered(Answered answered) {
-        Set<CompletableFuture<?>> open = commands.get(answered.replyTo());
-        if (open != null && open.remove(answered.command()) && open.isEmpty()) {
+        Map<Long, CompletableFuture<?>> open = commands.get(answered.replyTo());
+        if (open != null && open.remove(answered.number()) != null && open.isEmpty()) {
             commands.remove(answered.replyTo());
             getContext().unwatch(answered.replyTo());
         }
@@ -114,14 +117,14 @@ final class MachineRequests extends AbstractBehavior<Object> {
     }
 
     private Behavior<Object> onWaiterStopped(WaiterStopped stopped) {
-        commands.getOrDefault(stopped.replyTo(), Set.of()).forEach(command -> command.cancel(false));
+        commands.getOrDefault(stopped.replyTo(), Map.of()).values().forEach(command -> command.cancel(false));
         commands.remove(stopped.replyTo());
         return this;
     }
 
     private Behavior<Object> onStop() {
         commands.values().stream()
-                .flatMap(Set::stream)
+                .flatMap(open -> open.values().stream())
                 .forEach(command -> command.completeExceptionally(
                         new OutcomeUnknownException("the actor that has sent the command has stopped")));
         return this;

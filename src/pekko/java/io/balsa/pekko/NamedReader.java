@@ -16,7 +16,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.apache.pekko.Done;
 import org.slf4j.Logger;
 
 /**
@@ -39,10 +38,7 @@ final class NamedReader<E> {
     /** The class of the failure that the log has, until events come again. */
     private volatile Class<?> logged = Void.class;
 
-    /** The newest position that was confirmed, and the stage of that confirmation. */
-    private long confirmed;
-
-    private CompletionStage<Done> confirmation = CompletableFuture.completedFuture(Done.done());
+    private volatile CompletionStage<Void> lastConfirmation = CompletableFuture.completedFuture(null);
 
     /** @throws IllegalArgumentException as {@link TypedClient#events} does */
     NamedReader(TypedClient client, String name, Class<E> type, OptionalLong after) {
@@ -115,36 +111,17 @@ final class NamedReader<E> {
             logged = failure.getClass();
             LOG.warn("the reader \"{}\" waits for {}: {}", name, what, failure.getMessage());
         }
-        later(() -> read(result, true));
+        connection.runtime().handOver(TimerThread.pause(PAUSE)).thenRun(() -> read(result, true));
     }
 
-    private void later(Runnable action) {
-        connection.runtime().handOver(TimerThread.pause(PAUSE)).thenRun(action);
-    }
-
-    /** Confirms a position. If an outage prevents that and no later one follows, it is confirmed again. */
-    synchronized void confirm(long position) {
-        if (position >= confirmed) {
-            confirmed = position;
-            confirmation = events.confirm(position).handle((done, failure) -> {
-                if (failure != null && mayRepeat(Replies.causeOf(failure))) {
-                    later(() -> confirm(position));
-                }
-                return Done.done();
-            });
-        }
-    }
-
-    private boolean mayRepeat(Throwable failure) {
-        return !(failure instanceof RefusedException) && !closed && !connection.isClosed();
+    void confirm(long position) {
+        lastConfirmation = events.confirm(position);
     }
 
     /** Ends the subscription. The stage completes when the last confirmation is stored or has failed. */
-    CompletionStage<Done> close() {
+    CompletionStage<Void> close() {
         closed = true;
         events.close();
-        synchronized (this) {
-            return confirmation;
-        }
+        return lastConfirmation;
     }
 }

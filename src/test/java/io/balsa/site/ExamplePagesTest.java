@@ -35,6 +35,7 @@ final class ExamplePagesTest {
         "tutorial.md, Counter, counter",
         "tutorial.md, WorkQueue, queue",
         "tutorial.md, WorkQueueTest, worker",
+        "tutorial.md, DeadJobReporter, reporter",
         "events.md, WorkQueueTest, reader",
         "events.md, DeadJobTable, copy",
         "testing.md, BankSimulationTest, simulation",
