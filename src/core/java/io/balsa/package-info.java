@@ -159,6 +159,7 @@
  *                                               tls.VerifiedAddresses#verify binds it to an address
  *   a peer's message is refused                 role.admission.PeerAdmission: other cluster, other data folder, or
  *                                               forged sender
+ *   bin/node.sh runs a user's machine           launcher.NodeMachines; show.machine.JsonClient sends it JSON
  *   an HTTP request finds its route             http.RouteTable; http.access.Authenticator checks tokens
  *   diagnose finds a problem                    show.diagnosis.Diagnosis
  *   a node is ready, or healthy                 monitor.Health, monitor.CatchUpCheck, http.monitoring.WriteCheck

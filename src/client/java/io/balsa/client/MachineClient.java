@@ -116,7 +116,7 @@ public final class MachineClient implements BalsaClient {
             throw new RefusedException(
                     Outcome.Refusal.UNSUPPORTED,
                     "the nodes have no state machine called \"" + name
-                            + "\"; NamedMachines adds it where they are started");
+                            + "\"; raft.machines or NamedMachines adds it where they are started");
         }
         return answer;
     }

@@ -14,6 +14,7 @@ import io.balsa.typed.protocol.WaitingQuery;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
@@ -57,10 +58,24 @@ public final class EncodedClient {
      * the result before, the command is taken from the stash.
      */
     public <R> CompletableFuture<R> submit(byte[] command, Function<Applied, R> decode) {
+        return replyTo(commands.apply(command), false, decode);
+    }
+
+    /**
+     * Does {@link #submit} for a command that the caller has sent.
+     *
+     * @param mayBeRepeated whether another client may send the same session and sequence. The cluster then keeps the
+     *     answer to a stashed command until its time is over
+     */
+    public CompletableFuture<Applied> replyTo(CompletionStage<Applied> sent, boolean mayBeRepeated) {
+        return replyTo(sent, mayBeRepeated, applied -> applied);
+    }
+
+    private <R> CompletableFuture<R> replyTo(
+            CompletionStage<Applied> sent, boolean keepsAnswer, Function<Applied, R> decode) {
         CompletableFuture<R> result = client.connection().runtime().newStage();
-        commands.apply(command)
-                .thenCompose(first -> StashReply.in(first.reply())
-                        .map(stashed -> follow(stashed, result))
+        sent.thenCompose(first -> StashReply.in(first.reply())
+                        .map(stashed -> follow(stashed, result, keepsAnswer))
                         .orElseGet(() -> CompletableFuture.completedFuture(first)))
                 .thenApply(decode)
                 .handle((reply, failure) ->
@@ -68,15 +83,15 @@ public final class EncodedClient {
         return result;
     }
 
-    private CompletionStage<Applied> follow(StashReply stashed, CompletableFuture<?> result) {
+    private CompletionStage<Applied> follow(StashReply stashed, CompletableFuture<?> result, boolean keepsAnswer) {
         CompletableFuture<Applied> answer =
                 StashedCommand.answerTo(client, stashed, result).toCompletableFuture();
         long until = System.nanoTime() + Duration.ofMillis(stashed.waitMillis()).toNanos();
         Future<?> unused = result.whenComplete((reply, failure) -> {
-            if (answer.isDone() && !answer.isCompletedExceptionally()) {
-                release(stashed.ticket());
-            } else {
+            if (!answer.isDone() || answer.isCompletedExceptionally()) {
                 withdraw(stashed.ticket(), until);
+            } else if (!keepsAnswer) {
+                release(stashed.ticket());
             }
         });
         return answer;
@@ -104,6 +119,16 @@ public final class EncodedClient {
                 Polling.again(client, askedAt, () -> withdraw(ticket, until));
             }
         });
+    }
+
+    /** Returns whether a reply says that the machine cannot read the request. */
+    public static boolean isRefusal(byte[] reply) {
+        return RequestFormat.refusedBy(reply).isPresent();
+    }
+
+    /** Returns what the codec has written of a handler's reply, which is no byte for {@link Void}; empty for others. */
+    public static Optional<byte[]> valueIn(byte[] reply) {
+        return RequestFormat.valueIn(reply);
     }
 
     /** Does {@link TypedClient#await}. */

@@ -142,6 +142,12 @@ record RequestFormat<Q, R>(String name, Codec<Q> requests, Optional<Codec<R>> re
         return replies.isPresent() ? write(replies.get(), reply, out) : out.toByteArray();
     }
 
+    static Optional<byte[]> valueIn(byte[] reply) {
+        return reply.length > 0 && reply[0] == REPLY
+                ? Optional.of(Arrays.copyOfRange(reply, 1, reply.length))
+                : Optional.empty();
+    }
+
     R decodeReply(byte[] reply) throws IOException {
         if (reply.length == 0 || reply[0] != REPLY) {
             throw new IOException("it is not the reply of a TypedMachine");

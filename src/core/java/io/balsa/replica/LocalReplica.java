@@ -88,7 +88,7 @@ public final class LocalReplica implements Replica {
 
     /** Whether this server must answer no read, because its state is wrong or is being replaced. */
     boolean isSuspended() {
-        return suspension.reason().isPresent() || refill.isUnderWay();
+        return suspension.reason().isPresent() || refill.isUnderWay() || machines.hasWrongMain();
     }
 
     /** A damaged server may be the only one that can be elected, and only another leader can refill it. */

@@ -2,15 +2,19 @@ package io.balsa.replica;
 
 import io.balsa.machine.HostedMachines;
 import io.balsa.machine.StateMachine;
+import io.balsa.machine.apply.Applier;
 import io.balsa.model.MachineAddress;
 import io.balsa.model.NodeId;
 import io.balsa.protocol.ClientRequest;
+import io.balsa.protocol.Hello;
 import io.balsa.protocol.reply.Alarm;
 import io.balsa.protocol.reply.Digests;
+import io.balsa.protocol.reply.MachineVersion;
 import io.balsa.role.state.Node;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -20,9 +24,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Compares the state machines of the members. A server without a machine passes over its commands, and would lack them
- * for good after its next snapshot. So requests for a named machine wait while only some voters have it. Those for the
- * main machine wait only at a server that differs from the majority: one wrong node must not stop the whole cluster.
+ * Compares the state machines of the members. A server without a machine passes over its commands. So requests for a
+ * named machine wait while only some voters have it. A server that has missed some nevertheless, because it was down,
+ * takes no snapshot, so that it replays them when it is started with the machine.
+ *
+ * <p>A server whose main machine differs from that of the majority behaves as if suspended. The others go on, because
+ * one wrong node must not stop the whole cluster.
  */
 final class PeerMachines {
     private static final String BUILT_IN = "balsa.";
@@ -33,7 +40,12 @@ final class PeerMachines {
     private final Node node;
     private final PeerReplicas others;
     private final List<String> own;
+
+    /** The named machines that are typed. Versions that do not name their machines still name their versions. */
+    private final List<String> typed;
+
     private Set<String> paused = Set.of();
+    private boolean isAnyMissing;
     private Optional<Alarm> alarm = Optional.empty();
 
     PeerMachines(Node node, PeerReplicas others, StateMachine all) {
@@ -44,6 +56,11 @@ final class PeerMachines {
                         machines.sections().containsKey(KEYS) ? Stream.of(Digests.MAIN) : Stream.empty(),
                         machines.names().stream().filter(name -> !name.isEmpty() && !name.startsWith(BUILT_IN)))
                 .toList();
+        this.typed = machines.versioned().entrySet().stream()
+                .filter(one -> !one.getKey().equals(Digests.MAIN)
+                        && one.getValue().withSchemas().isPresent())
+                .map(Map.Entry::getKey)
+                .toList();
     }
 
     /** Returns the names of the machines that are not Balsa's own, with {@link Digests#MAIN} for the main one. */
@@ -51,10 +68,10 @@ final class PeerMachines {
         return own;
     }
 
-    /** Compares with the last greetings. A member that has named no machines counts as equal. */
+    /** Compares with the last greetings. A member that has sent none counts as equal. */
     void compare() {
         SortedMap<NodeId, List<String>> members = new TreeMap<>();
-        others.ofMembers().forEach((id, replica) -> replica.machines().ifPresent(names -> members.put(id, names)));
+        others.ofMembers().forEach((id, replica) -> members.put(id, namedBy(replica, own, typed)));
         members.put(node.id(), own);
         Set<String> nowPaused = new HashSet<>();
         List<String> problems = new ArrayList<>();
@@ -70,6 +87,27 @@ final class PeerMachines {
         }
         paused = nowPaused;
         alarm = problems.isEmpty() ? Optional.empty() : Optional.of(alarm(problems));
+        boolean missing = members.values().stream()
+                .flatMap(List::stream)
+                .anyMatch(name -> !name.equals(Digests.MAIN) && !own.contains(name));
+        if (missing != isAnyMissing) {
+            isAnyMissing = missing;
+            node.workers().applier().tell(new Applier.MachineMissing(missing));
+        }
+    }
+
+    /** Of a version that does not name its machines, it is only known which typed ones it lacks. */
+    static List<String> namedBy(Hello.Replica peer, List<String> own, List<String> typed) {
+        List<String> versioned =
+                peer.versions().stream().map(MachineVersion::machine).toList();
+        return peer.machines().orElseGet(() -> own.stream()
+                .filter(name -> !typed.contains(name) || versioned.contains(name))
+                .toList());
+    }
+
+    /** Returns whether this server's main machine is not that of a majority. */
+    boolean hasWrongMain() {
+        return paused.contains(Digests.MAIN);
     }
 
     private static Set<NodeId> those(SortedMap<NodeId, List<String>> members, String name, boolean have) {
@@ -118,7 +156,8 @@ final class PeerMachines {
 
     private boolean isAnyPaused(byte[][] messages) {
         return Stream.of(messages)
-                .map(message -> MachineAddress.isIn(message) ? MachineAddress.name(message) : Digests.MAIN)
+                .filter(MachineAddress::isIn)
+                .map(MachineAddress::name)
                 .anyMatch(paused::contains);
     }
 }

@@ -7,6 +7,7 @@ import io.balsa.typed.effect.Action;
 import io.balsa.typed.effect.BoundHandlers;
 import io.balsa.typed.effect.EffectState;
 import io.balsa.typed.protocol.EffectRequest;
+import io.balsa.typed.protocol.Explanation;
 import io.balsa.typed.protocol.WaitingQuery;
 import java.util.List;
 import java.util.Optional;
@@ -57,6 +58,10 @@ record HandlerTables<S>(RequestTable<S> requests, EffectTable<S> effects) {
     byte[] query(S state, byte[] query, Supplier<? extends SortedPairs> pairs) {
         if (!EffectRequest.isIn(query)) {
             return requests.query(state, query);
+        }
+        Optional<Explanation> question = Explanation.decode(query);
+        if (question.isPresent()) {
+            return Explanation.reply(requests.explain(question.get()));
         }
         byte[] content = WaitingQuery.content(query);
         if (requests.typeOf(content)

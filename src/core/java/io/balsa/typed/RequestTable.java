@@ -4,6 +4,7 @@ import io.balsa.machine.Encoding;
 import io.balsa.machine.SessionMachine.Origin;
 import io.balsa.typed.Handlers.WithOrigin;
 import io.balsa.typed.json.Verdict;
+import io.balsa.typed.protocol.Explanation;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -23,6 +24,8 @@ import java.util.stream.Stream;
  */
 final class RequestTable<S> {
     private static final Origin OF_A_QUERY = new Origin(0, 0, 0);
+
+    private static final int LONGEST_REASON = 400;
 
     private final Codecs codecs;
     private final Map<String, Case<S, ?, ?>> cases;
@@ -194,6 +197,38 @@ final class RequestTable<S> {
         } catch (IOException e) {
             return "this " + known.get().format().name() + " (" + CodecTrials.reason(e) + ")";
         }
+    }
+
+    /** Says why this version cannot read a request, to a client without the records; nothing when it can. */
+    String explain(Explanation question) {
+        Class<?> kind = question.ofCommand() ? Command.class : Query.class;
+        String noun = question.ofCommand() ? "command" : "query";
+        Optional<Case<S, ?, ?>> known = find(question.request(), kind);
+        if (known.isEmpty()) {
+            List<String> names = types().filter(kind::isAssignableFrom)
+                    .map(Class::getSimpleName)
+                    .sorted()
+                    .toList();
+            return "version " + version + " of the machine has no " + noun + " "
+                    + RequestFormat.nameIn(question.request()) + "; it has "
+                    + (names.isEmpty() ? "none" : String.join(", ", names));
+        }
+        try {
+            known.get().format().decode(question.request());
+            return "";
+        } catch (IOException e) {
+            String fields = Stream.of(known.get().type().getRecordComponents())
+                    .map(field -> field.getType().getSimpleName() + " " + field.getName())
+                    .collect(Collectors.joining(", "));
+            return "version " + version + " of the machine cannot read this as "
+                    + known.get().format().name() + "(" + fields + "): " + firstLine(e);
+        }
+    }
+
+    /** A codec may quote the whole request. */
+    private static String firstLine(IOException failure) {
+        String line = String.valueOf(failure.getMessage()).lines().findFirst().orElse("");
+        return line.substring(0, Math.min(line.length(), LONGEST_REASON));
     }
 
     /** Returns the version that has given this reply to a request that it cannot read. */

@@ -35,6 +35,7 @@ final class Bench extends Verb {
     void run(ClientMain client) {
         requireValidOptions();
         byte[] value = checked(client, new byte[Math.min(size, client.cluster().maxCommandBytes() + 1)]);
+        client.cluster().requireKeyValues();
         await(client.cluster().submit(put("bench", value)));
         Cluster cluster = client.cluster();
         ClosedLoop load = ClosedLoop.lasting(Duration.ofSeconds(seconds));

@@ -1,6 +1,7 @@
 package io.balsa.cli;
 
 import io.balsa.Applied;
+import io.balsa.client.Connection;
 import io.balsa.client.Delivered;
 import io.balsa.client.NodeAdmin;
 import io.balsa.client.ReplicaAdmin;
@@ -32,6 +33,16 @@ interface Cluster extends AutoCloseable {
      * @param wait how long the leader waits for the change, at most five minutes; it answers without it then
      */
     CompletionStage<Applied> await(byte[] query, Duration wait);
+
+    /** Returns the connection, for the verbs of typed machines. The caller must not close it. */
+    Connection connection();
+
+    /**
+     * Checks that the main machine is the key-value store. Another one might take its commands for its own.
+     *
+     * @throws Failure when it is not
+     */
+    void requireKeyValues();
 
     /**
      * Returns a client for locks and elections, which the caller must close. It does not close this cluster.

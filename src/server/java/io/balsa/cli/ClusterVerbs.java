@@ -14,6 +14,7 @@ import io.balsa.show.Followers;
 import io.balsa.show.diagnosis.Diagnosis;
 import io.balsa.show.diagnosis.DiagnosisCollector;
 import io.balsa.show.diagnosis.Finding;
+import io.balsa.show.diagnosis.ReaderChecks;
 import io.balsa.show.diagnosis.Thresholds;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -151,7 +152,11 @@ final class ClusterVerbs {
 
         @Override
         void run(ClientMain client) {
-            Diagnosis diagnosis = examine(client).without(except);
+            Diagnosis diagnosis = await(
+                            ReaderChecks.addTo(examine(client), machine -> MachineVerbs.machine(client, machine)
+                                    .readers(false)
+                                    .list()))
+                    .without(except);
             client.output().print(diagnosis.toAnswer(), json ? Answer.Format.JSON : client.format());
             List<Finding> findings = diagnosis.findings();
             if (!findings.isEmpty()) {

@@ -7,6 +7,7 @@ import io.balsa.client.RefusedException;
 import io.balsa.client.UnavailableException;
 import io.balsa.config.BadConfigException;
 import io.balsa.show.Output;
+import io.balsa.show.machine.MachineRefusal;
 import java.util.Objects;
 import java.util.stream.Collectors;
 
@@ -49,6 +50,9 @@ final class Failure extends RuntimeException {
         if (cause instanceof RefusedException refused) {
             return of(refused);
         }
+        if (cause instanceof MachineRefusal refusal) {
+            return of(refusal);
+        }
         if (cause instanceof UnavailableException) {
             return unavailable(cause.getMessage());
         }
@@ -59,6 +63,10 @@ final class Failure extends RuntimeException {
                     "client.sh log show tells whether it was applied; repeating is safe with the same --session and"
                             + " --seq");
         }
+        return ofThisProcess(cause);
+    }
+
+    private static Failure ofThisProcess(Throwable cause) {
         if (cause instanceof Output.NotWritten full) {
             return notWritten(full);
         }
@@ -127,6 +135,28 @@ final class Failure extends RuntimeException {
             case NO_READER -> new Failure(ClientExitCode.REFUSED, message, "client.sh readers lists the readers");
             case SKIPPED -> new Failure(ClientExitCode.REFUSED, message, "the log of each node has the exception");
         };
+    }
+
+    private static Failure of(MachineRefusal refusal) {
+        String message = refusal.getMessage();
+        String naming = "client.sh status lists the typed machines; --machine NAME names another than the main one";
+        return switch (refusal.kind()) {
+            case MALFORMED -> usage(message, "correct it; in a shell, put JSON between single quotation marks");
+            case NO_MACHINE, NOT_TYPED -> usage(message, naming);
+            case UNREADABLE ->
+                new Failure(ClientExitCode.REFUSED, message, "correct it; with --session, use a new --seq");
+            case SEQUENCE_REUSED -> new Failure(ClientExitCode.REFUSED, message, "use a new --seq for a new command");
+            case TOO_MANY_READERS ->
+                new Failure(ClientExitCode.REFUSED, message, "client.sh readers lists the readers");
+        };
+    }
+
+    /** Returns the failure of a verb for keys and values in a cluster that has another main machine. */
+    static Failure otherMachine(String message) {
+        return new Failure(
+                ClientExitCode.REFUSED,
+                message,
+                "client.sh send and query speak to a typed machine; raft.machines runs one beside the key-value store");
     }
 
     private static Failure notWritten(Output.NotWritten full) {

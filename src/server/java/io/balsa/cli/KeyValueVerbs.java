@@ -234,14 +234,20 @@ final class KeyValueVerbs {
         }
 
         KvReply ask(ClientMain client, KvQuery query) {
-            return reply(ask(client, query.encode()));
+            Freshness freshness = freshness(client);
+            client.cluster().requireKeyValues();
+            return reply(Verb.await(client.cluster().query(query.encode(), freshness)));
         }
 
         byte[] ask(ClientMain client, byte[] query) {
             return Verb.await(client.cluster().query(query, freshness(client)));
         }
 
-        private Freshness freshness(ClientMain client) {
+        Consistency consistency() {
+            return consistency;
+        }
+
+        Freshness freshness(ClientMain client) {
             if (maxAge != null && consistency != Consistency.STALE) {
                 throw Failure.usage("--max-age is for stale reads", "add --consistency stale");
             }
@@ -270,7 +276,9 @@ final class KeyValueVerbs {
          * @throws Failure also when the state machine refuses it
          */
         static AppliedCommand submit(ClientMain client, SessionVerbs.SessionOptions sessionOptions, KvCommand command) {
-            Applied applied = sessionOptions.submit(client.cluster(), command.encode());
+            sessionOptions.check();
+            client.cluster().requireKeyValues();
+            Applied applied = Verb.await(sessionOptions.send(client.cluster(), command.encode()));
             KvReply reply = KeyValueVerbs.reply(applied.reply());
             Map<String, Object> json = new LinkedHashMap<>();
             json.put("ok", reply.isOk());
@@ -320,9 +328,7 @@ final class KeyValueVerbs {
     static <T> T decoded(Decoding<T> decoding) {
         return Decoding.orThrow(
                 decoding,
-                invalid -> new Failure(
-                        ClientExitCode.REFUSED,
-                        "the answer is not from the key-value state machine: " + invalid.getMessage(),
-                        "use the verbs log, subscribe and status with a cluster that runs another state machine"));
+                invalid -> Failure.otherMachine(
+                        "the answer is not from the key-value state machine: " + invalid.getMessage()));
     }
 }

@@ -2,6 +2,7 @@ package io.balsa.cli;
 
 import com.typesafe.config.Config;
 import io.balsa.Applied;
+import io.balsa.Consistency;
 import io.balsa.client.Connection;
 import io.balsa.client.Delivered;
 import io.balsa.client.NodeAdmin;
@@ -9,10 +10,14 @@ import io.balsa.client.RefusedException;
 import io.balsa.client.ReplicaAdmin;
 import io.balsa.client.Survey;
 import io.balsa.client.delivery.Freshness;
+import io.balsa.client.delivery.Outcome;
 import io.balsa.config.HttpSettings;
 import io.balsa.config.host.NetworkSettings;
 import io.balsa.config.lookup.Addresses;
 import io.balsa.coordination.Coordination;
+import io.balsa.kv.KvQuery;
+import io.balsa.kv.KvReply;
+import io.balsa.kv.MalformedException;
 import io.balsa.model.HostName;
 import io.balsa.model.PeerAddress;
 import io.balsa.show.ClusterView;
@@ -30,6 +35,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
@@ -42,7 +48,10 @@ final class RemoteCluster implements Cluster {
 
     private static final Duration STEP_TIMEOUT = Duration.ofSeconds(1);
 
+    private static final int UNUSED_KEY_BYTES = 16;
+
     private final ClusterAddresses clusterAddresses;
+    private volatile boolean hasKeyValues;
     private CompletableFuture<Connection> opening;
     private volatile Optional<String> httpSilence = Optional.empty();
 
@@ -68,6 +77,32 @@ final class RemoteCluster implements Cluster {
     @Override
     public CompletionStage<Applied> await(byte[] query, Duration wait) {
         return connection().await(query, wait);
+    }
+
+    /** Asks for a key that nobody has written. A program's own machine may wrap the store, so only its answer tells. */
+    @Override
+    public void requireKeyValues() {
+        if (!hasKeyValues) {
+            byte[] key = new byte[UNUSED_KEY_BYTES];
+            ThreadLocalRandom.current().nextBytes(key);
+            hasKeyValues = Verb.await(query(new KvQuery.Get(key).encode(), Freshness.of(Consistency.STALE))
+                    .thenApply(reply -> reply.length == 1 && isNotFound(reply))
+                    .exceptionallyCompose(failure -> failure.getCause() instanceof RefusedException refused
+                                    && refused.refusal() == Outcome.Refusal.FAILED_QUERY
+                            ? CompletableFuture.completedFuture(false)
+                            : CompletableFuture.failedFuture(failure)));
+        }
+        if (!hasKeyValues) {
+            throw Failure.otherMachine("the main machine of this cluster is not the key-value store; nothing was done");
+        }
+    }
+
+    private static boolean isNotFound(byte[] reply) {
+        try {
+            return KvReply.decode(reply).status() == KvReply.Status.NOT_FOUND;
+        } catch (MalformedException ofAnotherMachine) {
+            return false;
+        }
     }
 
     @Override
@@ -234,7 +269,8 @@ final class RemoteCluster implements Cluster {
      * during its start for a failure. An interrupted caller stops waiting, and the next request finds the connection
      * open.
      */
-    private Connection connection() {
+    @Override
+    public Connection connection() {
         return Verb.await(opening());
     }
 

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -117,15 +118,17 @@ final class SessionVerbs {
             private long sequence;
         }
 
-        /** Submits the command, under the session and sequence if they are given. */
-        Applied submit(Cluster cluster, byte[] command) {
-            if (pair == null) {
-                return Verb.await(cluster.submit(command));
-            }
-            if (pair.session < 1 || pair.sequence < 1) {
+        /** @throws Failure when the options name no command of a session */
+        void check() {
+            if (pair != null && (pair.session < 1 || pair.sequence < 1)) {
                 throw Failure.usage("--session and --seq must be 1 or more", "client.sh session open gives a session");
             }
-            return Verb.await(cluster.submit(pair.session, pair.sequence, command));
+        }
+
+        /** Submits the command, under the session and sequence if they are given. */
+        CompletionStage<Applied> send(Cluster cluster, byte[] command) {
+            check();
+            return pair == null ? cluster.submit(command) : cluster.submit(pair.session, pair.sequence, command);
         }
     }
 }

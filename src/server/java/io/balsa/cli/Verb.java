@@ -212,6 +212,11 @@ abstract class Verb implements Callable<Integer> {
             return stdin ? read(client) : value(client, typed);
         }
 
+        /** Does {@link #of} for a value that may be left out. */
+        byte[] orElse(ClientMain client, String typed, String otherwise) {
+            return of(client, stdin || typed != null ? typed : otherwise);
+        }
+
         private static byte[] read(ClientMain client) {
             InputStream input = client.input()
                     .orElseThrow(

@@ -25,6 +25,7 @@ final class Verbs {
     private static final List<Class<?>> VERBS = Stream.<List<Class<?>>>of(
                     KeyValueVerbs.ALL,
                     List.of(TransactionVerb.class, WatchVerb.class),
+                    List.of(MachineVerbs.Send.class, MachineVerbs.Query.class, ReaderVerbs.class),
                     List.of(LockVerbs.Lock.class, LockVerbs.Locks.class, LockVerbs.Break.class, ElectVerb.class),
                     List.of(LogVerbs.class, LogVerbs.Subscribe.class, SnapshotVerbs.class),
                     ClusterVerbs.ALL,

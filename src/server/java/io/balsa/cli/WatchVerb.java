@@ -61,9 +61,10 @@ final class WatchVerb extends Verb {
         }
         generation = saved.orElse(generation);
         Cluster cluster = client.cluster();
-        Applied first = await(query(from.map(index -> index - 1).orElse(PRESENT))
-                .ask(query -> cluster.query(query, Freshness.of(Consistency.LINEARIZABLE))
-                        .thenApply(reply -> new Applied(0, reply))));
+        KvQuery.ChangesInGeneration query = query(from.map(index -> index - 1).orElse(PRESENT));
+        cluster.requireKeyValues();
+        Applied first = await(query.ask(bytes -> cluster.query(bytes, Freshness.of(Consistency.LINEARIZABLE))
+                .thenApply(reply -> new Applied(0, reply))));
         KvReply.Changes page = changes(client, first.reply());
         if (from.isPresent()) {
             showChanges(client, page);

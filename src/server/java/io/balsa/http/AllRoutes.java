@@ -11,7 +11,9 @@ import io.balsa.http.api.ClusterRoutes;
 import io.balsa.http.api.CommandRoutes;
 import io.balsa.http.api.KeyValueRoutes;
 import io.balsa.http.api.LockRoutes;
+import io.balsa.http.api.MachineRoutes;
 import io.balsa.http.api.PrefixRoutes;
+import io.balsa.http.api.ReaderRoutes;
 import io.balsa.http.handler.Gateway;
 import io.balsa.http.handler.Route;
 import io.balsa.http.monitoring.DashboardRoutes;
@@ -52,6 +54,8 @@ final class AllRoutes {
         Stream<Route> ordinary = Stream.of(
                         keyValues(setup, gateway, waiting),
                         new CommandRoutes(gateway, setup.keyValues()).routes(),
+                        new MachineRoutes(gateway, waiting).routes(),
+                        new ReaderRoutes(gateway, waiting).routes(),
                         new LockRoutes(gateway, waiting).routes(),
                         config.http().courtesy()
                                 ? new AliasRoutes(gateway, setup.keyValues()).routes()

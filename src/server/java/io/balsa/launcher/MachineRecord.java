@@ -96,11 +96,16 @@ final class MachineRecord {
 
     private String replaced(String name, String before, String now) {
         boolean isMain = name.equals(Digests.MAIN);
+        String back = isMain && before.equals(KEY_VALUES)
+                ? "Remove that setting, also if it is called raft.extension.state-machine, which bin/node.sh ignored up"
+                        + " to version 1.0"
+                : "Put the old setting back";
         return "this data folder has run " + shown(before) + " as "
                 + (isMain ? "its main machine, and raft.state-machine" : name + ", and raft.machines." + name)
-                + " now names " + shown(now) + ". Put the old setting back; nothing is lost. Add a new machine under a"
-                + " new name in raft.machines, or begin with an empty folder. Only if the new class reads all commands"
-                + " and snapshots of this folder, let " + file() + " have the line \"" + name + " " + now + "\"";
+                + " now names " + shown(now) + ". " + back + "; nothing is lost. Add a new machine under a"
+                + " new name in raft.machines, or begin with an empty folder. Only if the new class has run this folder"
+                + " before, or reads all its commands and snapshots, let " + file() + " have the line \"" + name + " "
+                + now + "\"";
     }
 
     private static String shown(String type) {

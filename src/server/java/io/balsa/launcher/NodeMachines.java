@@ -83,10 +83,12 @@ final class NodeMachines {
      * @throws io.balsa.storage.FolderRefusedException when it has the data of others
      */
     void claimFolder() {
-        if (!record.hasData()) {
-            judgeTypes(); // otherwise the server does that, which knows the versions in the log
-        }
         record.require();
+        if (!record.hasData()) {
+            judgeTypes();
+        } else if (!own().isEmpty() && DataFolder.holdsNode(config.settings().dataDir(), config.settings())) {
+            compareSchemas(); // the server judges the types, because it knows the versions in the log
+        }
         record.save();
     }
 
@@ -104,13 +106,17 @@ final class NodeMachines {
         if (own().isEmpty()) {
             return List.of();
         }
-        Settings settings = config.settings();
         try {
-            return new RecordedSchemas(all, new ReplicaFiles(new FileDisk(settings.dataDir())))
-                    .judgeTypes(Optional.empty(), settings.membership().join());
+            return compareSchemas()
+                    .judgeTypes(Optional.empty(), config.settings().membership().join());
         } catch (IllegalArgumentException flawed) {
             throw classes.get(firstFlawed()).problem("cannot be used: " + flawed.getMessage());
         }
+    }
+
+    private RecordedSchemas compareSchemas() {
+        return new RecordedSchemas(
+                all, new ReplicaFiles(new FileDisk(config.settings().dataDir())));
     }
 
     private String firstFlawed() {

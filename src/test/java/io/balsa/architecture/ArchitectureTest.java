@@ -93,7 +93,7 @@ final class ArchitectureTest {
             Map.entry("node", List.of("config", "machine", "protocol", "role", "tls", "trace", "warmup")),
             Map.entry("typed", List.of("client", "machine", "store")),
             Map.entry("coordination", List.of("client", "kv", "lock", "machine", "typed")),
-            Map.entry("show", List.of("client", "config", "kv", "lock", "protocol")),
+            Map.entry("show", List.of("client", "config", "kv", "lock", "protocol", "typed")),
             Map.entry(
                     "cli",
                     List.of(
@@ -106,6 +106,7 @@ final class ArchitectureTest {
                             "protocol",
                             "show",
                             "tls",
+                            "typed",
                             "measure")),
             Map.entry("cli.offline", List.of("config", "kv", "storage", "show")),
             Map.entry("http.handler", List.of("client", "config", "coordination", "kv", "protocol", "show", "tls")),
@@ -128,6 +129,7 @@ final class ArchitectureTest {
                             "show",
                             "trace",
                             "tls",
+                            "typed",
                             "measure")));
 
     /** The entry points, which may import everything. */

@@ -1,6 +1,7 @@
 package io.balsa.cli;
 
 import io.balsa.Applied;
+import io.balsa.client.Connection;
 import io.balsa.client.Delivered;
 import io.balsa.client.NodeAdmin;
 import io.balsa.client.ReplicaAdmin;
@@ -180,6 +181,14 @@ final class InMemoryCluster implements Cluster, NodeAdmin {
     int entries() {
         return log.size();
     }
+
+    @Override
+    public Connection connection() {
+        throw new UnsupportedOperationException("this cluster has no typed machine");
+    }
+
+    @Override
+    public void requireKeyValues() {}
 
     @Override
     public CompletionStage<Applied> submit(byte[] command) {

@@ -188,7 +188,7 @@ final class NodeMachinesTest {
         assertThat(record()).doesNotExist();
 
         assertRefused("has run the key-value store as its main machine", BANK);
-        assertRefused("has run the key-value store as its main machine", COUNTER);
+        assertRefused("Remove that setting, also if it is called raft.extension", "extension." + COUNTER);
         run(QUEUE);
     }
 
@@ -207,8 +207,8 @@ final class NodeMachinesTest {
     void aTypedMachineMayGetItsNextVersionButNoOtherRecords() throws IOException {
         run(BANK);
 
-        assertThat(check("state-machine = " + WorkQueue.class.getName())).isEqualTo(7);
-        assertThat(output.toString()).contains("the records of version 1");
+        assertRefused("the records of version 1", "state-machine = " + WorkQueue.class.getName());
+        assertThat(record()).hasContent("(main) " + Bank.class.getName());
         run("state-machine = " + BankV2.class.getName());
     }
 

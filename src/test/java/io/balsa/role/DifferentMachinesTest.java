@@ -2,15 +2,21 @@ package io.balsa.role;
 
 import static io.balsa.role.ServerHarness.N2;
 import static io.balsa.role.ServerHarness.N3;
+import static io.balsa.role.ServerHarness.voiceOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.model.DiskQuota;
+import io.balsa.model.EntryId;
 import io.balsa.model.MachineAddress;
 import io.balsa.model.NodeId;
+import io.balsa.protocol.AdminRequest;
+import io.balsa.protocol.AppendEntries;
 import io.balsa.protocol.Client;
 import io.balsa.protocol.ClientRequest;
 import io.balsa.protocol.Hello;
 import io.balsa.protocol.Target;
+import io.balsa.protocol.TimeoutNow;
+import io.balsa.protocol.reply.AdminReply;
 import io.balsa.protocol.reply.Alarm;
 import io.balsa.protocol.reply.ClientReply;
 import io.balsa.protocol.reply.Digests;
@@ -66,6 +72,27 @@ final class DifferentMachinesTest {
 
         announce(N2, Optional.of(List.of(Digests.MAIN)));
         assertThat(isAppended(FOR_MAIN)).isFalse();
+        server.pass(100);
+        assertThat(server.role()).isEqualTo(Follower.NAME);
+        server.tell(new TimeoutNow(voiceOf(N2), server.term()));
+        assertThat(server.role()).as("it does not campaign").isEqualTo(Follower.NAME);
+    }
+
+    /** It may have passed over commands while it was down, and only its log still has them. */
+    @Test
+    void aServerThatLacksAMachineTakesNoSnapshot() {
+        server.awaitDurable();
+        EntryId last = server.status().last();
+        server.tell(new AppendEntries.Response(
+                voiceOf(N2), last.term(), Long.MAX_VALUE, true, last, last.index(), EntryId.NONE));
+        server.awaitApplied(last.index());
+        TestProbe<AdminReply> operator = server.kit().createTestProbe();
+        announce(N3, Optional.of(List.of("queue")));
+
+        server.tell(new AdminRequest.TriggerSnapshot(new Target("test", "main"), 1, operator.ref()));
+
+        assertThat(operator.expectMessageClass(AdminReply.SnapshotTaken.class).toString())
+                .contains("lacks a state machine");
     }
 
     private void announce(NodeId peer, Optional<List<String>> machines) {

@@ -117,6 +117,9 @@ public final class Applier extends AbstractBehavior<ApplierMessage> implements S
     /** Says whether the state is known to be wrong, so that no query may be answered. */
     public record Suspended(boolean suspended) implements ApplierMessage {}
 
+    /** Says whether another member has a machine that this server lacks. No snapshot is taken while it has. */
+    public record MachineMissing(boolean missing) implements ApplierMessage {}
+
     /** This server no longer leads and may get no more entries, so the queries that wait for a change are refused. */
     public record LeadershipEnded() implements ApplierMessage {}
 
@@ -174,6 +177,7 @@ public final class Applier extends AbstractBehavior<ApplierMessage> implements S
                 .onMessage(TakeSnapshot.class, take -> run(snapshots::take))
                 .onMessage(SnapshotEnded.class, ended -> run(() -> snapshots.ended(ended.size())))
                 .onMessage(Skip.class, this::onSkip)
+                .onMessage(MachineMissing.class, now -> run(() -> snapshots.setMachineMissing(now.missing())))
                 .onMessage(Suspended.class, replica -> run(() -> queries.setSuspended(replica.suspended())))
                 .onMessage(LeadershipEnded.class, ended -> run(queries::refuseWaitingForChange))
                 .onMessage(Digester.GetHash.class, get -> run(() -> digester.answer(get, lastApplied)))

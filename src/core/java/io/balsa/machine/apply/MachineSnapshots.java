@@ -52,6 +52,7 @@ final class MachineSnapshots {
     private boolean postponed;
     private boolean inProgress;
     private boolean waitsAfterFailure;
+    private boolean isMachineMissing;
 
     MachineSnapshots(
             ApplierContext context, Sessions sessions, PoisonCommands poison, Digester digester, StoreHost store) {
@@ -80,7 +81,12 @@ final class MachineSnapshots {
     boolean isDue() {
         boolean due = policy.isDue() || (store.isSnapshotUrgent() && policy.hasNews());
         boolean wanted = postponed || (due && !waitsAfterFailure && poison.allowsSnapshot());
-        return wanted && !inProgress && !digester.holdsUsersView() && store.isUsable();
+        return wanted && !isMachineMissing && !inProgress && !digester.holdsUsersView() && store.isUsable();
+    }
+
+    /** A snapshot would lack the state of that machine. Without one, a start with the machine replays its commands. */
+    void setMachineMissing(boolean missing) {
+        isMachineMissing = missing;
     }
 
     boolean isInProgress() {
@@ -100,7 +106,7 @@ final class MachineSnapshots {
         if (inProgress || postponed) {
             return; // the request is answered when that snapshot ends
         }
-        if (next.isEmpty() || !poison.allowsSnapshot() || !store.isUsable()) {
+        if (isMachineMissing || next.isEmpty() || !poison.allowsSnapshot() || !store.isUsable()) {
             raft.tell(new Local.SnapshotRefused(whyRefused()));
             return;
         }
@@ -111,7 +117,9 @@ final class MachineSnapshots {
 
     /** An operator gets this only from a server that has no snapshot, or a damaged state. */
     private String whyRefused() {
-        if (!store.isUsable()) {
+        if (isMachineMissing) {
+            return "this node lacks a state machine that another has; run client.sh diagnose";
+        } else if (!store.isUsable()) {
             return "the state on disk is damaged, or waits for room; run client.sh diagnose";
         }
         return poison.allowsSnapshot()

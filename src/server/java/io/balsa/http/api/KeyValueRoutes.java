@@ -87,7 +87,7 @@ public record KeyValueRoutes(Gateway gateway, WaitingRequests waiting, int maxVa
                 new KvQuery.ChangesInGeneration(new KvQuery.Changes(key, false, after.getAsLong(), 1), generation));
     }
 
-    private static Freshness freshness(RoutedRequest routed) {
+    static Freshness freshness(RoutedRequest routed) {
         Consistency consistency = consistency(routed.query("consistency").orElse("linearizable"));
         Optional<Duration> maxAge = maxAge(routed);
         if (maxAge.isPresent() && consistency != Consistency.STALE) {

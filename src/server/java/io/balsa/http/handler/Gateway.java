@@ -21,6 +21,7 @@ import io.balsa.protocol.reply.AdminReply.Peer;
 import io.balsa.protocol.reply.AdminReply.Status;
 import io.balsa.protocol.reply.ClientReply.SessionOpened;
 import io.balsa.show.ClusterView;
+import io.balsa.show.machine.JsonClient;
 import io.balsa.threads.TimerThread;
 import java.time.Duration;
 import java.util.Map;
@@ -29,6 +30,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -56,6 +58,9 @@ public final class Gateway {
     private final ClientSettings client;
     private final Executor executor;
     private final SortedMap<String, String> members = new TreeMap<>();
+
+    /** Only machines that exist, so that clients cannot make it grow. */
+    private final Map<Optional<String>, JsonClient> typedMachines = new ConcurrentHashMap<>();
 
     /**
      * @param waiting another client, for the queries that wait for a change
@@ -107,6 +112,18 @@ public final class Gateway {
     /** Queries the main state machine. The answer has the last index that was applied to the queried state. */
     public CompletionStage<Applied> read(byte[] query, Freshness freshness) {
         return offClientThread(connection.read(query, freshness));
+    }
+
+    /** Returns the client of a machine that may not exist; of the main one for no name. */
+    public JsonClient machine(Optional<String> name) {
+        JsonClient known = typedMachines.get(name);
+        return known != null ? known : new JsonClient(connection, waiting, name);
+    }
+
+    /** Does {@link #machine}, and fails unless the machine is a typed one. */
+    public CompletionStage<JsonClient> typedMachine(Optional<String> name) {
+        JsonClient machine = machine(name);
+        return machine.requireTyped().thenApply(typed -> typedMachines.computeIfAbsent(name, first -> machine));
     }
 
     public CompletionStage<Long> openSession() {
@@ -195,7 +212,8 @@ public final class Gateway {
         });
     }
 
-    private <T> CompletionStage<T> offClientThread(CompletionStage<T> stage) {
+    /** Returns a stage whose callbacks do not hold up the node's client. */
+    public <T> CompletionStage<T> offClientThread(CompletionStage<T> stage) {
         return stage.thenApplyAsync(answer -> answer, executor);
     }
 }

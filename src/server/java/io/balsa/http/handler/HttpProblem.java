@@ -3,6 +3,7 @@ package io.balsa.http.handler;
 import io.balsa.client.OutcomeUnknownException;
 import io.balsa.client.RefusedException;
 import io.balsa.client.UnavailableException;
+import io.balsa.show.machine.MachineRefusal;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -68,6 +69,9 @@ public final class HttpProblem extends RuntimeException {
         if (cause instanceof RefusedException refused) {
             return of(refused);
         }
+        if (cause instanceof MachineRefusal refusal) {
+            return of(refusal);
+        }
         if (cause instanceof UnavailableException) {
             return unavailable(cause.getMessage());
         }
@@ -95,7 +99,8 @@ public final class HttpProblem extends RuntimeException {
                     case BEYOND_WINDOW -> ProblemType.BEYOND_WINDOW;
                     case TOO_LARGE -> ProblemType.TOO_LARGE;
                     case FAILED_QUERY, UNSUPPORTED -> ProblemType.OTHER_MACHINE;
-                    case OUT_OF_RANGE, NO_READER -> ProblemType.OUT_OF_RANGE;
+                    case OUT_OF_RANGE -> ProblemType.OUT_OF_RANGE;
+                    case NO_READER -> ProblemType.NO_SUCH_READER;
                     case FOREIGN -> ProblemType.CONFLICT;
                     case DENIED -> ProblemType.FORBIDDEN;
                     case QUOTA -> ProblemType.QUOTA_EXCEEDED;
@@ -103,6 +108,19 @@ public final class HttpProblem extends RuntimeException {
                     case SESSIONS_FULL -> ProblemType.SESSIONS_FULL;
                 };
         return of(type, refused.getMessage());
+    }
+
+    private static HttpProblem of(MachineRefusal refusal) {
+        String why = refusal.getMessage();
+        String naming = "; machine=NAME names one of raft.machines";
+        return switch (refusal.kind()) {
+            case MALFORMED -> badRequest(why);
+            case UNREADABLE -> of(ProblemType.UNREADABLE, why);
+            case NO_MACHINE -> of(ProblemType.NO_SUCH_MACHINE, why + naming + ", and without it the main one is meant");
+            case NOT_TYPED -> of(ProblemType.OTHER_MACHINE, why + naming);
+            case SEQUENCE_REUSED -> of(ProblemType.KEY_REUSED, why + "; use a new sequence for each command");
+            case TOO_MANY_READERS -> of(ProblemType.CONFLICT, why);
+        };
     }
 
     /**

@@ -87,6 +87,11 @@ public record Route(
         return new Route(method, template, WRITERS, inputs, handler);
     }
 
+    /** Returns this route for clients that may only read, although its method is not GET. */
+    public Route forReaders() {
+        return new Route(method, template, READERS, inputs, handler);
+    }
+
     /** Returns this route without authentication, because monitoring programs have no token. */
     public Route withoutAuthentication() {
         return new Route(method, template, Optional.empty(), inputs, handler);
@@ -120,7 +125,7 @@ public record Route(
     public static HttpProblem otherMachine() {
         return HttpProblem.of(
                 ProblemType.OTHER_MACHINE,
-                "only the built-in state machine has keys and values; send the commands of this one as"
-                        + " application/octet-stream to /api/v1/commands");
+                "the main machine of this cluster is not the key-value store; send its commands as JSON to"
+                        + " /api/v1/commands/NAME, or as application/octet-stream to /api/v1/commands");
     }
 }

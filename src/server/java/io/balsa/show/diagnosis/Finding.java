@@ -45,6 +45,7 @@ public record Finding(Kind kind, String where, Optional<Duration> since, String 
         CERTIFICATE_EXPIRING,
         RELOAD_REFUSED,
         QUOTA_WARNING,
+        READER_BEHIND,
         SNAPSHOT_REFUSED,
         SLOW_DISK,
         LAGGING,

@@ -3,6 +3,7 @@ package io.balsa.it.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.balsa.it.fixture.EchoMachine;
 import io.balsa.it.fixture.HttpNodes;
 import io.balsa.it.fixture.HttpNodes.Answer;
 import io.balsa.it.fixture.LogLines;
@@ -86,6 +87,23 @@ final class HttpAccessIT {
         assertThat(nodes.get(1, "/api/v1/kv/k", bearer("not-one-of-them-0123")).status())
                 .as("who says who he is must be right")
                 .isEqualTo(401);
+    }
+
+    @Test
+    void aReaderMayQueryATypedMachineAndChangeNothing() throws Exception {
+        settings.put("raft.state-machine", EchoMachine.class.getName());
+        start();
+
+        assertThat(nodes.post(1, "/api/v1/queries/Count", "", bearer(READER)).status())
+                .isEqualTo(200);
+        assertThat(nodes.get(1, "/api/v1/readers", bearer(READER)).status()).isEqualTo(200);
+        for (String change :
+                List.of("POST commands/Ping", "PUT readers/r", "DELETE readers/r", "POST readers/r/confirm")) {
+            assertThat(Waiting.join(nodes.sendAsync(1, change.replace(" ", " /api/v1/"), "", bearer(READER)))
+                            .status())
+                    .as(change)
+                    .isEqualTo(403);
+        }
     }
 
     private static String[] bearer(String token) {

@@ -2,6 +2,7 @@ package io.balsa.it.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.example.WorkQueue;
 import io.balsa.it.fixture.HttpNodes;
 import io.balsa.it.fixture.Waiting;
 import java.nio.file.Files;
@@ -31,7 +32,8 @@ final class HttpCommandsIT {
                 .filter(ABOUT.asPredicate())
                 .toList();
         assertThat(blocks).hasSizeGreaterThan(4);
-        try (HttpNodes nodes = new HttpNodes(folder.resolve("data"), 1, Map.of())) {
+        try (HttpNodes nodes =
+                new HttpNodes(folder.resolve("data"), 1, Map.of("raft.machines.queue", WorkQueue.class.getName()))) {
             nodes.start(1);
             nodes.awaitReady(1);
             nodes.awaitNewestFormats();

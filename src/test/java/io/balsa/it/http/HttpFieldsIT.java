@@ -1,6 +1,7 @@
 package io.balsa.it.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.balsa.it.fixture.EchoMachine;
 import io.balsa.it.fixture.HttpNodes;
 import io.balsa.it.fixture.HttpNodes.Answer;
 import io.balsa.it.fixture.Waiting;
@@ -30,7 +31,7 @@ final class HttpFieldsIT {
 
     @Test
     void fieldsAreKept() throws Exception {
-        try (HttpNodes nodes = new HttpNodes(folder, 3, Map.of())) {
+        try (HttpNodes nodes = new HttpNodes(folder, 3, Map.of("raft.machines.echo", EchoMachine.class.getName()))) {
             nodes.start(1, 2, 3);
             nodes.awaitReady(1, 2, 3);
             nodes.awaitNewestFormats();
@@ -47,6 +48,7 @@ final class HttpFieldsIT {
             for (String what : new String[] {"status", "members", "replication", "log", "config", "directory"}) {
                 note(nodes, "GET /api/v1/" + what, "");
             }
+            noteTypedMachine(nodes);
             note(nodes, "GET /alive", "");
             note(nodes, "GET /ready", "");
             note(nodes, "GET /health", "");
@@ -55,6 +57,14 @@ final class HttpFieldsIT {
         }
 
         ApiList.compare("http-fields.txt", fields);
+    }
+
+    private void noteTypedMachine(HttpNodes nodes) throws Exception {
+        note(nodes, "POST /api/v1/commands/Echo?machine=echo", "{\"numbers\":{\"whole\":1,\"exact\":1}}");
+        note(nodes, "POST /api/v1/queries/Count?machine=echo", "");
+        note(nodes, "PUT /api/v1/readers/r?machine=echo", "");
+        note(nodes, "GET /api/v1/readers?machine=echo", "");
+        note(nodes, "GET /api/v1/readers/r/events?machine=echo", "");
     }
 
     private void note(HttpNodes nodes, String what, String body) throws Exception {
@@ -68,6 +78,7 @@ final class HttpFieldsIT {
 
     private void note(String path, JsonNode document) {
         if (document.isArray() && !document.isEmpty()) {
+            fields.add(path);
             document.forEach(one -> note(path + "[]", one));
         } else if (document.isObject()) {
             document.properties().forEach(field -> note(path + " " + field.getKey(), field.getValue()));

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.balsa.it.fixture.EchoMachine;
 import io.balsa.it.fixture.HttpNodes;
 import io.balsa.it.fixture.HttpNodes.Answer;
 import io.balsa.it.fixture.RawHttp;
@@ -44,6 +45,7 @@ final class HttpInputsIT {
             "GET wait", "&after=1000000",
             "GET generation", "&after=1000000",
             "GET maxAge", "&consistency=stale",
+            "POST maxAge", "&consistency=stale",
             "GET maxAgeMs", "&consistency=stale",
             "PUT permits", "&limit=" + Integer.MAX_VALUE);
 
@@ -77,6 +79,7 @@ final class HttpInputsIT {
     @BeforeAll
     static void start() throws Exception {
         nodes = new HttpNodes(folder, 1, Map.of("raft.http.courtesy", "on"));
+        nodes.set("raft.machines.1234", EchoMachine.class.getName());
         nodes.start(1);
         nodes.awaitReady(1);
         nodes.awaitNewestFormats();
@@ -132,7 +135,9 @@ final class HttpInputsIT {
         int sent = 0;
         for (Operation operation : operations()) {
             for (String query : allowedQueries(operation)) {
-                assertTaken(operation + "?" + query, send(operation, query, "", nextKey(operation)));
+                assertTaken(
+                        operation + "?" + query,
+                        send(operation, withRequired(operation, query), "", nextKey(operation)));
                 sent++;
             }
         }
@@ -251,6 +256,15 @@ final class HttpInputsIT {
         assertRefused(request, "stale", Waiting.join(nodes.sendAsync(1, request, "")));
     }
 
+    /** The main machine is not a typed one, so its routes need the name of another. */
+    private static String withRequired(Operation operation, String query) {
+        String all = query;
+        for (String name : List.of("machine", "position")) {
+            all += operation.names("query").contains(name) && !query.contains(name + "=") ? "&" + name + "=1234" : "";
+        }
+        return all;
+    }
+
     /** Returns each value of each parameter, and all defaults together, as generated clients send them. */
     private static List<String> allowedQueries(Operation operation) {
         List<String> queries = new ArrayList<>();
@@ -327,7 +341,11 @@ final class HttpInputsIT {
 
     /** Each request has a name of its own in its path, so that it does not wait for the lock of another. */
     private static Answer send(Operation operation, String query, String body, String... headers) {
-        String path = operation.template().replaceAll("\\{[a-z]+}", Long.toString(++sequence));
+        String path = operation
+                .template()
+                .replace("commands/{name}", "commands/Ping")
+                .replace("queries/{name}", "queries/Count")
+                .replaceAll("\\{[a-z]+}", Long.toString(++sequence));
         String target = operation.method() + " " + path + (query.isEmpty() ? "" : "?" + query);
         return Waiting.join(nodes.sendAsync(1, target, body, headers));
     }

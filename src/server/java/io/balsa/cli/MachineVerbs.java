@@ -1,0 +1,129 @@
+package io.balsa.cli;
+
+import io.balsa.Applied;
+import io.balsa.Consistency;
+import io.balsa.client.Connection;
+import io.balsa.client.delivery.Freshness;
+import io.balsa.protocol.ClientRequest;
+import io.balsa.show.machine.JsonClient;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The verbs that send the commands and queries of a typed machine as JSON. */
+final class MachineVerbs {
+    static final String MACHINE = "A machine of raft.machines; default: the main one.";
+
+    private MachineVerbs() {}
+
+    /** Returns the client of a machine; of the main one for no name. */
+    static JsonClient machine(ClientMain client, Optional<String> name) {
+        Connection connection = client.cluster().connection();
+        return new JsonClient(connection, connection, name);
+    }
+
+    /** Does {@link #machine}, and fails unless the machine is a typed one. */
+    static JsonClient typedMachine(ClientMain client, Optional<String> name) {
+        JsonClient machine = machine(client, name);
+        Verb.await(machine.requireTyped());
+        return machine;
+    }
+
+    /** Returns the value of {@code --wait}; zero without one. */
+    static Duration checkedWait(Optional<Duration> wait) {
+        Duration longest = ClientRequest.Query.LONGEST_WAIT;
+        if (wait.filter(time -> time.compareTo(longest) > 0).isPresent()) {
+            throw Failure.usage("--wait can be at most " + longest.toMinutes() + "m", "repeat the verb to wait longer");
+        }
+        return wait.orElse(Duration.ZERO);
+    }
+
+    /** A record on the command line, and the machine that it is for. */
+    static final class Request {
+        @Parameters(index = "0", paramLabel = "NAME", description = "The name of the record, such as Add.")
+        private String name;
+
+        @Parameters(index = "1", arity = "0..1", paramLabel = "JSON", description = "Its fields; default: {}.")
+        private String json;
+
+        @Mixin
+        private Verb.Value source;
+
+        @Option(names = "--machine", paramLabel = "NAME", description = MACHINE)
+        private Optional<String> machine = Optional.empty();
+
+        byte[] bytes(ClientMain client) {
+            return JsonClient.request(name, source.orElse(client, json, "{}"));
+        }
+    }
+
+    @Command(
+            name = "send",
+            description = {
+                "Sends a command to your typed machine, and prints its reply as JSON.",
+                "If the machine stashes the command, this waits for the answer; an interrupt takes the command from the"
+                        + " stash. Without --session, the command's session ends with this verb."
+            })
+    static final class Send extends Verb {
+        @Mixin
+        private Request request;
+
+        @Mixin
+        private SessionVerbs.SessionOptions sessionOptions;
+
+        @Override
+        void run(ClientMain client) {
+            byte[] command = request.bytes(client);
+            JsonClient machine = typedMachine(client, request.machine);
+            CleanupAtExit.run(() -> {
+                CompletionStage<Applied> sent = sessionOptions.send(client.cluster(), machine.addressed(command));
+                client.print(await(machine.answer(command, true, reply(machine, sent))));
+            });
+        }
+
+        private Applied reply(JsonClient machine, CompletionStage<Applied> sent) {
+            CompletionStage<Applied> reply = machine.replyTo(sent, true);
+            try {
+                return await(reply);
+            } catch (Interrupted interrupted) {
+                reply.toCompletableFuture().cancel(false);
+                CleanupAtExit.finish(() -> await(machine.withdraw(sent).exceptionally(unconfirmed -> null)));
+                throw interrupted;
+            }
+        }
+    }
+
+    @Command(name = "query", description = "Sends a query to your typed machine, and prints its reply as JSON.")
+    static final class Query extends Verb {
+        @Mixin
+        private Request request;
+
+        @Option(
+                names = "--wait",
+                paramLabel = "TIME",
+                converter = Durations.class,
+                description = "Answers as soon as the query's readyWhen holds, or after TIME; at most 5m.")
+        private Optional<Duration> wait = Optional.empty();
+
+        @Mixin
+        private KeyValueVerbs.ReadOptions readOptions;
+
+        @Override
+        void run(ClientMain client) {
+            byte[] query = request.bytes(client);
+            Freshness freshness = readOptions.freshness(client);
+            Duration time = checkedWait(wait);
+            if (!time.isZero() && readOptions.consistency() != Consistency.LINEARIZABLE) {
+                throw Failure.usage("--wait is for linearizable reads", "leave out --consistency");
+            }
+            JsonClient machine =
+                    time.isZero() ? machine(client, request.machine) : typedMachine(client, request.machine);
+            Applied applied = await(time.isZero() ? machine.read(query, freshness) : machine.await(query, time));
+            client.print(await(machine.answer(query, false, applied)));
+        }
+    }
+}

@@ -1,0 +1,128 @@
+package io.balsa.cli;
+
+import io.balsa.show.machine.JsonClient;
+import io.balsa.show.machine.ReaderAnswers;
+import io.balsa.typed.Event;
+import io.balsa.typed.ReaderRequests;
+import io.balsa.typed.protocol.EffectRequest;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParentCommand;
+import picocli.CommandLine.ScopeType;
+
+/** The verbs for the events of a typed machine, and for their readers. */
+@Command(
+        name = "readers",
+        description = "Lists the readers of your machine's events, and how far each is behind.",
+        subcommands = {
+            ReaderVerbs.Add.class,
+            ReaderVerbs.Read.class,
+            ReaderVerbs.Confirm.class,
+            ReaderVerbs.Remove.class
+        })
+final class ReaderVerbs extends Verb {
+    @Option(names = "--machine", scope = ScopeType.INHERIT, paramLabel = "NAME", description = MachineVerbs.MACHINE)
+    private Optional<String> machine = Optional.empty();
+
+    @Override
+    void run(ClientMain client) {
+        client.print(ReaderAnswers.of(
+                await(MachineVerbs.typedMachine(client, machine).readers(false).list())));
+    }
+
+    private static long position(long typed) {
+        if (typed < 0) {
+            throw Failure.usage("no event has the position " + typed, "the first has 1, and 0 is before it");
+        }
+        return typed;
+    }
+
+    private static long after(Optional<Long> typed) {
+        return typed.map(ReaderVerbs::position).orElse(EffectRequest.CONFIRMED);
+    }
+
+    /** A verb for one reader. */
+    abstract static class OfReader extends Verb {
+        @ParentCommand
+        private ReaderVerbs parent;
+
+        @Parameters(index = "0", paramLabel = "READER")
+        private String name;
+
+        abstract void run(ClientMain client, JsonClient machine, String reader);
+
+        @Override
+        final void run(ClientMain client) {
+            String reader = JsonClient.reader(name);
+            try {
+                run(client, MachineVerbs.typedMachine(client, parent.machine), reader);
+            } catch (Failure failure) {
+                String list = "client.sh readers"
+                        + parent.machine.map(one -> " --machine " + one).orElse("");
+                throw failure.exitCode() == ClientExitCode.REFUSED
+                        ? failure.withHint(list + " lists the readers and their positions")
+                        : failure;
+            }
+        }
+    }
+
+    @Command(name = "add", description = "Adds a reader, unless it exists. Events are kept until it confirms them.")
+    static final class Add extends OfReader {
+        @Option(
+                names = "--after",
+                paramLabel = "POSITION",
+                description = "Counts as confirmed; default: a new reader begins with the oldest event that is kept.")
+        private Optional<Long> after = Optional.empty();
+
+        @Override
+        void run(ClientMain client, JsonClient machine, String reader) {
+            client.print(ReaderAnswers.confirmed(await(machine.addReader(reader, after(after)))));
+        }
+    }
+
+    @Command(name = "read", description = "Prints the next events of a reader, up to 1000, and confirms none.")
+    static final class Read extends OfReader {
+        @Option(names = "--after", paramLabel = "POSITION", description = "Default: the one that it has confirmed.")
+        private Optional<Long> after = Optional.empty();
+
+        @Option(
+                names = "--wait",
+                paramLabel = "TIME",
+                converter = Durations.class,
+                description = "How long to wait for the first event; at most 5m.")
+        private Optional<Duration> wait = Optional.empty();
+
+        @Override
+        void run(ClientMain client, JsonClient machine, String reader) {
+            ReaderRequests readers = machine.readers(true);
+            List<Event<byte[]>> events = await(readers.read(reader, after(after), MachineVerbs.checkedWait(wait)));
+            client.print(ReaderAnswers.of(events));
+        }
+    }
+
+    @Command(name = "confirm", description = "Says that a reader has handled all events up to POSITION.")
+    static final class Confirm extends OfReader {
+        @Parameters(index = "1", paramLabel = "POSITION")
+        private long position;
+
+        @Override
+        void run(ClientMain client, JsonClient machine, String reader) {
+            client.print(ReaderAnswers.confirmed(await(machine.readers(false).confirm(reader, position(position)))));
+        }
+    }
+
+    @Command(
+            name = "remove",
+            description = "Removes a reader, and the events that only it needs. After the last one, no event is kept.")
+    static final class Remove extends OfReader {
+        @Override
+        void run(ClientMain client, JsonClient machine, String reader) {
+            client.print(
+                    ReaderAnswers.removed(reader, await(machine.readers(false).remove(reader))));
+        }
+    }
+}

@@ -1,0 +1,85 @@
+package io.balsa.show.machine;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.balsa.client.RefusedException;
+import io.balsa.client.delivery.Outcome.Refusal;
+import io.balsa.show.Answer;
+import io.balsa.show.Table;
+import io.balsa.typed.Event;
+import io.balsa.typed.Readers;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** The answers to the readers of events, and to the operator who looks at them. */
+public final class ReaderAnswers {
+    /** What to do when events are kept, and there is no reader. */
+    public static final String WITHOUT_READER = "events are kept until the first reader is added: start one, or add one"
+            + " and remove it again, which drops them and keeps no more";
+
+    private ReaderAnswers() {}
+
+    private record Row(String name, long confirmed, long behind, long lagMs) {}
+
+    private record Listing(long newest, long kept, long bytes, List<Row> readers) {}
+
+    private record Position(boolean ok, long confirmed) {}
+
+    public static Answer of(Readers readers) {
+        Table table = new Table("READER", "CONFIRMED", "BEHIND", "LAG");
+        List<Row> rows = new ArrayList<>();
+        for (Readers.Reader one : readers.readers()) {
+            table.row(one.name(), one.confirmed(), one.behind(), one.lag().toSeconds() + " s");
+            rows.add(
+                    new Row(one.name(), one.confirmed(), one.behind(), one.lag().toMillis()));
+        }
+        String title = "newest position " + readers.newest() + ", events kept " + readers.kept() + ", in "
+                + readers.bytes() + " bytes"
+                + (rows.isEmpty() && readers.kept() > 0 ? "\n" + WITHOUT_READER : "");
+        return Answer.of(new Listing(readers.newest(), readers.kept(), readers.bytes(), rows), title, table);
+    }
+
+    /** Returns the answer to a request that adds a reader or confirms a position. */
+    public static Answer confirmed(long position) {
+        return Answer.of(new Position(true, position), Long.toString(position), "OK  confirmed " + position);
+    }
+
+    /** @throws RefusedException when the reader has not existed */
+    public static Answer removed(String reader, boolean hasExisted) {
+        if (!hasExisted) {
+            throw new RefusedException(Refusal.NO_READER, "the machine has no reader \"" + reader + "\"");
+        }
+        return Answer.of(Map.of("ok", true), "OK");
+    }
+
+    /** @param events each is the name of its record, a blank, and the record */
+    public static Answer of(List<Event<byte[]>> events) {
+        Table table = new Table("POSITION", "TYPE", "EVENT");
+        List<Map<String, Object>> all = new ArrayList<>();
+        for (Event<byte[]> event : events) {
+            byte[] bytes = event.value();
+            int blank = blankIn(bytes);
+            Map<String, Object> json = new LinkedHashMap<>();
+            json.put("position", event.position());
+            json.put("index", event.index());
+            json.put("timeMs", event.time());
+            json.put("version", event.version());
+            json.put("type", new String(bytes, 0, blank, UTF_8));
+            String line = JsonText.put(json, "event", Arrays.copyOfRange(bytes, blank + 1, bytes.length));
+            table.row(event.position(), json.get("type"), line);
+            all.add(json);
+        }
+        return Answer.of(Map.of("events", all), table);
+    }
+
+    private static int blankIn(byte[] event) {
+        int at = 0;
+        while (event[at] != ' ') {
+            at++;
+        }
+        return at;
+    }
+}

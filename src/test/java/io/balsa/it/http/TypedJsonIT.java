@@ -1,0 +1,292 @@
+package io.balsa.it.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.example.Counter;
+import io.balsa.example.WorkQueue;
+import io.balsa.it.fixture.CountingMachine;
+import io.balsa.it.fixture.EchoMachine;
+import io.balsa.it.fixture.HttpNodes;
+import io.balsa.it.fixture.HttpNodes.Answer;
+import io.balsa.it.fixture.RawHttp;
+import io.balsa.it.fixture.Shell;
+import io.balsa.it.fixture.Waiting;
+import java.net.Socket;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Typed machines over HTTP and on the command line, at a node whose main machine is not the key-value store. */
+final class TypedJsonIT {
+    private static final String API = "/api/v1/";
+    private static final String KEY = "Idempotency-Key";
+    private static final String NUMBERS = "{\"exact\":0.10000000000000000000000001,\"whole\":9007199254740993}";
+    private static final String ECHO = "{\"numbers\":" + NUMBERS + "}";
+    private static final String ADD = "{\"task\":\"mail\",\"timeout\":\"PT1H\"}";
+    private static final String CLAIM = "{\"patience\":\"PT1H\"}";
+
+    @TempDir
+    private static Path folder;
+
+    @AutoClose
+    private static HttpNodes nodes;
+
+    /** Each test that changes a state has a machine of its own. */
+    @BeforeAll
+    static void start() throws Exception {
+        nodes = new HttpNodes(folder, 1, Map.of("raft.state-machine", EchoMachine.class.getName()));
+        nodes.set("raft.http.max-waiting", 4);
+        nodes.set("raft.machines.bytes", CountingMachine.class.getName());
+        nodes.set("raft.machines.counter", Counter.class.getName());
+        List.of("once", "awaited", "events", "verbs")
+                .forEach(name -> nodes.set("raft.machines." + name, EchoMachine.class.getName()));
+        List.of("stash", "gone", "died", "crowd")
+                .forEach(name -> nodes.set("raft.machines." + name, WorkQueue.class.getName()));
+        nodes.start(1);
+        nodes.awaitReady(1);
+        nodes.awaitNewestFormats();
+    }
+
+    @Test
+    void numbersKeepAllTheirDigits() throws Exception {
+        assertThat(post("commands/Echo", ECHO).text())
+                .matches("\\{\"ok\":true,\"index\":\\d+,\"reply\":\\Q" + NUMBERS + "\\E}");
+        assertThat(verb("send", "Echo", ECHO).text()).isEqualTo(NUMBERS + "\n");
+        assertThat(verb("-o", "json", "send", "Ping").text()).endsWith("\"reply\":null}\n");
+    }
+
+    @Test
+    void aCommandWithAKeyIsAppliedOnce() throws Exception {
+        long session = session("");
+        Answer first = post("commands/Ping?machine=once", "", KEY, session + ":1");
+
+        assertThat(post("commands/Ping?machine=once", "", KEY, session + ":1").text())
+                .isEqualTo(first.text());
+        assertThat(verb("send", "Ping", "--machine", "once", "--session", "" + session, "--seq", "1")
+                        .code())
+                .isZero();
+        assertThat(verb("query", "Count", "--machine", "once", "--consistency", "stale")
+                        .text())
+                .isEqualTo("1\n");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            value = {
+                "commands/Eco                     | {}                  | 422 | no command Eco; it has Echo, Ping",
+                "commands/Count                   | {}                  | 422 | has no command Count",
+                "commands/Echo                    | {}                  | 422 | as Echo(Numbers numbers)",
+                "queries/AtLeast                  | {'count':1.5}       | 422 | AtLeast(long count)",
+                "queries/AtLeast                  | {}                  | 422 | AtLeast(long count)",
+                "commands/Ping                    | {'a':1              | 400 | is not valid JSON",
+                "commands/Ping                    | {} {}               | 400 | more follows",
+                "queries/AtLeast                  | {'count':1,'count':2} | 400 | Duplicate field",
+                "commands/balsa.RemoveReader      | 7                   | 400 | no request is called",
+                "commands/Ping%20x                | {}                  | 400 | no request is called",
+                "commands/Ping?machine=A          | {}                  | 400 | lower case",
+                "commands/Ping?machine=none       | {}                  | 404 | no state machine called none",
+                "queries/Count?machine=none       | {}                  | 404 | no state machine called none",
+                "commands/Ping?machine=bytes      | {}                  | 501 | is not a typed one",
+                "commands/Ping?machine=counter    | {}                  | 501 | is not a typed one",
+                "commands/Ping?machine=balsa.keys | {}                  | 501 | is not a typed one",
+                "queries/Unconditional?wait=1s    | {}                  | 400 | add readyWhen",
+                "commands                         | {'op':'incr'}       | 501 | is not the key-value store"
+            })
+    void aWrongRequestIsExplained(String path, String json, int status, String detail) throws Exception {
+        long before = lastIndex();
+
+        Answer answer = post(path, json.replace('\'', '"'));
+
+        assertThat(answer.json().get("detail").asText()).contains(detail);
+        assertThat(answer.status()).isEqualTo(status);
+        if (status != 422) {
+            assertThat(nodes.get(1, API + "log?from=" + (before + 1)).text()).doesNotContain("Ping");
+        }
+    }
+
+    @Test
+    void theVerbsOfTheKeyValueStoreSendNoCommand() throws Exception {
+        for (String line : List.of("put unsent v", "get unsent", "watch unsent", "log append unsent")) {
+            Shell.Result result = verb(line.split(" "));
+
+            assertThat(result.code()).isEqualTo(1);
+            assertThat(result.err()).contains("is not the key-value store", "client.sh send");
+        }
+        assertThat(verb("log", "show").text()).doesNotContain("unsent");
+    }
+
+    @Test
+    void aQueryWaitsForItsCondition() throws Exception {
+        CompletableFuture<Answer> waiting = postAsync("queries/AtLeast?machine=awaited&wait=5m", "{\"count\":1}");
+        awaitWaiting(1);
+
+        post("commands/Ping?machine=awaited", "");
+
+        assertThat(Waiting.join(waiting).json().get("reply").asLong()).isEqualTo(1);
+        assertThat(post("queries/AtLeast?machine=awaited&wait=200ms", "{\"count\":2}")
+                        .text())
+                .endsWith("\"reply\":1}");
+    }
+
+    @Test
+    void aStashedCommandWaitsAndItsAnswerCanBeFetchedAgain() throws Exception {
+        String key = session("") + ":1";
+        CompletableFuture<Answer> claim = postAsync("commands/Claim?machine=stash", CLAIM, KEY, key);
+        awaitWaiting(1);
+
+        post("commands/Add?machine=stash", ADD);
+
+        assertThat(Waiting.join(claim).json().at("/reply/task").asText()).isEqualTo("mail");
+        assertThat(post("commands/Claim?machine=stash", CLAIM, KEY, key).text())
+                .isEqualTo(Waiting.join(claim).text());
+    }
+
+    @Test
+    void aClientThatHasGoneGetsNoJob() throws Exception {
+        long before = lastIndex();
+        String head = "POST " + API + "commands/Claim?machine=gone HTTP/1.1";
+        Socket socket = RawHttp.send(
+                nodes.port(1),
+                head,
+                "Host: localhost",
+                "Content-Type: application/json",
+                "Content-Length: " + CLAIM.length(),
+                "",
+                CLAIM);
+        try (socket) {
+            awaitWaiting(1);
+        }
+        Waiting.await(
+                "it is withdrawn",
+                () -> nodes.get(1, API + "log?from=" + before).text().contains("balsa.Release"));
+
+        post("commands/Add?machine=gone", ADD);
+
+        assertThat(post("commands/Claim?machine=gone", "{\"patience\":\"PT0S\"}")
+                        .json()
+                        .at("/reply/attempt")
+                        .asInt())
+                .isEqualTo(1);
+    }
+
+    @Test
+    void theJobOfASessionThatExpiresGoesToAnother() throws Exception {
+        post("commands/Add?machine=died", ADD);
+        long session = session("?ttl=1h");
+        post("commands/Claim?machine=died", CLAIM, KEY, session + ":1");
+
+        nodes.delete(1, API + "sessions/" + session);
+
+        assertThat(verb("send", "Claim", CLAIM, "--machine", "died").text()).contains("\"attempt\":2");
+    }
+
+    @Test
+    void stashedCommandsCountAsWaitingRequests() throws Exception {
+        List<CompletableFuture<Answer>> claims = new ArrayList<>();
+        for (int i = 0; i < 4; i++) {
+            claims.add(postAsync("commands/Claim?machine=crowd", CLAIM));
+        }
+        awaitWaiting(4);
+
+        Answer refused = post("commands/Claim?machine=crowd", CLAIM);
+
+        assertThat(refused.status()).isEqualTo(504);
+        assertThat(refused.text()).contains("taken from the stash", "raft.http.max-waiting");
+        for (int i = 0; i < 4; i++) {
+            post("commands/Add?machine=crowd", ADD);
+        }
+        assertThat(claims)
+                .allSatisfy(claim -> assertThat(Waiting.join(claim).text()).contains("mail"));
+    }
+
+    @Test
+    void aReaderGetsEachEventUntilItConfirmsIt() throws Exception {
+        String reader = API + "readers/mail%s?machine=events%s";
+        assertThat(nodes.get(1, reader.formatted("/events", ""))
+                        .json()
+                        .get("code")
+                        .asText())
+                .isEqualTo("no-such-reader");
+        assertThat(nodes.put(1, reader.formatted("", ""), "").text()).isEqualTo("{\"ok\":true,\"confirmed\":0}");
+        CompletableFuture<Answer> next = nodes.sendAsync(1, "GET " + reader.formatted("/events", "&wait=5m"), "");
+        awaitWaiting(1);
+
+        post("commands/Echo?machine=events", ECHO);
+
+        assertThat(Waiting.join(next).text())
+                .startsWith("{\"events\":[{\"position\":1,")
+                .endsWith("\"type\":\"Numbers\",\"event\":" + NUMBERS + "}]}");
+        assertThat(nodes.get(1, reader.formatted("/events", "")).text())
+                .isEqualTo(Waiting.join(next).text());
+        assertThat(nodes.get(1, API + "readers?machine=events").text())
+                .contains("{\"name\":\"mail\",\"confirmed\":0,\"behind\":1,\"lagMs\":0}");
+        assertThat(nodes.post(1, reader.formatted("/confirm", "&position=2"), "")
+                        .status())
+                .isEqualTo(410);
+        assertThat(nodes.post(1, reader.formatted("/confirm", "&position=1"), "")
+                        .status())
+                .isEqualTo(200);
+        assertThat(nodes.get(1, reader.formatted("/events", "")).text()).isEqualTo("{\"events\":[]}");
+        assertThat(nodes.get(1, reader.formatted("/events", "&after=0")).status())
+                .isEqualTo(410);
+        assertThat(nodes.delete(1, reader.formatted("", "")).status()).isEqualTo(200);
+        assertThat(nodes.delete(1, reader.formatted("", "")).status()).isEqualTo(404);
+    }
+
+    @Test
+    void theVerbsOfReadersDoTheSame() throws Exception {
+        post("commands/Echo?machine=verbs", ECHO);
+
+        assertThat(readers("").text()).contains("events kept 1", "until the first reader is added");
+        assertThat(verb("readers", "--machine", "verbs", "add", "mail").text()).isEqualTo("OK  confirmed 0\n");
+        assertThat(readers("read mail -o text").text()).isEqualTo("1\tNumbers\t" + NUMBERS + "\n");
+        assertThat(readers("-o text").text()).isEqualTo("mail\t0\t1\t0 s\n");
+        assertThat(readers("confirm mail 1").code()).isZero();
+        assertThat(readers("read mail --after 0").err()).contains("are removed", "client.sh readers --machine verbs");
+        assertThat(readers("add a/b").code()).isEqualTo(2);
+        assertThat(readers("remove mail").code()).isZero();
+        assertThat(readers("remove mail").code()).isEqualTo(1);
+    }
+
+    private static Shell.Result readers(String line) {
+        return verb(("readers --machine verbs " + line).split(" ", line.isEmpty() ? 0 : -1));
+    }
+
+    private static Shell.Result verb(String... line) {
+        List<String> all = new ArrayList<>(List.of("--endpoints", nodes.url(1)));
+        all.addAll(List.of(line));
+        return nodes.verb(all.toArray(String[]::new));
+    }
+
+    private static void awaitWaiting(int count) throws Exception {
+        Waiting.await(count + " requests wait", () -> nodes.waitingRequests(1) == count);
+    }
+
+    private static long lastIndex() throws Exception {
+        return nodes.get(1, API + "log?limit=1").json().get("lastIndex").asLong();
+    }
+
+    private static long session(String parameters) throws Exception {
+        return post("sessions" + parameters, "").json().get("session").asLong();
+    }
+
+    private static Answer post(String path, String json, String... headers) throws Exception {
+        return nodes.post(1, API + path, json, headers);
+    }
+
+    private static CompletableFuture<Answer> postAsync(String path, String json, String... headers) {
+        List<String> all = new ArrayList<>(List.of("Content-Type", "application/json"));
+        all.addAll(List.of(headers));
+        return nodes.sendAsync(1, "POST " + API + path, json, all.toArray(String[]::new));
+    }
+}
