@@ -120,7 +120,11 @@ final class Rounds {
         end(List.of(begin(fault, FiveNodes.ALL, FiveNodes.ALL, random)), random);
     }
 
+    /** Call it when the time is over. Mistakes need a cluster whose upgrade is complete. */
     void playMissingMistakes() throws Exception {
+        while (!nodes.released().isEmpty()) {
+            play(1);
+        }
         for (Fault fault : missingFaults()) {
             if (fault.isMistake()) {
                 playOneOf(List.of(fault));
