@@ -43,6 +43,15 @@ final class LogQueueTest {
     }
 
     @Test
+    void theThreadThatLogsALineDoesNotWriteIt() {
+        add("any", "1");
+        assertThat(written).isEmpty();
+
+        writeAll();
+        assertThat(written).containsExactly("1");
+    }
+
+    @Test
     void aWriterThatCouldNotBeStartedIsStartedWithTheNextLine() {
         Iterator<Executor> attempts = List.<Executor>of(
                         task -> {
