@@ -7,6 +7,7 @@ import io.balsa.client.ClusterStatus;
 import io.balsa.client.ClusterStatus.Member;
 import io.balsa.client.Connection;
 import io.balsa.client.OutcomeUnknownException;
+import io.balsa.client.RefusedException;
 import io.balsa.client.UnavailableException;
 import io.balsa.client.Verification;
 import io.balsa.history.BrokenPromise;
@@ -60,8 +61,15 @@ final class Operator implements AutoCloseable {
         repeat("the addition of " + id, () -> admin.add(id, nodes.endpoint(id)));
     }
 
+    /** A leader of the last release refuses the repetition of a removal. */
     void remove(String id) throws Exception {
-        repeat("the removal of " + id, () -> admin.remove(id));
+        repeat("the removal of " + id, () -> admin.remove(id)
+                .exceptionallyCompose(failure -> admin.status().thenAccept(status -> {
+                    if (!(cause(failure) instanceof RefusedException)
+                            || status.member(id).isPresent()) {
+                        throw new CompletionException(cause(failure));
+                    }
+                })));
     }
 
     void replace(String id) throws Exception {
