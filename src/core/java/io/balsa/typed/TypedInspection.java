@@ -4,6 +4,7 @@ import io.balsa.InternalApi;
 import io.balsa.typed.effect.BoundHandlers;
 import io.balsa.typed.effect.EffectState;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.Map;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
@@ -29,12 +30,30 @@ public final class TypedInspection {
         this.effectTexts = effectTexts;
     }
 
-    /** Reads the reply to a command or a query as a client does. */
-    public <R> R decodeReply(Object request, byte[] reply) throws IOException {
-        return versions.apply(machine.newestVersion())
-                .requests()
-                .<R>formatOf(request)
-                .decodeReply(reply);
+    /**
+     * Reads the reply to a command as a client does.
+     *
+     * @throws UncheckedIOException when no client could
+     */
+    public <R> R decodeReply(Command<R> command, byte[] reply) {
+        return decode(command, newest().<R>formatOf(command), reply);
+    }
+
+    /** Does {@link #decodeReply} for a query. */
+    public <R> R decodeAnswer(Query<R> query, byte[] answer) {
+        return decode(query, newest().<R>formatOf(query), answer);
+    }
+
+    private RequestTable<?> newest() {
+        return versions.apply(machine.newestVersion()).requests();
+    }
+
+    private static <R> R decode(Object request, RequestFormat<?, R> format, byte[] reply) {
+        try {
+            return format.decodeReply(reply);
+        } catch (IOException e) {
+            throw new UncheckedIOException("the reply to " + request + " cannot be read back: " + e.getMessage(), e);
+        }
     }
 
     /** Reads an event with the records of the version that has emitted it. */

@@ -144,7 +144,9 @@ public final class MachineTestKit<M extends StateMachine> {
      * @throws IllegalArgumentException when the running version cannot read the query
      */
     public <R> R runQuery(Query<R> query) {
-        return decode(query, machine.query(typed().encode(query)));
+        byte[] answer = machine.query(typed().encode(query));
+        requireRead(query, answer);
+        return typed().inspectForTestKit().decodeAnswer(query, answer);
     }
 
     /**
@@ -299,13 +301,9 @@ public final class MachineTestKit<M extends StateMachine> {
         return timed().apply(new Origin(index, time, OWN_SESSION), request.encode());
     }
 
-    private <R> R decode(Object request, byte[] reply) {
-        requireRead(request, reply);
-        try {
-            return typed().inspectForTestKit().decodeReply(request, reply);
-        } catch (IOException e) {
-            throw new UncheckedIOException("the reply to " + request + " cannot be read back: " + e.getMessage(), e);
-        }
+    private <R> R decode(Command<R> command, byte[] reply) {
+        requireRead(command, reply);
+        return typed().inspectForTestKit().decodeReply(command, reply);
     }
 
     private void requireRead(Object request, byte[] reply) {

@@ -13,7 +13,7 @@ import io.balsa.sim.replay.Step;
 import io.balsa.sim.replay.StepProgress;
 import io.balsa.sim.runtime.EventCounts;
 import io.balsa.testkit.Depot;
-import io.balsa.testkit.Simulation.Factory;
+import io.balsa.testkit.Simulation;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -53,7 +53,8 @@ final class EffectSeedsTest {
         play(3, () -> new Depot.OnDisk(3), Optional.of(() -> new Depot.OnDisk(2)));
     }
 
-    private static void play(long test, Factory<StateMachine> machine, Optional<Factory<StateMachine>> old) {
+    private static void play(
+            long test, Simulation.Factory<StateMachine> machine, Optional<Simulation.Factory<StateMachine>> old) {
         Code<?> code = Code.withoutInvariants(machine);
         Plan plan = new Plan(
                 code, old.map(Code::withoutInvariants), GENERATORS, List.of(), 1 + test * SEEDS, SEEDS, Duration.ZERO);

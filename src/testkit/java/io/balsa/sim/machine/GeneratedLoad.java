@@ -7,8 +7,10 @@ import io.balsa.sim.machine.MachineSimulation.Generator;
 import io.balsa.sim.replay.Requests;
 import io.balsa.sim.replay.Step;
 import io.balsa.sim.runtime.EventCounts;
+import io.balsa.typed.Command;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 
 /**
@@ -25,7 +27,7 @@ final class GeneratedLoad {
             Freshness.of(Consistency.LINEARIZABLE), Freshness.linearizableAnywhere(), Freshness.of(Consistency.LEASE));
 
     private final String name;
-    private final ClientProcess.Context context;
+    private final RecordedClient.Context context;
     private final Requests requests;
     private final List<Generator> commands;
     private final List<Generator> queries;
@@ -36,7 +38,7 @@ final class GeneratedLoad {
     private int starts;
     private boolean closed;
 
-    GeneratedLoad(String name, ClientProcess.Context context, MachineSimulation.Plan plan, EventCounts counts) {
+    GeneratedLoad(String name, RecordedClient.Context context, MachineSimulation.Plan plan, EventCounts counts) {
         this.name = name;
         this.context = context;
         this.requests = context.requests();
@@ -53,13 +55,13 @@ final class GeneratedLoad {
 
     /** One process, with the requests that it waits for. */
     private final class Sender {
-        private final ClientProcess process = new ClientProcess(name + "-" + ++starts, context, this::chooseSession);
+        private final RecordedClient process = new RecordedClient(name + "-" + ++starts, context, this::chooseSession);
         private final Waiters waiters = new Waiters(process, random);
 
         /** A command that is stashed no longer counts. */
         private int open;
 
-        private void chooseSession(ClientProcess started) {
+        private void chooseSession(RecordedClient started) {
             if (requests.declareEffects() && random.nextBoolean()) {
                 started.useShortSessions(Duration.ofMillis(random.nextInt(200, 1000)));
             }
@@ -101,14 +103,17 @@ final class GeneratedLoad {
         }
 
         /** Commands that lead to each other would multiply without the limit. */
-        private <R> void follow(FollowUp<?, R> followUp, String machine, Object command, byte[] reply) {
+        private <R, C extends Command<R>> void follow(
+                FollowUp<C, R> followUp, String machine, Object answered, byte[] reply) {
             String section = requests.sectionOf(machine);
-            if (!closed && open < 2 * MAX_REQUESTS && !requests.isUnreadable(section, reply)) {
-                followUp.next(command, requests.<R>decodeReply(section, command, reply), random.split())
-                        .ifPresent(next -> {
-                            counts.add(followUp.count(), 1);
-                            submit(machine, next);
-                        });
+            if (closed || open >= 2 * MAX_REQUESTS || requests.isUnreadable(section, reply)) {
+                return;
+            }
+            C command = followUp.type().cast(answered);
+            Optional<?> next = followUp.next(command, requests.decodeReply(section, command, reply), random.split());
+            if (next.isPresent()) {
+                counts.add(followUp.count(), 1);
+                submit(machine, next.get());
             }
         }
     }
@@ -144,7 +149,7 @@ final class GeneratedLoad {
     }
 
     private void replaceProcess() {
-        ClientProcess ending = current.process;
+        RecordedClient ending = current.process;
         current = new Sender();
         if (random.nextBoolean()) {
             ending.kill();

@@ -76,17 +76,17 @@ final class MachineRun {
     List<Step> toEnd() {
         try {
             start();
-            ClientProcess.Context context = new ClientProcess.Context(cluster, history, requests);
+            RecordedClient.Context context = new RecordedClient.Context(cluster, history, requests);
             List<GeneratedLoad> clients = Stream.of("a", "b", "c")
                     .map(name -> new GeneratedLoad(name, context, plan, counts))
                     .toList();
-            List<EventReader> readers = startReaders(context);
+            List<SimulatedReader> readers = startReaders(context);
             plan.old().ifPresent(old -> faults.scheduleUpgrades());
             faults.run();
             until(this::runsNewestVersions, "the machines run their newest versions");
             cluster.runFor(CALM);
             clients.forEach(GeneratedLoad::close);
-            readers.forEach(EventReader::close);
+            readers.forEach(SimulatedReader::close);
             until(() -> clients.stream().allMatch(GeneratedLoad::isIdle), "all clients have their answers");
             recorder.effects().values().forEach(ObservedEffects::stopTime);
             readers.forEach(this::finish);
@@ -112,16 +112,16 @@ final class MachineRun {
     }
 
     /** Each machine with events gets a reader that stores its position, and one that relies on its confirmations. */
-    private static List<EventReader> startReaders(ClientProcess.Context context) {
-        List<EventReader> readers = new ArrayList<>();
+    private static List<SimulatedReader> startReaders(RecordedClient.Context context) {
+        List<SimulatedReader> readers = new ArrayList<>();
         for (String machine : context.requests().machinesWithEvents()) {
-            readers.add(new EventReader("storing" + readers.size(), machine, true, context));
-            readers.add(new EventReader("confirming" + readers.size(), machine, false, context));
+            readers.add(new SimulatedReader("storing" + readers.size(), machine, true, context));
+            readers.add(new SimulatedReader("confirming" + readers.size(), machine, false, context));
         }
         return readers;
     }
 
-    private void finish(EventReader reader) {
+    private void finish(SimulatedReader reader) {
         long newest = recorder.effects().get(reader.machine()).emitted();
         until(() -> reader.hasHandled(newest), "a reader has all " + newest + " events");
         reader.kill();

@@ -12,6 +12,7 @@ import io.balsa.sim.replay.StackText;
 import io.balsa.sim.replay.Step;
 import io.balsa.sim.replay.StepProgress;
 import io.balsa.sim.runtime.EventCounts;
+import io.balsa.typed.Command;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.Arrays;
@@ -73,16 +74,15 @@ public final class MachineSimulation {
     }
 
     /** Makes a command from the reply to a command of a type. */
-    public record FollowUp<C, R>(Class<C> type, Rule<C, R> rule) {
+    public record FollowUp<C extends Command<R>, R>(Class<C> type, Rule<C, R> rule) {
         /** The user's function. */
         public interface Rule<C, R> {
             Optional<?> next(C command, R reply, RandomGenerator random);
         }
 
-        Optional<?> next(Object command, R reply, RandomGenerator random) {
+        Optional<?> next(C command, R reply, RandomGenerator random) {
             try {
-                return Objects.requireNonNull(
-                        rule.next(type.cast(command), reply, random), "null in place of an Optional");
+                return Objects.requireNonNull(rule.next(command, reply, random), "null in place of an Optional");
             } catch (RuntimeException failure) {
                 throw new AssertionError("A generator has thrown " + StackText.of(failure), failure);
             }

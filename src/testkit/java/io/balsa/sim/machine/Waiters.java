@@ -18,7 +18,7 @@ final class Waiters {
     private static final int LONGEST_PATIENCE_MILLIS = 500;
     private static final int PAUSE_MILLIS = 50;
 
-    private final ClientProcess process;
+    private final RecordedClient process;
     private final SplittableRandom random;
 
     /** The machine of each command that has no answer yet. */
@@ -26,7 +26,7 @@ final class Waiters {
 
     private boolean isClosing;
 
-    Waiters(ClientProcess process, SplittableRandom random) {
+    Waiters(RecordedClient process, SplittableRandom random) {
         this.process = process;
         this.random = random;
     }

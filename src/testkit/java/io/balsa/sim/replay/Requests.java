@@ -13,7 +13,6 @@ import io.balsa.typed.TypedInspection;
 import io.balsa.typed.protocol.EffectRequest;
 import io.balsa.typed.protocol.StashReply;
 import io.balsa.typed.protocol.Ticket;
-import java.io.IOException;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -71,12 +70,8 @@ public final class Requests {
     }
 
     /** Reads the reply of a typed machine to one of the user's commands. */
-    public <R> R decodeReply(String machine, Object command, byte[] reply) {
-        try {
-            return typedMachines.get(machine).inspectForTestKit().decodeReply(command, reply);
-        } catch (IOException e) {
-            throw new AssertionError("No client can read the reply to " + command + ": " + e.getMessage(), e);
-        }
+    public <R> R decodeReply(String machine, Command<R> command, byte[] reply) {
+        return typedMachines.get(machine).inspectForTestKit().decodeReply(command, reply);
     }
 
     /** Returns whether a step is a request of a reader or of a waiter, and not one of the user's. */

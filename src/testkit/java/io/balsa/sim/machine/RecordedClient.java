@@ -29,7 +29,7 @@ import org.apache.pekko.actor.typed.ActorRef;
  * <p>A request names its machine as a generator does. Its callback gets the reply, or nothing after any other outcome.
  * The callback runs within the client's actor, so it must do {@link #later} whatever may throw.
  */
-final class ClientProcess {
+final class RecordedClient {
     private static final ClientSettings SETTINGS =
             new ClientSettings(Duration.ofSeconds(5), 4, 1024 * 1024, SimEnvironment.LARGEST_COMMAND, 16, false);
 
@@ -63,7 +63,7 @@ final class ClientProcess {
     }
 
     /** @param onStart is called within an actor, as soon as the process can send requests */
-    ClientProcess(String name, Context context, Consumer<ClientProcess> onStart) {
+    RecordedClient(String name, Context context, Consumer<RecordedClient> onStart) {
         this.context = context;
         SimEnvironment environment = context.environment();
         RaftClient.Setup setup = new RaftClient.Setup(
@@ -102,13 +102,13 @@ final class ClientProcess {
         }
     }
 
-    /** A refusal is one of a single attempt here, and an earlier one may have been applied. */
+    /** Every failure counts as an unknown outcome, as it does for a program that has lost its session. */
     private void submitIn(ShortSession own, byte[] command, Consumer<Outcome<Applied>> answer) {
         long sequence = ++own.sequence;
         own.unanswered.add(sequence);
         transport().submitKept(own.id, sequence, own.unanswered.first(), command, outcome -> {
             own.unanswered.remove(sequence);
-            if (outcome instanceof Outcome.Done) {
+            if (outcome instanceof Outcome.Done<Applied>) {
                 answer.accept(outcome);
                 return;
             }

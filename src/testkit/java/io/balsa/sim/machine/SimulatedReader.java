@@ -15,7 +15,7 @@ import java.util.function.Consumer;
  * removed, and begins again under another name. It checks that it misses no position; {@code sim.effects} checks what
  * each position holds.
  */
-final class EventReader {
+final class SimulatedReader {
     private static final String RULE = "A reader gets each event, in order and with no gap";
     private static final int LONGEST_PAUSE_MILLIS = 200;
     private static final int LONGEST_LIFE_MILLIS = 2000;
@@ -23,9 +23,9 @@ final class EventReader {
     private final String program;
     private final String machine;
     private final boolean storesPosition;
-    private final ClientProcess.Context context;
+    private final RecordedClient.Context context;
     private final SplittableRandom random;
-    private Optional<ClientProcess> process = Optional.empty();
+    private Optional<RecordedClient> process = Optional.empty();
     private int starts;
     private int names;
     private boolean mayBeRemoved;
@@ -35,7 +35,7 @@ final class EventReader {
     private long handled = EffectRequest.CONFIRMED;
 
     /** @param storesPosition whether it goes on after what it has handled, or after what it has confirmed */
-    EventReader(String program, String machine, boolean storesPosition, ClientProcess.Context context) {
+    SimulatedReader(String program, String machine, boolean storesPosition, RecordedClient.Context context) {
         this.program = program;
         this.machine = machine;
         this.storesPosition = storesPosition;
@@ -59,7 +59,7 @@ final class EventReader {
     }
 
     void kill() {
-        process.ifPresent(ClientProcess::kill);
+        process.ifPresent(RecordedClient::kill);
     }
 
     private String name() {
@@ -68,7 +68,7 @@ final class EventReader {
 
     private void start() {
         kill();
-        process = Optional.of(new ClientProcess(program + "-" + ++starts, context, started -> {
+        process = Optional.of(new RecordedClient(program + "-" + ++starts, context, started -> {
             started.later(0, this::register);
             started.later(random.nextInt(LONGEST_LIFE_MILLIS), this::crash);
             started.later(random.nextInt(4 * LONGEST_LIFE_MILLIS), this::remove);
@@ -136,8 +136,9 @@ final class EventReader {
 
     /** @param again runs when there is no reply, or the version that runs has no events yet */
     private Consumer<Optional<byte[]>> then(Consumer<ReaderReply> onDone, Runnable again) {
-        ClientProcess sender = process.orElseThrow();
-        return outcome -> sender.later(random.nextInt(LONGEST_PAUSE_MILLIS), () -> outcome.flatMap(EventReader::decode)
+        RecordedClient sender = process.orElseThrow();
+        return outcome -> sender.later(random.nextInt(LONGEST_PAUSE_MILLIS), () -> outcome.flatMap(
+                        SimulatedReader::decode)
                 .ifPresentOrElse(
                         reply -> {
                             Consumer<ReaderReply> next = reply.status() == Status.DONE ? onDone : this::onRefusal;
