@@ -7,13 +7,9 @@ import io.balsa.client.KeptSession;
 import io.balsa.client.MachineClient;
 import io.balsa.client.RefusedException;
 import io.balsa.client.delivery.Outcome.Refusal;
-import io.balsa.typed.protocol.EffectRequest;
 import io.balsa.typed.protocol.StashReply;
-import io.balsa.typed.protocol.Ticket;
 import io.balsa.typed.protocol.WaitingQuery;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -29,28 +25,25 @@ import java.util.function.Function;
 public final class EncodedClient {
     private final BalsaClient client;
     private final Function<byte[], CompletionStage<Applied>> commands;
-
-    /** The stashed commands whose answers have arrived, and that the cluster still keeps. */
-    private final List<Ticket> collected;
+    private final Releases releases;
 
     public EncodedClient(BalsaClient client) {
-        this(client, client::submit, new ArrayList<>());
+        this(client, client::submit, new Releases(client));
     }
 
-    private EncodedClient(
-            BalsaClient client, Function<byte[], CompletionStage<Applied>> commands, List<Ticket> collected) {
+    private EncodedClient(BalsaClient client, Function<byte[], CompletionStage<Applied>> commands, Releases releases) {
         this.client = client;
         this.commands = commands;
-        this.collected = collected;
+        this.releases = releases;
     }
 
     /** Returns a client of the same machine whose commands belong to a session. */
     public EncodedClient in(KeptSession session) {
         if (client instanceof MachineClient named) {
             BalsaClient inSession = session.machine(named.name());
-            return new EncodedClient(client, inSession::submit, collected);
+            return new EncodedClient(client, inSession::submit, releases);
         }
-        return new EncodedClient(client, session::submit, collected);
+        return new EncodedClient(client, session::submit, releases);
     }
 
     /**
@@ -86,39 +79,14 @@ public final class EncodedClient {
     private CompletionStage<Applied> follow(StashReply stashed, CompletableFuture<?> result, boolean keepsAnswer) {
         CompletableFuture<Applied> answer =
                 StashedCommand.answerTo(client, stashed, result).toCompletableFuture();
-        long until = System.nanoTime() + Duration.ofMillis(stashed.waitMillis()).toNanos();
         Future<?> unused = result.whenComplete((reply, failure) -> {
             if (!answer.isDone() || answer.isCompletedExceptionally()) {
-                withdraw(stashed.ticket(), until);
+                releases.withdraw(stashed.ticket());
             } else if (!keepsAnswer) {
-                release(stashed.ticket());
+                releases.answered(stashed.ticket(), answer.join().reply().length);
             }
         });
         return answer;
-    }
-
-    /** A release that fails is not repeated: the cluster drops an answer when its time is over. */
-    private void release(Ticket ticket) {
-        List<Ticket> batch;
-        synchronized (collected) {
-            collected.add(ticket);
-            if (collected.size() < EffectRequest.MOST_TICKETS) {
-                return;
-            }
-            batch = List.copyOf(collected);
-            collected.clear();
-        }
-        client.submit(new EffectRequest.Release(batch).encode());
-    }
-
-    /** Is repeated through an outage until the wait is over, because the command could still be given something. */
-    private void withdraw(Ticket ticket, long until) {
-        long askedAt = System.nanoTime();
-        client.submit(new EffectRequest.Release(List.of(ticket)).encode()).whenComplete((applied, failure) -> {
-            if (Polling.mayPass(client, failure) && askedAt - until < 0) {
-                Polling.again(client, askedAt, () -> withdraw(ticket, until));
-            }
-        });
     }
 
     /** Returns whether a reply says that the machine cannot read the request. */

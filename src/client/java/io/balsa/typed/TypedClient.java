@@ -19,7 +19,7 @@ import java.util.function.Function;
 
 /**
  * The client of a {@link TypedMachine} or a {@link TypedDiskMachine}. It needs only the records of the commands and
- * queries, not the machine.
+ * queries, not the machine. Keep one for each machine: it frees the replies to stashed commands in batches.
  *
  * <p>Its requests end as those of a {@link BalsaClient} do. A request that the running version of the machine cannot
  * read fails with a {@link RefusedException} that says why. A method throws an {@link IllegalArgumentException} when

@@ -88,10 +88,10 @@ final class EffectTable<S> {
     }
 
     /**
-     * @param before the table of the version before this one, if this code has it
+     * @param earlier the tables of the earlier versions that this code has, the newest first
      * @throws IllegalArgumentException when a declaration could never be used, or a running timer would be lost
      */
-    void requireComplete(RequestTable<S> requests, Optional<EffectTable<?>> before) {
+    void requireComplete(RequestTable<S> requests, List<EffectTable<?>> earlier) {
         if (sessionEnd.isPresent() && watched(requests).isEmpty()) {
             throw new IllegalArgumentException(
                     "onSessionEnded names " + sessionEnd.get().after().getName()
@@ -101,12 +101,12 @@ final class EffectTable<S> {
                 conditions.keySet().stream(),
                 query -> requests.types().noneMatch(query::equals),
                 " has a condition and no handler: add one with onQuery");
-        before.ifPresent(old -> refuseAny(
+        earlier.forEach(old -> refuseAny(
                 events.types().stream(),
                 event -> old.events.types().stream().anyMatch(kept -> isMistakenFor(kept, event)),
-                " has the name of an event of the version before, which may still be kept, and other fields: give it"
+                " has the name of an event of an earlier version, which may still be kept, and other fields: give it"
                         + " another name, or only add fields that are Optional"));
-        before.ifPresent(old -> refuseAny(
+        earlier.stream().limit(1).forEach(old -> refuseAny(
                 old.timers.types().stream(),
                 timer -> !timerHandlers.containsKey(timer) && !timerMigrations.containsKey(timer),
                 " is a timer of the version before, which may be running at the upgrade: give it a handler with"

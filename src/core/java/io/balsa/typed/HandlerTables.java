@@ -35,10 +35,13 @@ record HandlerTables<S>(RequestTable<S> requests, EffectTable<S> effects) {
         return new HandlerTables<>(requests, more);
     }
 
-    /** @throws IllegalArgumentException when a handler is missing */
-    void requireComplete(Optional<HandlerTables<?>> before) {
+    /**
+     * @param earlier the tables of the earlier versions, the newest first
+     * @throws IllegalArgumentException when a handler is missing
+     */
+    void requireComplete(Stream<HandlerTables<?>> earlier) {
         requests.requireComplete();
-        effects.requireComplete(requests, before.map(HandlerTables::effects));
+        effects.requireComplete(requests, earlier.<EffectTable<?>>map(HandlerTables::effects).toList());
     }
 
     Stream<String> schemas() {

@@ -332,6 +332,12 @@ public abstract class TypedDiskMachine extends DiskMachine implements Typed {
         return defined().predecessor().map(DiskHandlers.Predecessor::machine);
     }
 
+    private static Stream<HandlerTables<?>> earlierTables(DiskHandlers handlers) {
+        return handlers.predecessor().stream()
+                .map(before -> before.machine().defined())
+                .flatMap(before -> Stream.concat(Stream.of(before.tables()), earlierTables(before)));
+    }
+
     private DiskHandlers defined() {
         DiskHandlers known = definition;
         return known != null ? known : define();
@@ -340,9 +346,7 @@ public abstract class TypedDiskMachine extends DiskMachine implements Typed {
     private synchronized DiskHandlers define() {
         if (definition == null) {
             DiskHandlers handlers = handlers();
-            handlers.tables()
-                    .requireComplete(handlers.predecessor()
-                            .map(before -> before.machine().defined().tables()));
+            handlers.tables().requireComplete(earlierTables(handlers));
             handlers.predecessor().ifPresent(before -> requireSameBeginning(before, handlers.requests()));
             definition = handlers;
         }

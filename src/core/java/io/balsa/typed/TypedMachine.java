@@ -419,6 +419,12 @@ public abstract class TypedMachine<S>
         return defined().handlers().tables();
     }
 
+    private static Stream<HandlerTables<?>> earlierTables(Handlers<?> handlers) {
+        return handlers.predecessor().stream()
+                .map(before -> before.machine().defined().handlers())
+                .flatMap(before -> Stream.concat(Stream.of(before.tables()), earlierTables(before)));
+    }
+
     private Definition<S> defined() {
         Definition<S> known = definition;
         return known != null ? known : define();
@@ -427,8 +433,7 @@ public abstract class TypedMachine<S>
     private synchronized Definition<S> define() {
         if (definition == null) {
             Handlers<S> handlers = handlers();
-            handlers.tables().requireComplete(handlers.predecessor().map(before -> before.machine()
-                    .tables()));
+            handlers.tables().requireComplete(earlierTables(handlers));
             Codec<S> states = codecs().of(TypeArguments.of(getClass(), TypedMachine.class), Codecs.Use.STATE);
             S empty = restored(Objects.requireNonNull(emptyState(), "the empty state"), states);
             handlers.predecessor().ifPresent(before -> requireSameBeginning(empty, before.migrated(), states));

@@ -162,7 +162,7 @@ final class EffectStep {
         } else if (turn == Turn.SKIP && singly) {
             String name = timers.postponeFirst(entry.time() + AFTER_SKIP).name();
             LOG.warn(
-                    "{} puts {} off by a day, because an operator has skipped index {}: fix its handler before then",
+                    "{} puts {} off by a day, because an operator has skipped index {}: if it has failed, fix its handler before then",
                     handlers.machine(),
                     name,
                     entry.index());

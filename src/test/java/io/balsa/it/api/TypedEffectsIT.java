@@ -4,6 +4,8 @@ import static io.balsa.it.fixture.Waiting.join;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.Connection;
 import io.balsa.client.KeptSession;
@@ -36,13 +38,14 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 
 /** The clients of waiters and readers, on three nodes. Each test has a machine of its own. */
 @Tag("long")
 final class TypedEffectsIT {
     private static final Duration LONG = Duration.ofMinutes(5);
     private static final String TAKE = "emit waits; take q 600000";
-    private static final List<String> MACHINES = List.of("failover", "large", "gone", "refused", "release");
+    private static final List<String> MACHINES = List.of("failover", "large", "gone", "refused", "release", "outage");
 
     private static TestCluster cluster;
 
@@ -145,6 +148,28 @@ final class TypedEffectsIT {
                     .forEach(waiter -> assertThat(join(waiter)).isEqualTo("none"));
 
             assertThat(awaitRelease(log).split(" ")).hasSize(1 + 2 * EffectRequest.MOST_TICKETS);
+        }
+    }
+
+    @Test
+    void aWaiterThatIsCancelledInAnOutageIsWithdrawnAfterIt() {
+        Config impatient = ConfigFactory.parseString("raft.client.timeout = 5 s").withFallback(cluster.config());
+        try (Connection connection = Connection.open(impatient)) {
+            BalsaClient machine = machine(connection, "outage", ClientKind.HTTP);
+            TypedClient client = TypedClient.of(machine);
+            CompletableFuture<String> waiter = client.submit(new Do(TAKE)).toCompletableFuture();
+            texts(client.events("test", Note.class), 1);
+
+            cluster.nodes().forEach(TestNode::crash);
+            waiter.cancel(false);
+            assertThat(client.submit(new Do("nothing")))
+                    .as("a request that ends after the first attempt to withdraw")
+                    .failsWithin(LONG);
+            cluster.nodes().forEach(TestNode::restart);
+            cluster.awaitApplied();
+
+            LogSubscription log = machine(cluster.client(), "outage", ClientKind.HTTP).subscribe(1);
+            assertThat(awaitRelease(log).split(" ")).hasSize(3);
         }
     }
 

@@ -142,11 +142,11 @@ final class EffectVersionsTest {
 
     @Test
     void anEventThatKeepsItsNameMayOnlyGetOptionalFields() {
-        Function<Class<?>, Bare> next = event -> new Bare(
-                handlers -> handlers.emits(event).after(new Bare(first -> first.emits(Note.class)), state -> state));
+        Bare without = new Bare(second -> second.after(new Bare(first -> first.emits(Note.class)), state -> state));
+        Function<Class<?>, Bare> next = event -> new Bare(third -> third.emits(event).after(without, state -> state));
 
-        assertThat(next.apply(Later.Grown.Note.class).newestVersion()).isEqualTo(2);
-        assertThat(next.apply(Renamed.class).newestVersion()).isEqualTo(2);
+        assertThat(next.apply(Later.Grown.Note.class).newestVersion()).isEqualTo(3);
+        assertThat(next.apply(Renamed.class).newestVersion()).isEqualTo(3);
         assertThatThrownBy(next.apply(Later.Renamed.Note.class)::state).hasMessageContaining("give it another name");
         assertThatThrownBy(next.apply(Later.Required.Note.class)::state).hasMessageContaining("give it another name");
     }
