@@ -25,7 +25,6 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.Arrays;
 import java.util.IdentityHashMap;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -159,7 +158,7 @@ public abstract class TypedMachine<S>
         if (own.isPresent()) {
             return () -> effects.isReady(own.get(), pairs);
         }
-        Map<TypedMachine<?>, BooleanSupplier> ofVersions = new IdentityHashMap<>(1);
+        IdentityHashMap<TypedMachine<?>, BooleanSupplier> ofVersions = new IdentityHashMap<>(1);
         return () -> ofVersions
                 .computeIfAbsent(running(), version -> version.conditionOf(query))
                 .getAsBoolean();

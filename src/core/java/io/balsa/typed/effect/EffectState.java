@@ -109,9 +109,10 @@ public final class EffectState implements KeptEffects {
 
     /** A version that has never used an effect refuses these requests, as it does with an older release of Balsa. */
     private static boolean knows(EffectRequest request, EffectSummary summary, boolean emits) {
-        return request instanceof EffectRequest.Release || request instanceof EffectRequest.ReadAnswer
-                ? !summary.isEmpty()
-                : emits || summary.emitted > 0 || summary.readers > 0;
+        if (request instanceof EffectRequest.Release || request instanceof EffectRequest.ReadAnswer) {
+            return !summary.isEmpty();
+        }
+        return emits || summary.emitted > 0 || summary.readers > 0;
     }
 
     private boolean beginsWatch(BoundHandlers handlers, Origin origin, byte[] command, Handled handled) {
