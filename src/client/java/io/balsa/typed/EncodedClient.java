@@ -81,7 +81,7 @@ public final class EncodedClient {
                 StashedCommand.answerTo(client, stashed, result).toCompletableFuture();
         Future<?> unused = result.whenComplete((reply, failure) -> {
             if (!answer.isDone() || answer.isCompletedExceptionally()) {
-                releases.withdraw(stashed.ticket());
+                releases.withdraw(stashed.ticket(), keepsAnswer);
             } else if (!keepsAnswer) {
                 releases.answered(stashed.ticket(), answer.join().reply().length);
             }

@@ -41,12 +41,18 @@ final class Releases {
     /**
      * Takes a command from the stash. It is repeated through an outage of any length, because the command's wait is in
      * log time, which stands still meanwhile.
+     *
+     * @param keepsAnswer whether the request may be repeated, and must then get what the machine has given it
      */
-    void withdraw(Ticket ticket) {
+    void withdraw(Ticket ticket, boolean keepsAnswer) {
+        repeat(keepsAnswer ? new EffectRequest.EndWait(ticket) : new EffectRequest.Release(List.of(ticket)));
+    }
+
+    private void repeat(EffectRequest request) {
         long askedAt = System.nanoTime();
-        client.submit(new EffectRequest.Release(List.of(ticket)).encode()).whenComplete((applied, failure) -> {
+        client.submit(request.encode()).whenComplete((applied, failure) -> {
             if (Polling.mayPass(client, failure)) {
-                Polling.again(client, askedAt, () -> withdraw(ticket));
+                Polling.again(client, askedAt, () -> repeat(request));
             }
         });
     }

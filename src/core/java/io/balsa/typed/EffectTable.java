@@ -106,11 +106,13 @@ final class EffectTable<S> {
                 event -> old.events.types().stream().anyMatch(kept -> isMistakenFor(kept, event)),
                 " has the name of an event of an earlier version, which may still be kept, and other fields: give it"
                         + " another name, or only add fields that are Optional"));
-        earlier.stream().limit(1).forEach(old -> refuseAny(
-                old.timers.types().stream(),
-                timer -> !timerHandlers.containsKey(timer) && !timerMigrations.containsKey(timer),
-                " is a timer of the version before, which may be running at the upgrade: give it a handler with"
-                        + " onTimer, or turn it into another one with migrateTimers"));
+        earlier.stream()
+                .limit(1)
+                .forEach(old -> refuseAny(
+                        old.timers.types().stream(),
+                        timer -> !timerHandlers.containsKey(timer) && !timerMigrations.containsKey(timer),
+                        " is a timer of the version before, which may be running at the upgrade: give it a handler with"
+                                + " onTimer, or turn it into another one with migrateTimers"));
     }
 
     /** A reader finds the record by its name, and would get zeros and nulls for the fields that it does not find. */

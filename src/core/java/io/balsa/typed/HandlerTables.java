@@ -41,7 +41,8 @@ record HandlerTables<S>(RequestTable<S> requests, EffectTable<S> effects) {
      */
     void requireComplete(Stream<HandlerTables<?>> earlier) {
         requests.requireComplete();
-        effects.requireComplete(requests, earlier.<EffectTable<?>>map(HandlerTables::effects).toList());
+        effects.requireComplete(
+                requests, earlier.<EffectTable<?>>map(HandlerTables::effects).toList());
     }
 
     Stream<String> schemas() {

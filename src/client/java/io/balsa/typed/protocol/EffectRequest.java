@@ -72,6 +72,14 @@ public sealed interface EffectRequest {
         }
     }
 
+    /** The command that ends the wait of a stashed command, and keeps its answer for a client that asks again. */
+    record EndWait(Ticket ticket) implements EffectRequest {
+        @Override
+        public byte[] encode() {
+            return Words.join("EndWait", ticket.index(), ticket.time());
+        }
+    }
+
     /**
      * The query for the events after a position. It can wait until there is one.
      *
@@ -148,6 +156,7 @@ public sealed interface EffectRequest {
                 case "Confirm" -> new Confirm(words[1], Long.parseLong(words[2]));
                 case "RemoveReader" -> new RemoveReader(words[1]);
                 case "Release" -> new Release(tickets(words));
+                case "EndWait" -> new EndWait(tickets(words).get(0));
                 case "ReadEvents" -> new ReadEvents(words[1], Long.parseLong(words[2]), Integer.parseInt(words[3]));
                 case "ListReaders" -> new ListReaders();
                 case "ReadAnswer" -> new ReadAnswer(tickets(words).get(0));

@@ -109,7 +109,7 @@ public final class EffectState implements KeptEffects {
 
     /** A version that has never used an effect refuses these requests, as it does with an older release of Balsa. */
     private static boolean knows(EffectRequest request, EffectSummary summary, boolean emits) {
-        if (request instanceof EffectRequest.Release || request instanceof EffectRequest.ReadAnswer) {
+        if (request instanceof EffectRequest.Release || request instanceof EffectRequest.EndWait) {
             return !summary.isEmpty();
         }
         return emits || summary.emitted > 0 || summary.readers > 0;

@@ -103,6 +103,9 @@ final class EffectStep {
         if (request instanceof EffectRequest.Release release) {
             release.tickets().forEach(stash::release);
             return Optional.of(Keys.NO_VALUE);
+        } else if (request instanceof EffectRequest.EndWait end) {
+            stash.endWait(end.ticket(), entry.time());
+            return Optional.of(Keys.NO_VALUE);
         }
         return ofReader(request).map(ReaderReply::encode);
     }
@@ -162,7 +165,8 @@ final class EffectStep {
         } else if (turn == Turn.SKIP && singly) {
             String name = timers.postponeFirst(entry.time() + AFTER_SKIP).name();
             LOG.warn(
-                    "{} puts {} off by a day, because an operator has skipped index {}: if it has failed, fix its handler before then",
+                    "{} puts {} off by a day, because an operator has skipped index {}: if it has failed, fix its"
+                            + " handler before then",
                     handlers.machine(),
                     name,
                     entry.index());

@@ -156,6 +156,13 @@ final class Stash {
         indexes.forEach(index -> find(pairs, index).ifPresent(waiter -> answer(waiter, waiter.otherwise(), now)));
     }
 
+    /** Ends the wait of a command, without its handler. An answer that it has got already stays. */
+    void endWait(Ticket ticket, long now) {
+        find(pairs, ticket.index())
+                .filter(waiter -> waiter.ticket().equals(ticket))
+                .ifPresent(waiter -> answer(waiter, waiter.otherwise(), now));
+    }
+
     /** Drops a command or its answer. */
     void release(Ticket ticket) {
         find(pairs, ticket.index())

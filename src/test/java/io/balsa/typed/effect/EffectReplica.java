@@ -181,6 +181,10 @@ final class EffectReplica {
         apply(0, new EffectRequest.Release(List.of(ticket)).encode());
     }
 
+    void endWait(Ticket ticket) {
+        apply(0, new EffectRequest.EndWait(ticket).encode());
+    }
+
     ReaderReply send(EffectRequest command) {
         return reply(apply(0, command.encode()).reply());
     }

@@ -143,7 +143,8 @@ final class EffectVersionsTest {
     @Test
     void anEventThatKeepsItsNameMayOnlyGetOptionalFields() {
         Bare without = new Bare(second -> second.after(new Bare(first -> first.emits(Note.class)), state -> state));
-        Function<Class<?>, Bare> next = event -> new Bare(third -> third.emits(event).after(without, state -> state));
+        Function<Class<?>, Bare> next =
+                event -> new Bare(third -> third.emits(event).after(without, state -> state));
 
         assertThat(next.apply(Later.Grown.Note.class).newestVersion()).isEqualTo(3);
         assertThat(next.apply(Renamed.class).newestVersion()).isEqualTo(3);

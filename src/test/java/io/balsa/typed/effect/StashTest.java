@@ -96,6 +96,20 @@ final class StashTest {
     }
 
     @Test
+    void endingAWaitLeavesAnAnswerForAClientThatAsksAgain() {
+        Ticket served = replica.stash(0, "take q 1000");
+        Ticket waiting = replica.stash(0, "take q 1000");
+        replica.run("add 1; unstash q");
+
+        replica.endWait(served);
+        replica.endWait(waiting);
+        replica.run("add 1; unstash q");
+
+        assertThat(replica.answer(served)).startsWith("got");
+        assertThat(replica.answer(waiting)).isEqualTo("none");
+    }
+
+    @Test
     void aSessionHoldsSomethingWhileItWaits() {
         long session = replica.open(10_000);
         replica.stash(session, "take q 1000");
