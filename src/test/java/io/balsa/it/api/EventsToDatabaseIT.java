@@ -47,8 +47,7 @@ final class EventsToDatabaseIT {
                 Statement sql = database.createStatement();
                 TestCluster cluster = TestCluster.start(WorkQueue::new);
                 JavaPrograms programs = new JavaPrograms(folder)) {
-            sql.execute(
-                    "create table dead (id bigint, task varchar)");
+            sql.execute("create table dead (id bigint, task varchar)");
             sql.execute("create table reader as select cast(0 as bigint) as position");
             List<Long> jobs = copyUnderKills(cluster, programs, server, sql);
             assertThat(numbers(sql, "select id from dead")).containsExactlyInAnyOrderElementsOf(jobs);

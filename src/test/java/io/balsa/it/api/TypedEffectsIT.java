@@ -153,7 +153,8 @@ final class TypedEffectsIT {
 
     @Test
     void aWaiterThatIsCancelledInAnOutageIsWithdrawnAfterIt() {
-        Config impatient = ConfigFactory.parseString("raft.client.timeout = 5 s").withFallback(cluster.config());
+        Config impatient =
+                ConfigFactory.parseString("raft.client.timeout = 5 s").withFallback(cluster.config());
         try (Connection connection = Connection.open(impatient)) {
             BalsaClient machine = machine(connection, "outage", ClientKind.HTTP);
             TypedClient client = TypedClient.of(machine);
@@ -168,7 +169,8 @@ final class TypedEffectsIT {
             cluster.nodes().forEach(TestNode::restart);
             cluster.awaitApplied();
 
-            LogSubscription log = machine(cluster.client(), "outage", ClientKind.HTTP).subscribe(1);
+            LogSubscription log =
+                    machine(cluster.client(), "outage", ClientKind.HTTP).subscribe(1);
             assertThat(awaitRelease(log).split(" ")).hasSize(3);
         }
     }
