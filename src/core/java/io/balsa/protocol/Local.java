@@ -76,8 +76,9 @@ public sealed interface Local extends RaftMessage {
      * A requested snapshot is not started. One that is in progress continues.
      *
      * @param reason for people to read
+     * @param lacksMachine whether that is the reason, so that an existing snapshot is not as good as a new one
      */
-    record SnapshotRefused(String reason) implements Local {}
+    record SnapshotRefused(String reason, boolean lacksMachine) implements Local {}
 
     /**
      * A chunk of a snapshot was read for a follower.

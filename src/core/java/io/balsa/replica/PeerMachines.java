@@ -45,7 +45,7 @@ final class PeerMachines {
     private final List<String> typed;
 
     private Set<String> paused = Set.of();
-    private boolean isAnyMissing;
+    private Set<String> missing = Set.of();
     private Optional<Alarm> alarm = Optional.empty();
 
     PeerMachines(Node node, PeerReplicas others, StateMachine all) {
@@ -87,12 +87,13 @@ final class PeerMachines {
         }
         paused = nowPaused;
         alarm = problems.isEmpty() ? Optional.empty() : Optional.of(alarm(problems));
-        boolean missing = members.values().stream()
+        Set<String> nowMissing = members.values().stream()
                 .flatMap(List::stream)
-                .anyMatch(name -> !name.equals(Digests.MAIN) && !own.contains(name));
-        if (missing != isAnyMissing) {
-            isAnyMissing = missing;
-            node.workers().applier().tell(new Applier.MachineMissing(missing));
+                .filter(name -> !name.equals(Digests.MAIN) && !own.contains(name))
+                .collect(Collectors.toUnmodifiableSet());
+        if (!nowMissing.equals(missing)) {
+            missing = nowMissing;
+            node.workers().applier().tell(new Applier.MachinesMissing(missing));
         }
     }
 
@@ -118,7 +119,10 @@ final class PeerMachines {
 
     private boolean mustWait(String name, Set<NodeId> differing) {
         if (!name.equals(Digests.MAIN)) {
-            return differing.stream().anyMatch(node.configuration()::isVoter);
+            // A voter that is down and lacks the machine must not stop it: it will keep the commands in its log.
+            return differing.stream()
+                    .filter(node.configuration()::isVoter)
+                    .anyMatch(voter -> !own.contains(name) || !node.peers().isQuiet(voter));
         }
         Set<NodeId> equal = new HashSet<>(node.configuration().members().keySet());
         return equal.removeAll(differing) && !node.configuration().isQuorum(equal);

@@ -121,7 +121,7 @@ abstract class Role extends AbstractBehavior<RaftMessage> {
                 .onMessage(Local.SnapshotWritten.class, stay(written -> compaction.written(written.snapshot())))
                 .onMessage(Local.SnapshotSaved.class, stay(compaction::saved))
                 .onMessage(Local.SnapshotFailed.class, stay(failed -> compaction.failed(failed.reason())))
-                .onMessage(Local.SnapshotRefused.class, stay(refused -> compaction.refused(refused.reason())))
+                .onMessage(Local.SnapshotRefused.class, stay(refused -> compaction.refused(refused)))
                 .onMessage(Local.Compacted.class, stay(compacted -> node.log().compacted(compacted.base())))
                 .onMessage(Local.ChunkTaken.class, this::ignore) // the snapshot is on disk and is used after a restart
                 .onMessage(Local.ChunkRead.class, this::ignore)

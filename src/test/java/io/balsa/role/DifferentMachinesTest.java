@@ -78,21 +78,29 @@ final class DifferentMachinesTest {
         assertThat(server.role()).as("it does not campaign").isEqualTo(Follower.NAME);
     }
 
-    /** It may have passed over commands while it was down, and only its log still has them. */
+    /** A member that has once started with one more machine must not make the logs of all others grow. */
     @Test
-    void aServerThatLacksAMachineTakesNoSnapshot() {
+    void aServerThatLacksAMachineTakesNoSnapshotOnceItHasMissedACommandForIt() {
+        announce(N3, Optional.of(List.of("queue")));
+        assertThat(snapshot()).doesNotContain("lacks a state machine");
+
+        announce(N3, Optional.of(List.of()));
+        assertThat(isAppended(FOR_QUEUE)).isTrue();
+        announce(N3, Optional.of(List.of("queue")));
+
+        assertThat(snapshot()).contains("lacks a state machine");
+    }
+
+    /** Commits the whole log, and returns the answer to an operator who asks for a snapshot. */
+    private String snapshot() {
         server.awaitDurable();
         EntryId last = server.status().last();
         server.tell(new AppendEntries.Response(
                 voiceOf(N2), last.term(), Long.MAX_VALUE, true, last, last.index(), EntryId.NONE));
         server.awaitApplied(last.index());
         TestProbe<AdminReply> operator = server.kit().createTestProbe();
-        announce(N3, Optional.of(List.of("queue")));
-
         server.tell(new AdminRequest.TriggerSnapshot(new Target("test", "main"), 1, operator.ref()));
-
-        assertThat(operator.expectMessageClass(AdminReply.SnapshotTaken.class).toString())
-                .contains("lacks a state machine");
+        return operator.expectMessageClass(AdminReply.SnapshotTaken.class).toString();
     }
 
     private void announce(NodeId peer, Optional<List<String>> machines) {

@@ -158,7 +158,7 @@ final class ExhaustivenessTest {
                 new Local.SnapshotWritten(snapshot),
                 new Local.SnapshotSaved(snapshot, 9),
                 new Local.SnapshotFailed("why"),
-                new Local.SnapshotRefused("why"),
+                new Local.SnapshotRefused("why", false),
                 new Local.Compacted(EntryId.NONE),
                 new AdminRequest.TriggerSnapshot(TARGET, 1, operator.getRef()),
                 new AdminRequest.GetBackup(TARGET, 1, operator.getRef(), 7, 0),

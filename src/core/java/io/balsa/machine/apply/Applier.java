@@ -27,6 +27,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.Set;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
@@ -117,8 +118,8 @@ public final class Applier extends AbstractBehavior<ApplierMessage> implements S
     /** Says whether the state is known to be wrong, so that no query may be answered. */
     public record Suspended(boolean suspended) implements ApplierMessage {}
 
-    /** Says whether another member has a machine that this server lacks. No snapshot is taken while it has. */
-    public record MachineMissing(boolean missing) implements ApplierMessage {}
+    /** Names the machines that other members have, and this server lacks. */
+    public record MachinesMissing(Set<String> names) implements ApplierMessage {}
 
     /** This server no longer leads and may get no more entries, so the queries that wait for a change are refused. */
     public record LeadershipEnded() implements ApplierMessage {}
@@ -177,7 +178,7 @@ public final class Applier extends AbstractBehavior<ApplierMessage> implements S
                 .onMessage(TakeSnapshot.class, take -> run(snapshots::take))
                 .onMessage(SnapshotEnded.class, ended -> run(() -> snapshots.ended(ended.size())))
                 .onMessage(Skip.class, this::onSkip)
-                .onMessage(MachineMissing.class, now -> run(() -> snapshots.setMachineMissing(now.missing())))
+                .onMessage(MachinesMissing.class, now -> run(() -> snapshots.setMissingMachines(now.names())))
                 .onMessage(Suspended.class, replica -> run(() -> queries.setSuspended(replica.suspended())))
                 .onMessage(LeadershipEnded.class, ended -> run(queries::refuseWaitingForChange))
                 .onMessage(Digester.GetHash.class, get -> run(() -> digester.answer(get, lastApplied)))

@@ -26,6 +26,7 @@ import java.io.OutputStream;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -52,7 +53,7 @@ final class MachineSnapshots {
     private boolean postponed;
     private boolean inProgress;
     private boolean waitsAfterFailure;
-    private boolean isMachineMissing;
+    private final MissedCommands missed;
 
     MachineSnapshots(
             ApplierContext context, Sessions sessions, PoisonCommands poison, Digester digester, StoreHost store) {
@@ -65,6 +66,7 @@ final class MachineSnapshots {
         this.parts = context.parts().snapshots();
         this.raft = context.parts().raft();
         this.policy = new SnapshotPolicy(parts.limits());
+        this.missed = new MissedCommands(machine.members().names());
     }
 
     /** Counts applied entries towards the next snapshot. */
@@ -75,18 +77,18 @@ final class MachineSnapshots {
     /** Records an applied entry, which may hold a configuration. */
     void applied(LogEntry entry) {
         policy.note(entry);
+        missed.note(entry);
     }
 
     /** Returns whether enough was applied since the last snapshot, and the next one may begin. */
     boolean isDue() {
         boolean due = policy.isDue() || (store.isSnapshotUrgent() && policy.hasNews());
         boolean wanted = postponed || (due && !waitsAfterFailure && poison.allowsSnapshot());
-        return wanted && !isMachineMissing && !inProgress && !digester.holdsUsersView() && store.isUsable();
+        return wanted && !missed.areAny() && !inProgress && !digester.holdsUsersView() && store.isUsable();
     }
 
-    /** A snapshot would lack the state of that machine. Without one, a start with the machine replays its commands. */
-    void setMachineMissing(boolean missing) {
-        isMachineMissing = missing;
+    void setMissingMachines(Set<String> names) {
+        missed.setMissingMachines(names);
     }
 
     boolean isInProgress() {
@@ -106,8 +108,8 @@ final class MachineSnapshots {
         if (inProgress || postponed) {
             return; // the request is answered when that snapshot ends
         }
-        if (isMachineMissing || next.isEmpty() || !poison.allowsSnapshot() || !store.isUsable()) {
-            raft.tell(new Local.SnapshotRefused(whyRefused()));
+        if (missed.areAny() || next.isEmpty() || !poison.allowsSnapshot() || !store.isUsable()) {
+            raft.tell(new Local.SnapshotRefused(whyRefused(), missed.areAny()));
             return;
         }
         inProgress = true;
@@ -115,9 +117,9 @@ final class MachineSnapshots {
         write(next.get());
     }
 
-    /** An operator gets this only from a server that has no snapshot, or a damaged state. */
+    /** An operator gets this only from a server that has no snapshot, a damaged state, or too few machines. */
     private String whyRefused() {
-        if (isMachineMissing) {
+        if (missed.areAny()) {
             return "this node lacks a state machine that another has; run client.sh diagnose";
         } else if (!store.isUsable()) {
             return "the state on disk is damaged, or waits for room; run client.sh diagnose";

@@ -96,10 +96,11 @@ public final class LogCompaction {
         answerAll(Optional.of(reason));
     }
 
-    /** No snapshot was started, because it would include nothing new. */
-    public void refused(String reason) {
+    /** No snapshot was started, for instance because it would include nothing new. */
+    public void refused(Local.SnapshotRefused refusal) {
         boolean usable = node.replica().eligibility(node.id()) != Replica.Eligibility.ONLY_TO_HAND_OVER;
-        answerAll(newest.isPresent() && usable ? Optional.empty() : Optional.of(reason));
+        boolean isCurrent = newest.isPresent() && usable && !refusal.lacksMachine();
+        answerAll(isCurrent ? Optional.empty() : Optional.of(refusal.reason()));
     }
 
     /**

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -23,6 +24,10 @@ public final class ReaderChecks {
 
     /** The events of one machine may take one such part of the quota. */
     private static final int PARTS_OF_QUOTA = 10;
+
+    /** With these findings a query would wait for its whole timeout. */
+    private static final Set<Finding.Kind> WITHOUT_ANSWERS =
+            Set.of(Finding.Kind.NO_QUORUM, Finding.Kind.POISON_COMMAND, Finding.Kind.MACHINES_DIFFER);
 
     private ReaderChecks() {}
 
@@ -37,6 +42,9 @@ public final class ReaderChecks {
         CompletionStage<Diagnosis> all = CompletableFuture.completedFuture(diagnosis);
         Optional<Replica> leader =
                 diagnosis.view().flatMap(ClusterView::leading).flatMap(Status::replica);
+        if (diagnosis.findings().stream().map(Finding::kind).anyMatch(WITHOUT_ANSWERS::contains)) {
+            return all;
+        }
         for (MachineVersion version : leader.map(Replica::versions).orElse(List.of())) {
             Optional<String> machine = Optional.of(version.machine()).filter(name -> !name.equals(Digests.MAIN));
             CompletionStage<List<Finding>> found = readers.apply(machine)

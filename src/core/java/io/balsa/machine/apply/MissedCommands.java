@@ -1,0 +1,43 @@
+package io.balsa.machine.apply;
+
+import io.balsa.model.LogEntry;
+import io.balsa.model.MachineAddress;
+import io.balsa.model.Payload;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.Set;
+
+/**
+ * Knows whether this server has passed over commands for a machine that it lacks and another member has. It must then
+ * take no snapshot, so that a start with the machine replays them.
+ */
+final class MissedCommands {
+    /** A client can choose the names. With more than these, any machine counts as one that has missed commands. */
+    private static final int MOST_NAMES = 1000;
+
+    private final Set<String> own;
+    private final Set<String> passedOver = new HashSet<>();
+    private Set<String> missing = Set.of();
+
+    MissedCommands(Set<String> own) {
+        this.own = own;
+    }
+
+    void note(LogEntry entry) {
+        if (entry.payload() instanceof Payload.Command command && MachineAddress.isIn(command.command())) {
+            String name = MachineAddress.name(command.command());
+            if (!own.contains(name) && passedOver.size() < MOST_NAMES) {
+                passedOver.add(name);
+            }
+        }
+    }
+
+    /** Sets the machines that other members have, and this server lacks. */
+    void setMissingMachines(Set<String> names) {
+        missing = names;
+    }
+
+    boolean areAny() {
+        return !missing.isEmpty() && (passedOver.size() >= MOST_NAMES || !Collections.disjoint(missing, passedOver));
+    }
+}
