@@ -45,7 +45,7 @@ verify() {
     name=$1
     shift
     step "$name" mvn -B -ntp -Psoak -pl src/test -am -Dspotless.check.skip -Dcheckstyle.skip -DfailIfNoTests=false \
-        -Dsurefire.failIfNoSpecifiedTests=false -Dbalsa.browser=required -Dbalsa.machines=required \
+        -Dsurefire.failIfNoSpecifiedTests=false -Dbalsa.browser=required -Dbalsa.namespaces=required \
         -Dbalsa.pekko-versions=required -Dbalsa.loop-devices=required "$@" verify
 }
 

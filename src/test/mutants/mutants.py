@@ -181,7 +181,7 @@ def long_run(mutant):
     classes = build(mutant)
     planted = shutil.copytree(built, classes.parent / "distribution", ignore=shutil.ignore_patterns("cds-*"))
     subprocess.run(["jar", "uf", next(planted.glob("lib/balsa-core-*.jar")), "-C", classes, "."], check=True)
-    properties = [f"-Dbalsa.distribution={planted}", "-Dbalsa.machines=required", *LONG_RUN]
+    properties = [f"-Dbalsa.distribution={planted}", "-Dbalsa.namespaces=required", *LONG_RUN]
     launcher = ["org.junit.platform.console.ConsoleLauncher", "execute", "--config=junit.jupiter.execution.timeout.mode=disabled"]
     path = f"{HOME}/target/tests/test-classes:{classpath()}"
     command = ["java", *SHORT_RUN, "-cp", path, *properties, *launcher, "--select-class", "io.balsa.it.longrun.LongRunIT"]

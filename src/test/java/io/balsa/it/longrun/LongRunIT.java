@@ -62,7 +62,7 @@ final class LongRunIT {
                 "-Xmx512m",
                 "-Dfile.encoding=UTF-8",
                 "-Dbalsa.distribution=" + Shell.HOME,
-                "-Dbalsa.machines=required",
+                "-Dbalsa.namespaces=required",
                 "-Dlogback.configurationFile=" + Shell.HOME.resolve("conf/logback.xml"));
         List<String> command =
                 new ArrayList<>(JavaPrograms.on(System.getProperty("java.class.path"), LongRun.class, options));
