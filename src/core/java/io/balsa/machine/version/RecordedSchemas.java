@@ -100,6 +100,9 @@ public final class RecordedSchemas {
                 .map(line -> line.substring(version.prefix().length()))
                 .collect(Collectors.toCollection(TreeSet::new));
         if (!before.isEmpty() && !before.equals(now)) {
+            if (declaresWhatHasFailed(version, before, now)) {
+                return false;
+            }
             throw new FolderRefusedException(difference(before, now) + ". So the records of version " + version.number()
                     + " of the state machine " + version.machine()
                     + " have changed. Bring the old records back, and make the change a new version; nothing is lost."
@@ -108,6 +111,18 @@ public final class RecordedSchemas {
                     + " shapes-1 and applied-1. If the folder has only the data of a test, delete it");
         }
         return !before.isEmpty() || now.isEmpty();
+    }
+
+    /**
+     * A handler that uses an event or a timer without its declaration throws, so no entry was applied with one. The
+     * code that fixes that must start on a folder that waits at such an entry.
+     */
+    private boolean declaresWhatHasFailed(Version version, Set<String> before, Set<String> now) {
+        return files.poisonIndex() != 0
+                && now.containsAll(before)
+                && now.stream()
+                        .filter(line -> !before.contains(line) && !version.ofForms())
+                        .allMatch(line -> line.startsWith("the event ") || line.startsWith("the timer "));
     }
 
     /** Returns what only one of two versions has, for people to read. */

@@ -1,12 +1,16 @@
 package io.balsa.machine.version;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.example.BankV2;
+import io.balsa.example.BankV2.Freeze;
 import io.balsa.model.Decisions;
 import io.balsa.protocol.reply.Digests;
 import io.balsa.sim.disk.SimDisk;
 import io.balsa.storage.ReplicaFiles;
+import io.balsa.typed.Effect;
+import io.balsa.typed.effect.Scripted.OnHeap;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -39,6 +43,25 @@ final class RecordedSchemasTest {
     private static Set<String> replaced(Set<String> lines, String old, String next) {
         return lines.stream().map(line -> line.replace(old, next)).collect(Collectors.toSet());
     }
+
+    /** A handler has started a timer that has no handler, and the node has failed at that entry. */
+    @Test
+    void aFolderThatWaitsAtAnEntryTakesTheDeclarationThatWasForgotten() {
+        new RecordedSchemas(new OnHeap(handlers -> handlers), files).save(Decisions.NONE);
+        OnHeap fixed = new OnHeap(handlers -> handlers.onTimer(Forgotten.class, (state, timer) -> Effect.none()));
+        OnHeap other = new OnHeap(handlers -> handlers.onCommand(Freeze.class, (state, any) -> Effect.none()));
+        assertThatThrownBy(() -> new RecordedSchemas(fixed, files)).hasMessageContaining("the timer Forgotten");
+
+        files.savePoisonIndex(7);
+        assertThatThrownBy(() -> new RecordedSchemas(other, files)).hasMessageContaining("Freeze");
+        new RecordedSchemas(fixed, files).save(Decisions.NONE);
+        files.deletePoisonIndex();
+
+        new RecordedSchemas(fixed, files).save(Decisions.NONE);
+        assertThat(files.schemas()).contains("(main) 1 the timer Forgotten{id long}");
+    }
+
+    record Forgotten(long id) {}
 
     /** A version that was deployed and never ran may still change. */
     @Test
