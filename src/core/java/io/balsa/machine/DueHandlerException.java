@@ -17,9 +17,4 @@ public final class DueHandlerException extends RuntimeException {
     public String machine() {
         return machine;
     }
-
-    @Override
-    public String toString() {
-        return getMessage();
-    }
 }

@@ -114,7 +114,7 @@ final class WorkQueueTest {
             List<CompletableFuture<Optional<Job>>> granted =
                     claims.stream().filter(CompletableFuture::isDone).toList();
             assertThat(granted).hasSize(1);
-            claims.removeAll(granted);
+            claims.removeIf(CompletableFuture::isDone);
             Job job = join(granted.get(0)).orElseThrow();
             assertThat(join(queue.submit(new Finish(job.id(), 1)))).isTrue();
             claims.add(queue.submit(new Claim(LONG)).toCompletableFuture());

@@ -19,18 +19,24 @@ public record ReaderReply(Status status, long position, List<Part> events) {
 
     private static final byte MARK = '>';
 
-    /** The order of the constants is part of the format. */
+    /** The numbers are part of the format. */
     public enum Status {
         /** The position is the one after which the reader goes on. */
-        DONE,
+        DONE(0),
         /** No reader has this name. */
-        NO_READER,
+        NO_READER(1),
         /** The events after the wanted position are removed, up to the position of this reply. */
-        REMOVED,
+        REMOVED(2),
         /** No event has had the wanted position. The position of this reply is that of the newest event. */
-        UNKNOWN_POSITION,
+        UNKNOWN_POSITION(3),
         /** The machine has {@link #MOST_READERS}. */
-        TOO_MANY_READERS
+        TOO_MANY_READERS(4);
+
+        private final int number;
+
+        Status(int number) {
+            this.number = number;
+        }
     }
 
     /**
@@ -47,7 +53,7 @@ public record ReaderReply(Status status, long position, List<Part> events) {
     public byte[] encode() {
         return new ByteWriter()
                 .octet(MARK)
-                .octet(status.ordinal())
+                .octet(status.number)
                 .number(position)
                 .list(events, (out, part) -> out.number(part.position())
                         .number(part.index())
@@ -64,7 +70,7 @@ public record ReaderReply(Status status, long position, List<Part> events) {
             if (in.octet() != MARK) {
                 throw new IOException("it is not a reply to a reader");
             }
-            Status status = in.oneOf(Status.values(), Status::ordinal, "status");
+            Status status = in.oneOf(Status.values(), known -> known.number, "status");
             return new ReaderReply(status, in.number(), in.list(in.count(), ReaderReply::part));
         });
     }

@@ -45,7 +45,7 @@ public final class PoisonCommandException extends IllegalStateException {
 
     /** The message of a cause may contain a client's text of any length. */
     private static String oneLine(Throwable cause) {
-        String text = cause.toString();
+        String text = cause instanceof DueHandlerException ? cause.getMessage() : cause.toString();
         return text.substring(0, Math.min(text.length(), LONGEST_CAUSE)).replaceAll("\\p{Cc}", " ");
     }
 }
