@@ -11,14 +11,18 @@ import io.balsa.it.fixture.NodeProcesses;
 import io.balsa.it.fixture.Shell;
 import io.balsa.it.fixture.SyncOrder;
 import io.balsa.it.fixture.Waiting;
+import io.balsa.storage.HistoryStore;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
@@ -97,19 +101,33 @@ final class SyncOrderIT {
         }
     }
 
-    /** Returns when a time without a new term has begun. An election, with its syncs, is no idle time. */
+    /**
+     * Returns when a time without a new term has begun. An election, with its syncs, is no idle time. Neither is the
+     * time until a node has saved its last commit index in its history, which it does up to half a second later.
+     */
     private static long awaitIdleTime(NodeProcesses nodes) throws Exception {
         AtomicLong begin = new AtomicLong();
+        AtomicReference<List<ByteBuffer>> previous = new AtomicReference<>(List.of());
         nodes.await("a time without an election", () -> {
+            List<ByteBuffer> earlier = previous.getAndSet(histories(nodes));
             String leader = nodes.awaitLeader();
             long term = nodes.awaitStatus(leader).term();
             nodes.awaitEqualLogs();
             begin.set(System.currentTimeMillis());
             TimeUnit.MILLISECONDS.sleep(IDLE_MILLIS);
-            return nodes.leads(leader)
+            return earlier.equals(histories(nodes))
+                    && nodes.leads(leader)
                     && nodes.ids().stream().allMatch(id -> nodes.awaitStatus(id).term() == term);
         });
         return begin.get();
+    }
+
+    private static List<ByteBuffer> histories(NodeProcesses nodes) throws IOException {
+        List<ByteBuffer> files = new ArrayList<>();
+        for (String id : nodes.ids()) {
+            files.add(ByteBuffer.wrap(Files.readAllBytes(nodes.data(id).resolve(HistoryStore.FILE))));
+        }
+        return files;
     }
 
     private static Connection served(NodeProcesses nodes) {
