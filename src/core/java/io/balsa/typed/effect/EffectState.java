@@ -67,11 +67,6 @@ public final class EffectState implements KeptEffects {
         isSkipDue = false;
     }
 
-    /** Returns whether there is no pair. */
-    public boolean isEmpty() {
-        return summary.isEmpty();
-    }
-
     /** Returns an upper estimate of the heap that the pairs take in a tree. */
     public long bytes() {
         return summary.bytes();
