@@ -3,12 +3,13 @@
 #
 #   publish  runs bin/release.sh with a key that is made for the trial, and checks what it has published
 #   again    releases a clone of the commit with another time zone, locale and umask: the bytes must be equal
+#   bundle   writes the bundle for Maven Central from a clone without placeholders, and checks its files
 #   archive  unpacks the distribution, and runs a node, the client and the program of the README
 #   clone    does the same in a clone from a Git URL, and installs that into a local repository for a project
 #   maven    builds a fresh project of each kind against the release, in Java, Kotlin and Scala, and runs it
 #   gradle   does the same with Gradle, in Java and Kotlin
 #
-# Without STEP all run, and the first failure ends the run. All but clone need the files of publish.
+# Without STEP all run, and the first failure ends the run. All but clone and bundle need the files of publish.
 # It needs gpg, Python 3, and gradle or micromamba. Nothing of Balsa is read from ~/.m2 or written there.
 #
 #   TRIAL  a folder for the files, which is kept, so that a later run can repeat single steps
@@ -16,9 +17,9 @@ set -euo pipefail
 here=$(cd "$(dirname "$0")" && pwd)
 home=$(cd "$here/../../.." && pwd)
 
-steps='publish again archive clone maven gradle'
+steps='publish again bundle archive clone maven gradle'
 for step; do
-    [[ " $steps " == *" $step "* ]] || { sed -n '2,14s/^# \?//p' "$0" >&2 && exit 2; }
+    [[ " $steps " == *" $step "* ]] || { sed -n '2,15s/^# \?//p' "$0" >&2 && exit 2; }
 done
 [ $# -gt 0 ] || set -- $steps
 

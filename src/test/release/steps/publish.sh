@@ -1,13 +1,35 @@
 # The steps of try.sh that make a release and look at its files.
 
 step_publish() {
-    rm -rf "$GNUPGHOME" "$work/repository"
-    mkdir -m 700 "$GNUPGHOME"
-    gpg -q --batch --passphrase '' --quick-generate-key 'Trial <trial@example.org>' ed25519 sign 1d
+    rm -rf "$work/repository"
+    make_key
     "$home/bin/release.sh" "$version" "$work/repository" -B -q
     check_artifacts
     check_signatures_and_checksums
     check_distribution
+}
+
+step_bundle() {
+    local clone=$work/bundle/balsa zip=$work/bundle/central.zip published=$work/bundle/io/balsa
+    rm -rf "$work/bundle"
+    make_key
+    git clone -q "file://$home" "$clone"
+    ! "$clone/bin/release.sh" "$version" "$zip" 2>/dev/null || fail "a bundle may have placeholders"
+    sed -i 's|https://balsa\.io|https://example.org|' "$clone/src/bom/pom.xml"
+    git -C "$clone" -c user.name=Trial -c user.email=trial@example.org commit -qam 'bom: set the addresses'
+    "$clone/bin/release.sh" "$version" "$zip" -B -q | tee "$work/bundle/said"
+    ! grep published "$work/bundle/said" || fail "a bundle is called published"
+    ! jar -tf "$zip" | grep -v -e '/$' -e "^io/balsa/[^/]*/$version/" || fail "the bundle has files of no artifact"
+    (cd "$work/bundle" && jar -xf "$zip")
+    check_artifacts
+    check_signatures_and_checksums
+    ! "$clone/bin/release.sh" "$version" "$zip" 2>/dev/null || fail "a bundle is overwritten"
+}
+
+make_key() {
+    [ ! -d "$GNUPGHOME" ] || return 0
+    mkdir -m 700 "$GNUPGHOME"
+    gpg -q --batch --passphrase '' --quick-generate-key 'Trial <trial@example.org>' ed25519 sign never
 }
 
 # The repository has the artifacts of the BOM and the two parents, each complete, and nothing else.
@@ -29,6 +51,7 @@ check_signatures_and_checksums() {
     local file bits
     for file in $(find "$published" -name '*.pom' -o -name '*.jar' -o -name '*.tar.gz' -o -name '*.json'); do
         gpg -q --verify "$file.asc" "$file" 2>/dev/null || fail "$file has no valid signature"
+        echo "$(cat "$file.md5")  $file" | md5sum -c --quiet || fail "$file has no valid .md5"
         for bits in 1 256 512; do
             echo "$(cat "$file.sha$bits")  $file" | "sha${bits}sum" -c --quiet || fail "$file has no valid .sha$bits"
         done
