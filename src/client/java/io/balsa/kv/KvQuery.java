@@ -7,7 +7,9 @@ import io.balsa.machine.codec.ByteReader;
 import io.balsa.machine.codec.ByteWriter;
 import io.balsa.model.FormatLevel;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -58,11 +60,57 @@ public sealed interface KvQuery {
 
         @Override
         public byte[] encode() {
-            return Kind.SCAN
-                    .begin()
-                    .bytes(prefix)
-                    .optionalBytes(after)
-                    .integer(limit)
+            return writeTo(Kind.SCAN.begin()).end();
+        }
+
+        private ByteWriter writeTo(ByteWriter out) {
+            return out.bytes(prefix).optionalBytes(after).integer(limit);
+        }
+    }
+
+    /**
+     * Reads pairs as a {@link Scan} does, and when they expire. Answered with a {@link KvReply.Listing}.
+     *
+     * <p>Known from format level 5 on; {@code MALFORMED} before.
+     *
+     * @param maxValueBytes longer values are cut to this size; {@link #WHOLE} cuts none
+     */
+    record ScanWithExpiry(Scan scan, int maxValueBytes) implements KvQuery {
+        /** The size to which no value is cut. */
+        public static final int WHOLE = Integer.MAX_VALUE;
+
+        /**
+         * Sends this query. A cluster below format level 5 refuses it, and then gets the {@link Scan}. Its page is
+         * returned as a listing that does not know the expiries.
+         *
+         * @param send sends an encoded query to the key-value machine
+         */
+        @InternalApi
+        public CompletionStage<Applied> ask(Function<byte[], CompletionStage<Applied>> send) {
+            return send.apply(encode())
+                    .thenCompose(answer -> Arrays.equals(answer.reply(), KvReply.bytes(KvReply.Status.MALFORMED))
+                            ? send.apply(scan.encode()).thenApply(this::asListing)
+                            : CompletableFuture.completedFuture(answer));
+        }
+
+        /** An answer that is no page stays as it is, so that the caller reports it. */
+        private Applied asListing(Applied answer) {
+            try {
+                KvReply.Page page = KvReply.decode(answer.reply()).page();
+                List<KvReply.Listed> pairs = page.pairs().stream()
+                        .map(pair -> KvReply.Listed.of(pair, maxValueBytes, OptionalLong.empty()))
+                        .toList();
+                KvReply listing = KvReply.ofListing(new KvReply.Listing(pairs, page.next(), false));
+                return new Applied(answer.index(), listing.encode());
+            } catch (MalformedException noPage) {
+                return answer;
+            }
+        }
+
+        @Override
+        public byte[] encode() {
+            return scan.writeTo(Kind.SCAN_WITH_EXPIRY.begin())
+                    .integer(maxValueBytes)
                     .end();
         }
     }
@@ -146,7 +194,8 @@ public sealed interface KvQuery {
         GET(16, FormatLevel.FIRST, Get.class),
         SCAN(17, FormatLevel.FIRST, Scan.class),
         CHANGES(18, FormatLevel.THIRD, Changes.class),
-        CHANGES_IN_GENERATION(19, FormatLevel.FOURTH, ChangesInGeneration.class);
+        CHANGES_IN_GENERATION(19, FormatLevel.FOURTH, ChangesInGeneration.class),
+        SCAN_WITH_EXPIRY(20, FormatLevel.FIFTH, ScanWithExpiry.class);
 
         private static final Kind[] ALL = values();
 
@@ -193,10 +242,15 @@ public sealed interface KvQuery {
     private static KvQuery read(ByteReader<MalformedException> in) throws MalformedException {
         return switch (in.afterVersion().oneOf(Kind.ALL, kind -> kind.number, "kind of query")) {
             case GET -> new Get(in.rest());
-            case SCAN -> new Scan(in.bytes(), in.optionalBytes(), in.integer());
+            case SCAN -> readScan(in);
+            case SCAN_WITH_EXPIRY -> new ScanWithExpiry(readScan(in), in.count());
             case CHANGES -> readChanges(in);
             case CHANGES_IN_GENERATION -> new ChangesInGeneration(readChanges(in), in.number());
         };
+    }
+
+    private static Scan readScan(ByteReader<MalformedException> in) throws MalformedException {
+        return new Scan(in.bytes(), in.optionalBytes(), in.integer());
     }
 
     private static Changes readChanges(ByteReader<MalformedException> in) throws MalformedException {

@@ -4,8 +4,10 @@ import io.balsa.LowLevel;
 import io.balsa.machine.codec.ByteReader;
 import io.balsa.machine.codec.ByteWriter;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.zip.CRC32C;
 
 /**
@@ -64,6 +66,49 @@ public record KvReply(Status status, byte[] body) {
      *     pairs
      */
     public record Page(List<Pair> pairs, Optional<byte[]> next) {}
+
+    /**
+     * A pair in a {@link Listing}. It does not name the session that it ends with, because a client that knows the id
+     * of a session can end it.
+     *
+     * @param value the value, or its beginning if the query has asked for no more
+     * @param valueBytes the size of the whole value
+     * @param ttlMillis the milliseconds until the value expires, from 1 on; 0 when it ends with a session; empty when
+     *     it stays
+     */
+    public record Listed(byte[] key, byte[] value, int valueBytes, OptionalLong ttlMillis) {
+        private static final long STAYS = -1;
+
+        static Listed of(Pair pair, int maxValueBytes, OptionalLong ttlMillis) {
+            byte[] whole = pair.value();
+            byte[] value = whole.length > maxValueBytes ? Arrays.copyOf(whole, maxValueBytes) : whole;
+            return new Listed(pair.key(), value, whole.length, ttlMillis);
+        }
+
+        public boolean endsWithSession() {
+            return ttlMillis.equals(OptionalLong.of(0));
+        }
+
+        private void writeTo(ByteWriter out) {
+            out.bytes(key).bytes(value).integer(valueBytes).number(ttlMillis.orElse(STAYS));
+        }
+
+        private static Listed read(ByteReader<MalformedException> in) throws MalformedException {
+            return new Listed(in.bytes(), in.bytes(), in.count(), ttlOf(in.number()));
+        }
+
+        private static OptionalLong ttlOf(long encoded) {
+            return encoded < 0 ? OptionalLong.empty() : OptionalLong.of(encoded);
+        }
+    }
+
+    /**
+     * A part of the pairs that a {@link KvQuery.ScanWithExpiry} has asked for.
+     *
+     * @param next as in a {@link Page}
+     * @param knowsExpiries false when the cluster is below format level 5: then all pairs seem to stay
+     */
+    public record Listing(List<Listed> pairs, Optional<byte[]> next, boolean knowsExpiries) {}
 
     /**
      * A key that was changed.
@@ -152,6 +197,14 @@ public record KvReply(Status status, byte[] body) {
         return new KvReply(Status.OK, body.end());
     }
 
+    static KvReply ofListing(Listing listing) {
+        ByteWriter body = new ByteWriter()
+                .flag(listing.knowsExpiries())
+                .optionalBytes(listing.next())
+                .list(listing.pairs(), (out, pair) -> pair.writeTo(out));
+        return new KvReply(Status.OK, body.end());
+    }
+
     static KvReply ofChanges(Changes page) {
         ByteWriter body = new ByteWriter()
                 .octet((page.gap() ? Changes.GAP : 0)
@@ -199,6 +252,19 @@ public record KvReply(Status status, byte[] body) {
         return ByteReader.decode(body, MalformedException::new, in -> {
             Optional<byte[]> next = in.optionalBytes();
             return new Page(in.list(in.integer(), pair -> new Pair(pair.bytes(), pair.bytes())), next);
+        });
+    }
+
+    /**
+     * Returns the pairs, in the reply to a {@link KvQuery.ScanWithExpiry}.
+     *
+     * @throws MalformedException when this is the reply to something else
+     */
+    public Listing listing() throws MalformedException {
+        return ByteReader.decode(body, MalformedException::new, in -> {
+            boolean knowsExpiries = in.flag();
+            Optional<byte[]> next = in.optionalBytes();
+            return new Listing(in.list(in.integer(), Listed::read), next, knowsExpiries);
         });
     }
 

@@ -29,7 +29,10 @@ public final class FormatLevel {
      */
     public static final int FOURTH = 4;
 
-    /** Every log has a {@link History} with an id, which each member keeps in its data folder. */
+    /**
+     * Every log has a {@link History} with an id, which each member keeps in its data folder. The key-value machine
+     * lists when values expire.
+     */
     public static final int FIFTH = 5;
 
     /** The newest level that this version can read. */

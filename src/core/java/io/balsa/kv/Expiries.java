@@ -12,6 +12,7 @@ import java.util.Iterator;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -104,6 +105,21 @@ final class Expiries {
         if (totals.sizes().count() > 0) {
             findEarliest(NO_KEY);
         }
+    }
+
+    /**
+     * Returns the time to live of a key as a {@link KvReply.Listed} has it. A value that is due has 1 ms, because it
+     * stays until the next entry.
+     *
+     * @param byKey the table {@link KvTables#expiries}
+     */
+    static OptionalLong ttlOf(SortedPairs byKey, byte[] key, long now) {
+        byte[] moment = byKey.find(key);
+        if (moment == null) {
+            return OptionalLong.empty();
+        }
+        Expiry expiry = Expiry.of(key, moment);
+        return OptionalLong.of(expiry.session() != 0 ? 0 : Math.max(1, expiry.time() - now));
     }
 
     Totals totals() {

@@ -56,6 +56,7 @@ public final class KeyValueMachine
     private int formatLevel = FormatLevel.FIRST;
     private long generation;
     private long newestIndex = HostAware.UNKNOWN;
+    private long queryTime;
     private long changeBytes = Long.MAX_VALUE;
 
     /** Returns the number of keys, up to {@link Integer#MAX_VALUE}. */
@@ -81,6 +82,12 @@ public final class KeyValueMachine
     @Override
     public void newestIndex(long index) {
         newestIndex = index;
+    }
+
+    @InternalApi
+    @Override
+    public void queryTime(long logTime) {
+        queryTime = logTime;
     }
 
     /** Applies a command without a session at log time 0. For programs that use a machine without a log. */
@@ -175,7 +182,7 @@ public final class KeyValueMachine
         try {
             KvQuery query = withinLog(KvQuery.decode(bytes));
             return isKnown(query)
-                    ? new KvQueries(state.pairs(), state.changes()).answer(query)
+                    ? new KvQueries(state.tables(), state.changes(), queryTime).answer(query)
                     : KvReply.bytes(Status.MALFORMED);
         } catch (MalformedException e) {
             return KvReply.bytes(Status.MALFORMED);
@@ -246,10 +253,10 @@ public final class KeyValueMachine
             if (placement instanceof Placement.OnDisk disk) {
                 Space space = disk.host().space();
                 ChangeLog changes = state.changes();
+                long now = queryTime;
                 return Optional.of(KvQuery.decode(bytes))
-                        .filter(KvQueries::readsOnlyPairs)
-                        .map(query -> all ->
-                                new KvQueries(KvTables.inView(space.in(all)).pairs(), changes).answer(query));
+                        .filter(query -> KvQueries.readsOnlyTables(query) && isKnown(query))
+                        .map(query -> all -> new KvQueries(KvTables.inView(space.in(all)), changes, now).answer(query));
             }
             return Optional.empty();
         } catch (MalformedException e) {

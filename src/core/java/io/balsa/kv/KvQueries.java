@@ -20,17 +20,27 @@ final class KvQueries {
      */
     private static final int MAX_ENTRY_BYTES = 2 * 1024 * 1024;
 
-    private final SortedPairs pairs;
-    private final ChangeLog changeLog;
+    /** A page ends when it has read this much, also if its values are cut. */
+    private static final int MAX_READ_BYTES = 8 * 1024 * 1024;
 
-    /** @param changeLog is not used for a query that {@link #readsOnlyPairs}, so another thread may answer that */
-    KvQueries(SortedPairs pairs, ChangeLog changeLog) {
-        this.pairs = pairs;
+    private final SortedPairs pairs;
+    private final SortedPairs expiries;
+    private final ChangeLog changeLog;
+    private final long now;
+
+    /**
+     * @param changeLog is not used for a query that {@link #readsOnlyTables}, so another thread may answer that
+     * @param now the log time from which times to live are counted
+     */
+    KvQueries(KvTables<? extends SortedPairs> tables, ChangeLog changeLog, long now) {
+        this.pairs = tables.pairs();
+        this.expiries = tables.expiries();
+        this.now = now;
         this.changeLog = changeLog;
     }
 
-    static boolean readsOnlyPairs(KvQuery query) {
-        return query instanceof KvQuery.Get || query instanceof KvQuery.Scan;
+    static boolean readsOnlyTables(KvQuery query) {
+        return query instanceof KvQuery.Get || query instanceof KvQuery.Scan || query instanceof KvQuery.ScanWithExpiry;
     }
 
     /** Returns the encoded reply. */
@@ -38,6 +48,8 @@ final class KvQueries {
         return switch (KvQuery.Kind.of(query)) {
             case GET -> get(((KvQuery.Get) query).key());
             case SCAN -> KvReply.ofPage(scan((KvQuery.Scan) query)).encode();
+            case SCAN_WITH_EXPIRY ->
+                KvReply.ofListing(listing((KvQuery.ScanWithExpiry) query)).encode();
             case CHANGES -> changes((KvQuery.Changes) query, 0);
             case CHANGES_IN_GENERATION -> {
                 KvQuery.ChangesInGeneration asked = (KvQuery.ChangesInGeneration) query;
@@ -56,18 +68,33 @@ final class KvQueries {
                 .orElse(KvReply.bytes(Status.NOT_FOUND));
     }
 
+    private KvReply.Listing listing(KvQuery.ScanWithExpiry query) {
+        Page page = scan(query.scan(), query.maxValueBytes());
+        List<KvReply.Listed> listed = page.pairs().stream()
+                .map(pair -> KvReply.Listed.of(pair, query.maxValueBytes(), Expiries.ttlOf(expiries, pair.key(), now)))
+                .toList();
+        return new KvReply.Listing(listed, page.next(), true);
+    }
+
     private Page scan(KvQuery.Scan scan) {
+        return scan(scan, KvQuery.ScanWithExpiry.WHOLE);
+    }
+
+    /** Returns whole values, but counts at most {@code maxValueBytes} of each towards the size of the page. */
+    private Page scan(KvQuery.Scan scan, int maxValueBytes) {
         int limit = limit(scan.limit());
         List<Pair> page = new ArrayList<>();
-        long bytes = 0;
+        long read = 0;
+        long cut = 0;
         KeyRange keys =
                 new KeyRange(scan.firstKey(), KeyRange.withPrefix(scan.prefix()).to(), false);
         Iterator<StoreView.Entry> rest = pairs.iterate(keys);
         while (rest.hasNext()) {
             StoreView.Entry entry = rest.next();
             Pair pair = new Pair(entry.key(), entry.value());
-            bytes += pair.bytes();
-            boolean full = page.size() == limit || bytes > KvQuery.Scan.MAX_BYTES;
+            read += pair.bytes();
+            cut += Math.max(0, pair.value().length - maxValueBytes);
+            boolean full = page.size() == limit || read - cut > KvQuery.Scan.MAX_BYTES || read > MAX_READ_BYTES;
             if (full && !page.isEmpty()) {
                 return new Page(page, Optional.of(page.get(page.size() - 1).key()));
             }

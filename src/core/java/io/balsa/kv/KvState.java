@@ -10,6 +10,7 @@ import java.util.Optional;
  * through this class, so that the three agree.
  */
 final class KvState {
+    private final KvTables<? extends SortedPairs> tables;
     private final SortedPairs.Mutable pairs;
     private final KvSizes sizes;
     private final Expiries expiries;
@@ -25,6 +26,7 @@ final class KvState {
      * @param lastChange index of the last change; the state knows all changes after it
      */
     KvState(KvTables<? extends SortedPairs.Mutable> tables, KvSizes sizes, Expiries.Totals expiring, long lastChange) {
+        this.tables = tables;
         this.pairs = tables.pairs();
         this.sizes = sizes;
         this.expiries = new Expiries(tables, expiring);
@@ -58,6 +60,11 @@ final class KvState {
     /** Returns the pairs for reading. The state must not change during an iteration. */
     SortedPairs pairs() {
         return pairs;
+    }
+
+    /** Returns all tables for reading. */
+    KvTables<? extends SortedPairs> tables() {
+        return tables;
     }
 
     Expiries expiries() {

@@ -38,6 +38,13 @@ public interface HostAware {
      */
     default void newestIndex(long index) {}
 
+    /**
+     * Sets the log time at which the next query is answered, in milliseconds: that of the last applied entry, plus the
+     * time that has passed on this server since it was applied. The last entry alone can be a minute old on an idle
+     * cluster. This time differs between servers, so it must not affect commands.
+     */
+    default void queryTime(long logTime) {}
+
     /** Sets the limit for the heap that the machine uses besides its replicated state, in bytes. */
     default void limitCache(long bytes) {}
 }

@@ -102,6 +102,13 @@ public class NamedMachines implements SessionMachine, Watchable, HostAware {
     }
 
     @Override
+    public void queryTime(long logTime) {
+        for (HostedMachine machine : members.all()) {
+            machine.aware().queryTime(logTime);
+        }
+    }
+
+    @Override
     public byte[] apply(Origin origin, byte[] command) {
         HostedMachine machine = members.machineFor(command);
         return machine == null ? MachineAddress.unknown() : machine.apply(origin, members.contentOf(command));

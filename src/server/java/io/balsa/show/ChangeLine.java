@@ -1,6 +1,12 @@
 package io.balsa.show;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.balsa.kv.KvReply;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.nio.charset.CoderResult;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -43,6 +49,32 @@ public final class ChangeLine {
         Answer.put(json, "key", "keyEncoding", pair.key());
         Answer.put(json, "value", "encoding", pair.value());
         return json;
+    }
+
+    /**
+     * Returns a listed pair as a JSON object. A value that was cut has its whole size in {@code valueBytes}, and one
+     * that expires has {@code ttlMs} or {@code endsWithSession}.
+     */
+    public static Map<String, Object> fields(KvReply.Listed pair) {
+        boolean cut = pair.value().length < pair.valueBytes();
+        Map<String, Object> json =
+                fields(new KvReply.Pair(pair.key(), cut ? wholeCharacters(pair.value()) : pair.value()));
+        if (cut) {
+            json.put("valueBytes", pair.valueBytes());
+        }
+        if (pair.endsWithSession()) {
+            json.put("endsWithSession", true);
+        } else {
+            pair.ttlMillis().ifPresent(millis -> json.put("ttlMs", millis));
+        }
+        return json;
+    }
+
+    /** Leaves out the last character of a text if it was cut in two, so that the rest is still shown as text. */
+    private static byte[] wholeCharacters(byte[] beginning) {
+        ByteBuffer in = ByteBuffer.wrap(beginning);
+        CoderResult result = UTF_8.newDecoder().decode(in, CharBuffer.allocate(beginning.length), false);
+        return result.isError() ? beginning : Arrays.copyOf(beginning, in.position());
     }
 
     private static Map<String, Object> fields(long index, String operation) {

@@ -66,6 +66,7 @@ final class KvOnDiskTest {
                     server.usage(),
                     ByteBuffer.wrap(
                             server.query(KvQuery.Scan.of(new byte[] {'a'}).encode())),
+                    ByteBuffer.wrap(server.query(new KvQuery.ScanWithExpiry(KvQuery.Scan.of(new byte[0]), 1).encode())),
                     ByteBuffer.wrap(server.query(new KvQuery.Get(new byte[] {'b', '1'}).encode())));
         }
     }
@@ -77,7 +78,7 @@ final class KvOnDiskTest {
 
     @Test
     void noClientAndNoComparisonSeesADifferenceAtAnyLevel() throws IOException {
-        for (int level = FormatLevel.FIRST; level <= FormatLevel.FOURTH; level++) {
+        for (int level = FormatLevel.FIRST; level <= FormatLevel.NEWEST; level++) {
             configure(level, DiskQuota.NONE);
             for (int round = 0; round < 2; round++) {
                 moveAndInstall();

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -62,6 +63,9 @@ public final class QueriesAwaitingApply {
     /** The last index that the machine has applied. */
     private long applied;
 
+    /** When the machine has reached {@link #applied}, by {@link #nanos}. */
+    private long appliedAt;
+
     private boolean suspended;
     private boolean ticking;
 
@@ -83,7 +87,7 @@ public final class QueriesAwaitingApply {
 
     /** Answers a query now if its read index is applied, otherwise keeps it. */
     public void ask(PendingQuery query, long lastApplied) {
-        applied = lastApplied;
+        advanceTo(lastApplied);
         if (query.readIndex() <= lastApplied) {
             serve(query);
         } else {
@@ -94,7 +98,7 @@ public final class QueriesAwaitingApply {
 
     /** Answers the queries whose read index is applied now, and those whose change has come. */
     public void serve(long lastApplied) {
-        applied = lastApplied;
+        advanceTo(lastApplied);
         while (!waiting.isEmpty() && waiting.peek().readIndex() <= lastApplied) {
             serve(waiting.remove());
         }
@@ -102,6 +106,13 @@ public final class QueriesAwaitingApply {
             waitingForChange.applied();
         }
         startTicking();
+    }
+
+    private void advanceTo(long lastApplied) {
+        if (applied != lastApplied) {
+            applied = lastApplied;
+            appliedAt = nanos.getAsLong();
+        }
     }
 
     /** While the replica is suspended, the queries that already wait are refused instead of answered. */
@@ -194,7 +205,7 @@ public final class QueriesAwaitingApply {
     private void serveWhenReady(PendingQuery asked, Watchable watchable) {
         ClientRequest.Query query = asked.query();
         try {
-            tellNewestIndex(query);
+            tellCircumstances(query);
             BooleanSupplier condition = Interrupts.clearedAfter(() -> watchable.readyFor(query.queries()[0]));
             BooleanSupplier ready = () -> Interrupts.clearedAfter(condition::getAsBoolean);
             if (inBackground.isNeededFor(query) && ready.getAsBoolean()) {
@@ -265,7 +276,7 @@ public final class QueriesAwaitingApply {
             return Optional.empty();
         }
         QueryAnswers answers = new QueryAnswers(query, applied, limit);
-        tellNewestIndex(query);
+        tellCircumstances(query);
         answers.fill(wanted, sessions::query);
         return isAnswerable(query, true) ? Optional.of(answers) : Optional.empty();
     }
@@ -302,10 +313,13 @@ public final class QueriesAwaitingApply {
     }
 
     /**
-     * A linearizable query is served after all entries that were committed when it was sent, also by a follower or a
+     * Tells the machine the newest index and the time of a query.
+     *
+     * <p>A linearizable query is served after all entries that were committed when it was sent, also by a follower or a
      * new leader. So its sender cannot have a larger index from this cluster.
      */
-    private void tellNewestIndex(ClientRequest.Query query) {
+    private void tellCircumstances(ClientRequest.Query query) {
         machine.aware().newestIndex(query.consistency() == Consistency.LINEARIZABLE ? applied : HostAware.UNKNOWN);
+        machine.aware().queryTime(sessions.time() + TimeUnit.NANOSECONDS.toMillis(nanos.getAsLong() - appliedAt));
     }
 }

@@ -91,6 +91,11 @@ public final class Sessions {
         }
     }
 
+    /** Returns the log time of the last applied entry, in ms. */
+    public long time() {
+        return now;
+    }
+
     /** Returns the log time at which something will expire that a client may wait for; may be too low. */
     public long nextExpiry() {
         return machine.timed().isPresent() ? Math.min(earliestRelease, machine.nextExpiry()) : SessionMachine.NEVER;

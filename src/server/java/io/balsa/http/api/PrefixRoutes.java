@@ -31,12 +31,13 @@ public record PrefixRoutes(Gateway gateway, WaitingRequests waiting) {
 
     private static final String PREFIX = "prefix";
     private static final String LIMIT = "limit";
+    private static final String MAX_VALUE_BYTES = "maxValueBytes";
     private static final String LIST_AGAIN =
             "; list the keys again without after=, and continue from the index of that answer";
 
     public List<Route> routes() {
         return List.of(Route.get("/api/v1/kv", this::keys)
-                .withParameters(PREFIX, LIMIT, PageToken.NEXT, "after", GENERATION, "wait"));
+                .withParameters(PREFIX, LIMIT, MAX_VALUE_BYTES, PageToken.NEXT, "after", GENERATION, "wait"));
     }
 
     private CompletionStage<HttpResponse> keys(RoutedRequest routed) {
@@ -46,12 +47,16 @@ public record PrefixRoutes(Gateway gateway, WaitingRequests waiting) {
 
     private CompletionStage<HttpResponse> list(RoutedRequest routed) {
         KvQuery.Scan scan = new KvQuery.Scan(prefix(routed), PageToken.read(routed), limit(routed));
-        return gateway.read(scan.encode(), Consistency.LINEARIZABLE).thenApply(applied -> {
-            KvReply.Page page = KvReplies.decoded(KvReplies.answer(applied)::page);
+        long maxValueBytes = routed.number(MAX_VALUE_BYTES, 0).orElse(Long.MAX_VALUE);
+        KvQuery.ScanWithExpiry query =
+                new KvQuery.ScanWithExpiry(scan, (int) Math.min(maxValueBytes, KvQuery.ScanWithExpiry.WHOLE));
+        return query.ask(bytes -> gateway.read(bytes, Consistency.LINEARIZABLE)).thenApply(applied -> {
+            KvReply.Listing page = KvReplies.decoded(KvReplies.answer(applied)::listing);
             Map<String, Object> json = new LinkedHashMap<>();
             json.put("index", applied.index());
             json.put("entries", page.pairs().stream().map(ChangeLine::fields).toList());
             json.put(PageToken.NEXT, page.next().map(PageToken::of).orElse(null));
+            json.put("knowsExpiries", page.knowsExpiries());
             return Responses.json(json);
         });
     }
@@ -60,6 +65,9 @@ public record PrefixRoutes(Gateway gateway, WaitingRequests waiting) {
         if (routed.query(PageToken.NEXT).isPresent()) {
             throw HttpProblem.badRequest(
                     "next is for a list of keys; for more changes, send the index of the last answer as after");
+        }
+        if (routed.query(MAX_VALUE_BYTES).isPresent()) {
+            throw HttpProblem.badRequest("maxValueBytes is for a list of keys; changes have whole values");
         }
         long after = WaitingRequests.after(routed).orElseThrow();
         KvQuery.Changes query = new KvQuery.Changes(prefix(routed), true, after, limit(routed));
