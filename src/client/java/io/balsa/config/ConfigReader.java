@@ -8,6 +8,7 @@ import com.typesafe.config.ConfigRenderOptions;
 import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueType;
+import io.balsa.tls.PemFile;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.HashSet;
@@ -88,8 +89,13 @@ final class ConfigReader {
         return word;
     }
 
-    /** Turns the text at a key into a path, or records that it breaks the rule. */
+    /** Turns the text at a key into a path, or records that it breaks the rule. No message shows a private key. */
     Path path(String key, String text, String rule) {
+        if (PemFile.isContent(text)) {
+            addProblem(
+                    key, key + "  must be the path of a file, but is the content of one; save it, and name the file");
+            return Path.of("");
+        }
         try {
             return Path.of(text);
         } catch (InvalidPathException notAPath) {

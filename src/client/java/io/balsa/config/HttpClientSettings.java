@@ -11,6 +11,7 @@ import com.typesafe.config.ConfigValueFactory;
 import io.balsa.InternalApi;
 import io.balsa.model.NodeId;
 import io.balsa.tls.ClientCredentials;
+import io.balsa.tls.TlsFiles;
 import io.balsa.tls.UnusableFileException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -54,6 +55,8 @@ public record HttpClientSettings(
                     Map.entry("raft.session.window", 8192),
                     Map.entry("raft.read.clock-drift-percent", 10),
                     Map.entry("raft.tls.key-store", ""),
+                    Map.entry("raft.tls.certificate-file", ""),
+                    Map.entry("raft.tls.key-file", ""),
                     Map.entry("raft.tls.trust-store", ""),
                     Map.entry("raft.tls.password-file", ""),
                     Map.entry("raft.tls.reload-interval", "10 s")),
@@ -152,9 +155,7 @@ public record HttpClientSettings(
         ClientCredentials.Sources sources = new ClientCredentials.Sources(
                 token(reader),
                 file(reader, TOKEN_FILE),
-                file(reader, "raft.tls.key-store"),
-                file(reader, "raft.tls.trust-store"),
-                file(reader, "raft.tls.password-file"),
+                TlsFiles.of(setting -> file(reader, setting)),
                 reader.read(
                         "raft.tls.reload-interval", ValueType.DURATION, Duration.ofMillis(100), Duration.ofHours(1)));
         reader.throwIfInvalid();

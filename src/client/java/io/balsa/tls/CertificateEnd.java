@@ -60,8 +60,16 @@ public record CertificateEnd(Use use, String subject, Instant from, Instant unti
     }
 
     private static CertificateEnd of(Use use, X509Certificate certificate) {
+        return new CertificateEnd(
+                use, subjectOf(certificate), certificate.getNotBefore().toInstant(), end(certificate));
+    }
+
+    /** Returns the distinguished name. Tools such as cert-manager leave it empty, and then Balsa's name stands in. */
+    static String subjectOf(X509Certificate certificate) {
         String subject = certificate.getSubjectX500Principal().getName();
-        return new CertificateEnd(use, subject, certificate.getNotBefore().toInstant(), end(certificate));
+        return subject.isEmpty()
+                ? CertificateIdentity.of(certificate).map(Object::toString).orElse("an unnamed owner")
+                : subject;
     }
 
     private static Instant end(X509Certificate certificate) {

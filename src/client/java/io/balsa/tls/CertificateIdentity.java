@@ -17,7 +17,9 @@ public record CertificateIdentity(Kind kind, String name) {
     private static final Pattern FORM = Pattern.compile("urn:balsa:(node|admin|write|read):([A-Za-z0-9._-]{1,64})");
     private static final String OURS = "urn:balsa:";
 
-    /** The type number of a URI among general names (RFC 5280). */
+    /** Type numbers of general names (RFC 5280). */
+    private static final int DNS = 2;
+
     private static final int URI = 6;
 
     /** The kinds of owners. Each has the permissions of those before it. */
@@ -60,13 +62,23 @@ public record CertificateIdentity(Kind kind, String name) {
         };
     }
 
+    /**
+     * Old versions of cfssl, such as that of Debian 12, write a URI as a DNS name. Such a name counts only without a
+     * dot, so that the right to request names within a domain gives no role in the cluster.
+     */
     private static List<String> names(X509Certificate certificate) {
+        List<String> uris = names(certificate, URI);
+        List<String> hosts = names(certificate, DNS);
+        return uris.isEmpty() && hosts.stream().noneMatch(name -> name.contains(".")) ? hosts : uris;
+    }
+
+    private static List<String> names(X509Certificate certificate, int type) {
         try {
             Collection<List<?>> all = certificate.getSubjectAlternativeNames();
             return all == null
                     ? List.of()
                     : all.stream()
-                            .filter(name -> name.get(0).equals(URI))
+                            .filter(name -> name.get(0).equals(type))
                             .map(name -> String.valueOf(name.get(1)))
                             .filter(name -> name.startsWith(OURS))
                             .toList();

@@ -1,17 +1,10 @@
 package io.balsa.tls;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.Certificate;
-import java.security.cert.CertificateFactory;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.KeyManager;
@@ -26,18 +19,16 @@ import javax.net.ssl.TrustManager;
 public final class ClientCredentials {
     /** The next step for a client that has shown nothing. */
     public static final String ADVICE = "set raft.client.token in the configuration of the client (for client.sh also"
-            + " RAFT_CLIENT_TOKEN), or use https:// with a certificate in raft.tls.key-store";
+            + " RAFT_CLIENT_TOKEN), or use https:// with a certificate in " + TlsFiles.OWN_SETTINGS;
 
     private static final String TOKEN_FILE = "raft.client.token-file";
-    private static final String PEM = "-----BEGIN CERTIFICATE-----";
 
     private final Sources sources;
     private final Optional<ReloadedFiles<String>> token;
     private final Optional<ReloadedFiles<SSLContext>> context;
 
     /** The settings. An empty text or path is not set. */
-    public record Sources(
-            String token, Path tokenFile, Path keyStore, Path trustStore, Path passwordFile, Duration reload) {
+    public record Sources(String token, Path tokenFile, TlsFiles tls, Duration reload) {
         @Override
         public String toString() {
             return "the credentials of a client";
@@ -67,9 +58,9 @@ public final class ClientCredentials {
         this.token = Optional.of(sources.tokenFile())
                 .filter(ClientCredentials::isSet)
                 .map(file -> new ReloadedFiles<>(sources.reload(), List.of(file), before -> readToken(file)));
-        List<Path> files = List.of(sources.keyStore(), sources.trustStore(), sources.passwordFile());
-        this.context = secure && (isSet(sources.keyStore()) || isSet(sources.trustStore()))
-                ? Optional.of(new ReloadedFiles<>(sources.reload(), files, before -> readContext(sources)))
+        TlsFiles files = sources.tls();
+        this.context = secure && (files.hasOwn() || files.trustStore().isSet())
+                ? Optional.of(new ReloadedFiles<>(sources.reload(), files.paths(), before -> readContext(files)))
                 : Optional.empty();
     }
 
@@ -119,47 +110,24 @@ public final class ClientCredentials {
         }
     }
 
-    private static SSLContext readContext(Sources sources) {
-        KeyManager[] keys = isSet(sources.keyStore()) ? keys(sources) : null;
+    private static SSLContext readContext(TlsFiles files) {
+        KeyManager[] keys = files.hasOwn() ? keys(files) : null;
+        TrustManager[] trust = files.trustStore().isSet() ? new TrustManager[] {Authorities.read(files)} : null;
         try {
-            TrustManager[] trust = isSet(sources.trustStore())
-                    ? new TrustManager[] {KeyFiles.authorities(sources.trustStore(), trusted(sources))}
-                    : null;
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(keys, trust, null);
             return context;
-        } catch (GeneralSecurityException | IOException unusable) {
-            throw new UnusableFileException(
-                    KeyFiles.TRUST, sources.trustStore(), "cannot be used: " + unusable.getMessage());
+        } catch (GeneralSecurityException impossible) {
+            throw new IllegalStateException(impossible);
         }
     }
 
-    private static KeyManager[] keys(Sources sources) {
-        char[] password = KeyFiles.password(sources.passwordFile());
-        try {
-            KeyStore store = KeyFiles.openStore(KeyFiles.KEYS, sources.keyStore(), password);
-            return KeyFiles.keyManagers(store, password).toArray(KeyManager[]::new);
-        } catch (GeneralSecurityException unusable) {
-            throw new UnusableFileException(
-                    KeyFiles.KEYS, sources.keyStore(), "cannot be used: " + unusable.getMessage());
-        } finally {
-            Arrays.fill(password, ' ');
+    /** A PKCS12 store may hold several keys, among which the JDK chooses, so its first one is not checked. */
+    private static KeyManager[] keys(TlsFiles files) {
+        OwnKey own = OwnKey.read(files);
+        if (own.isPem()) {
+            new CertificateCheck(files, own).asClient();
         }
-    }
-
-    /** Reads a PKCS12 store, or certificates in PEM, which need no password. */
-    private static KeyStore trusted(Sources sources) throws GeneralSecurityException, IOException {
-        byte[] bytes = KeyFiles.bytes(KeyFiles.TRUST, sources.trustStore());
-        int start = new String(bytes, ISO_8859_1).indexOf(PEM);
-        if (start < 0) {
-            return KeyFiles.openStore(KeyFiles.TRUST, sources.trustStore(), KeyFiles.password(sources.passwordFile()));
-        }
-        KeyStore store = KeyStore.getInstance("PKCS12");
-        store.load(null, null);
-        ByteArrayInputStream text = new ByteArrayInputStream(bytes, start, bytes.length - start);
-        for (Certificate authority : CertificateFactory.getInstance("X.509").generateCertificates(text)) {
-            store.setCertificateEntry("authority-" + store.size(), authority);
-        }
-        return store;
+        return own.managers().toArray(KeyManager[]::new);
     }
 }

@@ -2,6 +2,7 @@ package io.balsa.tls;
 
 import io.balsa.threads.Log;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
@@ -9,6 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.zip.CRC32C;
 
 /**
  * The content of some files, which are read again when they have changed. When reading fails, the old content stays in
@@ -97,12 +99,21 @@ public final class ReloadedFiles<T> {
         return files.stream().map(ReloadedFiles::stateOf).toList();
     }
 
+    /** A file can be rewritten with its old size and time, so its bytes count too. A pipe can be read only once. */
     private static Object stateOf(Path file) {
         try {
             BasicFileAttributes found = Files.readAttributes(file, BasicFileAttributes.class);
-            return List.of(found.lastModifiedTime(), found.size(), Optional.ofNullable(found.fileKey()));
+            return List.of(found.lastModifiedTime(), found.size(), found.isRegularFile() ? checksum(file) : 0);
         } catch (IOException absent) {
             return List.of();
+        }
+    }
+
+    private static long checksum(Path file) throws IOException {
+        try (InputStream in = Files.newInputStream(file)) {
+            CRC32C checksum = new CRC32C();
+            checksum.update(in.readNBytes(TlsFile.MOST_BYTES));
+            return checksum.getValue();
         }
     }
 }

@@ -8,22 +8,13 @@ import java.time.Duration;
  * The settings of TLS, by which nodes and clients authenticate.
  *
  * @param enabled {@code raft.tls.enabled}: whether nodes and clients use TLS between each other
- * @param keyStore {@code raft.tls.key-store}: PKCS12 file with the private key and certificate of this process
- * @param trustStore {@code raft.tls.trust-store}: PKCS12 file with the trusted authorities
- * @param passwordFile {@code raft.tls.password-file}: file whose first line is the password of both stores
+ * @param files the files with the key, the certificate and the authorities
  * @param reload {@code raft.tls.reload-interval}: shortest interval between two checks of the files
  * @param handshake {@code raft.tls.handshake-timeout}: time within which the other side of a new connection must
  *     authenticate
  * @param maxHandshakes {@code raft.tls.max-handshakes}: how many connections may be waiting for authentication at once
  */
-public record TlsSettings(
-        boolean enabled,
-        Path keyStore,
-        Path trustStore,
-        Path passwordFile,
-        Duration reload,
-        Duration handshake,
-        int maxHandshakes) {
+public record TlsSettings(boolean enabled, TlsFiles files, Duration reload, Duration handshake, int maxHandshakes) {
 
     /**
      * Reads {@code raft.tls} from a configuration that was already checked.
@@ -34,9 +25,7 @@ public record TlsSettings(
         Config tls = config.getConfig("raft.tls");
         return new TlsSettings(
                 tls.getBoolean("enabled"),
-                Path.of(tls.getString("key-store")),
-                Path.of(tls.getString("trust-store")),
-                Path.of(tls.getString("password-file")),
+                TlsFiles.of(setting -> Path.of(config.getString(setting))),
                 tls.getDuration("reload-interval"),
                 tls.getDuration("handshake-timeout"),
                 tls.getInt("max-handshakes"));

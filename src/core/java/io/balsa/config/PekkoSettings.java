@@ -12,6 +12,7 @@ import io.balsa.model.HostName;
 import io.balsa.model.NodeId;
 import io.balsa.tls.CertificateIdentity;
 import io.balsa.tls.KeyFiles;
+import io.balsa.tls.TlsFiles;
 import io.balsa.tls.TlsSettings;
 import io.balsa.tls.TokenFile;
 import io.balsa.tls.UnusableFileException;
@@ -159,7 +160,7 @@ public final class PekkoSettings {
      */
     @InternalApi
     public static void requireKeys(Config config, Optional<NodeId> self) {
-        TlsSettings tls = TlsSettings.of(config);
+        TlsFiles tls = TlsSettings.of(config).files();
         ConfigReader configReader = ConfigFiles.reader(config, "configuration");
         try {
             KeyFiles files = KeyFiles.read(tls);
@@ -167,15 +168,16 @@ public final class PekkoSettings {
             String host = HostName.bare(config.getString(CANONICAL + "hostname"));
             self.filter(id -> isTls(config) && !files.isFor(host))
                     .ifPresent(id -> configReader.reject(
-                            "raft.tls.key-store",
+                            tls.own().setting(),
                             "holds a certificate that does not name %s, where peers dial this node, so that none would"
                                             .formatted(host)
                                     + " take it; bin/certs.sh node %s %s makes one".formatted(id, host)));
             self.filter(id -> !identity.equals(new CertificateIdentity(CertificateIdentity.Kind.NODE, id.name())))
                     .ifPresent(id -> configReader.reject(
-                            "raft.tls.key-store",
-                            "holds the certificate of %s, and raft.node-id is %s; bin/certs.sh node %s makes one for it"
-                                    .formatted(identity, id, id)));
+                            tls.own().setting(),
+                            "holds the certificate of %s, and raft.node-id is %s; it needs the URI urn:balsa:node:%s,"
+                                            .formatted(identity, id, id)
+                                    + " as bin/certs.sh node %s makes it".formatted(id)));
         } catch (UnusableFileException unusable) {
             report(configReader, unusable);
         }

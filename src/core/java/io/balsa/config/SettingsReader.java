@@ -7,10 +7,10 @@ import io.balsa.config.lookup.ThisHost;
 import io.balsa.model.Configuration;
 import io.balsa.model.FormatLevel;
 import io.balsa.model.NodeId;
+import io.balsa.tls.TlsFiles;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -120,9 +120,8 @@ final class SettingsReader {
     /** Checks the settings of TLS, which {@link io.balsa.tls.TlsSettings} reads. */
     void checkTls() {
         configReader.read("raft.tls.enabled", ValueType.SWITCH);
-        for (String key : List.of("raft.tls.key-store", "raft.tls.trust-store", "raft.tls.password-file")) {
-            configReader.path(key, configReader.read(key, ValueType.TEXT), "must be the path of a file");
-        }
+        TlsFiles.of(
+                key -> configReader.path(key, configReader.read(key, ValueType.TEXT), "must be the path of a file"));
         millis("raft.tls.reload-interval", 100);
         millis("raft.tls.handshake-timeout", 100);
         configReader.count("raft.tls.max-handshakes", 100_000);

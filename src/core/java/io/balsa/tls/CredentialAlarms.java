@@ -70,7 +70,7 @@ public final class CredentialAlarms {
 
     private static String nextStep(CertificateEnd certificate) {
         return isAuthority(certificate)
-                ? "move to a new authority as security.md says, and remove this one from " + KeyFiles.TRUST
-                : "replace the file of " + KeyFiles.KEYS + " as security.md says; the node needs no restart";
+                ? "move to a new authority as security.md says, and remove this one from " + TlsFiles.TRUST_STORE
+                : "replace the file of " + TlsFiles.OWN_SETTINGS + ", as security.md says; the node needs no restart";
     }
 }

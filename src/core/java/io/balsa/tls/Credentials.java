@@ -2,11 +2,9 @@ package io.balsa.tls;
 
 import io.balsa.model.HostName;
 import io.balsa.threads.QueuedLogger;
-import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.util.Comparator;
-import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
@@ -48,8 +46,7 @@ public final class Credentials {
 
     /** @param host where other processes dial this one with TLS, if they do */
     static ReloadedFiles<KeyFiles> files(TlsSettings settings, Optional<String> host) {
-        List<Path> paths = List.of(settings.keyStore(), settings.trustStore(), settings.passwordFile());
-        return new ReloadedFiles<>(settings.reload(), paths, before -> read(settings, host, before));
+        return new ReloadedFiles<>(settings.reload(), settings.files().paths(), before -> read(settings, host, before));
     }
 
     /** Returns the owner of this process's certificate. */
@@ -91,10 +88,10 @@ public final class Credentials {
     }
 
     private static KeyFiles read(TlsSettings settings, Optional<String> host, Optional<KeyFiles> before) {
-        KeyFiles found = KeyFiles.read(settings);
+        KeyFiles found = KeyFiles.read(settings.files());
         Optional<String> objection = before.flatMap(old -> objection(old, found, host));
         if (objection.isPresent()) {
-            throw new UnusableFileException(KeyFiles.KEYS, settings.keyStore(), objection.get());
+            throw settings.files().own().unusable(objection.get());
         }
         LOG.info(
                 "TLS with the certificate of {}, which is valid until {}",

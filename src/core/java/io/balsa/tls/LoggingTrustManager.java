@@ -24,9 +24,7 @@ final class LoggingTrustManager extends X509ExtendedTrustManager {
         try {
             check.run();
         } catch (CertificateException refusal) {
-            String owner = chain.length == 0
-                    ? "an unknown owner"
-                    : chain[0].getSubjectX500Principal().getName();
+            String owner = chain.length == 0 ? "an unknown owner" : CertificateEnd.subjectOf(chain[0]);
             refusals.warn("refused the certificate of " + owner + where + ": " + innermost(refusal));
             throw refusal;
         }

@@ -6,7 +6,9 @@
  *   <li>{@link io.balsa.tls.Credentials} has the keys and authorities, and reads changed files again.
  *   <li>{@link io.balsa.tls.CredentialFiles} shares the files of a node, and {@link io.balsa.tls.CredentialAlarms}
  *       tells of those that expire or are refused.
- *   <li>{@link io.balsa.tls.KeyFiles} and {@link io.balsa.tls.TokenFile} read and check the files.
+ *   <li>{@link io.balsa.tls.KeyFiles} and {@link io.balsa.tls.TokenFile} read and check the files. {@code
+ *       OwnKey} and {@code Authorities} take them from {@code PemFile} or {@code Pkcs12}, whichever the content is, and
+ *       {@code CertificateCheck} says why others would refuse the certificate.
  *   <li>{@link io.balsa.tls.CertificateIdentity} is the owner of a certificate or token.
  *   <li>{@code PendingHandshakes} limits connections that have not authenticated.
  *   <li>{@link io.balsa.tls.VerifiedAddresses} records which node has presented its certificate at which address.

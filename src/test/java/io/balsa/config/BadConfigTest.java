@@ -339,11 +339,11 @@ final class BadConfigTest {
 
     @Test
     void aFileOfKeysThatWasMeantToBeSomewhereElse() throws IOException {
-        String tls = "raft.tls { enabled = on, password-file = \"${KEYS}/password\" }";
+        String tls = "raft.tls { enabled = on, key-store = \"${KEYS}/n1.p12\" }";
 
         assertThat(catchThrowableOfType(BadConfigException.class, node(sound() + tls)::requireKeys))
                 .hasMessageContaining("is not there")
-                .hasMessageEndingWith("Write raft.tls.password-file = ${KEYS}\"/password\"");
+                .hasMessageEndingWith("Write raft.tls.key-store = ${KEYS}\"/n1.p12\"");
     }
 
     @Test

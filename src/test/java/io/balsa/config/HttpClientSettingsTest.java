@@ -83,7 +83,11 @@ final class HttpClientSettingsTest {
                 "raft.client { token = secret, token-file = f } | remove one of them",
                 "raft.client.token-file = missing | is not there",
                 "raft.tls.trust-store = missing | is not there",
-                "raft.tls.key-store = k | raft.tls.password-file = \"\" must name a file",
+                "raft.tls.key-store = k | raft.tls.key-store = \"k\" is not there",
+                "raft.tls.key-file = k | needs raft.tls.certificate-file too",
+                "raft.tls { key-store = k, certificate-file = c } | is set together with raft.tls.certificate-file",
+                "raft.tls.key-file = \"-----BEGIN PRIVATE KEY----- secret\" | must be the path of a file",
+                "raft.tls.key-file = LS0tLS1CRUdJTiBsecret | must be the path of a file",
                 "raft.client = 5 | raft.client"
             })
     void aWrongSettingIsNamedAndNoSecretIs(String line, String advice) {

@@ -25,6 +25,7 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
+import java.util.Map;
 
 /** Signs certificates within milliseconds, including invalid ones that bin/certs.sh would not create (RFC 5280). */
 public final class CertificateAuthority {
@@ -103,6 +104,13 @@ public final class CertificateAuthority {
     /** Creates the file with the password of all stores. */
     public static Path password(Path file) throws IOException {
         return Files.writeString(file, PASSWORD + "\n");
+    }
+
+    /** Returns the settings that name these stores. */
+    public static TlsFiles files(Path keys, Path trust, Path password) {
+        Map<String, Path> paths =
+                Map.of(TlsFiles.KEY_STORE, keys, TlsFiles.TRUST_STORE, trust, TlsFiles.PASSWORD_FILE, password);
+        return TlsFiles.of(setting -> paths.getOrDefault(setting, Path.of("")));
     }
 
     private interface Filling {

@@ -40,14 +40,15 @@ final class CredentialsTest {
         keys = ours.issue(folder.resolve("keys"), "urn:balsa:node:n1");
         Path trust = ours.trust(folder.resolve("trust"));
         Path password = CertificateAuthority.password(folder.resolve("password"));
-        settings = new TlsSettings(true, keys, trust, password, Duration.ZERO, ANY, 1);
+        settings = new TlsSettings(true, CertificateAuthority.files(keys, trust, password), Duration.ZERO, ANY, 1);
         credentials = new Credentials(settings, new RateLimitedLogger("test"));
     }
 
     /** A key store is made slow to decrypt, against guessing its password. */
     @Test
     void theKeyIsNotDecryptedForEachHandshake() {
-        X509KeyManager manager = (X509KeyManager) KeyFiles.read(settings).keys().get(0);
+        X509KeyManager manager =
+                (X509KeyManager) KeyFiles.read(settings.files()).keys().get(0);
 
         PrivateKey first = manager.getPrivateKey(manager.chooseServerAlias("EC", null, null));
         PrivateKey second = manager.getPrivateKey(manager.chooseServerAlias("EC", null, null));

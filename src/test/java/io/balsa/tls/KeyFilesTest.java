@@ -106,7 +106,6 @@ final class KeyFilesTest {
     }
 
     private KeyFiles read() {
-        Duration any = Duration.ofSeconds(1);
-        return KeyFiles.read(new TlsSettings(true, keys, trust, password, any, any, 1));
+        return KeyFiles.read(CertificateAuthority.files(keys, trust, password));
     }
 }

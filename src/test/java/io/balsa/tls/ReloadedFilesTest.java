@@ -9,6 +9,7 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -48,6 +49,16 @@ final class ReloadedFilesTest {
         Files.setLastModifiedTime(other, Files.getLastModifiedTime(file));
 
         Files.move(other, file, StandardCopyOption.REPLACE_EXISTING);
+
+        assertThat(content.get()).isEqualTo("new");
+    }
+
+    @Test
+    void aFileThatIsRewrittenWithTheSameSizeAndTimeIsRead() throws IOException {
+        ReloadedFiles<String> content = reloaded();
+        FileTime time = Files.getLastModifiedTime(file);
+
+        Files.setLastModifiedTime(Files.writeString(file, "new"), time);
 
         assertThat(content.get()).isEqualTo("new");
     }

@@ -1,6 +1,7 @@
 package io.balsa.client.tunnel;
 
 import io.balsa.client.delivery.Outcome.Refusal;
+import io.balsa.tls.TlsFiles;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.SocketTimeoutException;
@@ -49,7 +50,7 @@ final class ConnectFailure extends IOException {
                         Optional.of(Refusal.DENIED))
                 : new ConnectFailure("TLS has failed: " + failure.getMessage()
                         + "; use http:// unless it has raft.http.tls = on, and otherwise check that it trusts the"
-                        + " certificate in raft.tls.key-store");
+                        + " certificate in " + TlsFiles.OWN_SETTINGS);
     }
 
     Optional<Refusal> refusal() {

@@ -7,6 +7,7 @@ import io.balsa.client.delivery.Outcome.Refusal;
 import io.balsa.config.HttpEndpoint;
 import io.balsa.protocol.Request;
 import io.balsa.tls.ClientCredentials;
+import io.balsa.tls.TlsFiles;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -56,7 +57,7 @@ final class TunnelSocketTest implements TunnelSocket.Listener {
         token = Files.writeString(folder.resolve("token"), "old");
         Path none = Path.of("");
         credentials = new ClientCredentials(
-                new ClientCredentials.Sources("", token, none, none, none, Duration.ofHours(1)), false);
+                new ClientCredentials.Sources("", token, TlsFiles.of(setting -> none), Duration.ofHours(1)), false);
     }
 
     @AfterEach

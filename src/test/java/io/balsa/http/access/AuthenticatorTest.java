@@ -58,7 +58,8 @@ final class AuthenticatorTest {
         Path trust = ours.trust(folder.resolve("trust"));
         Path password = CertificateAuthority.password(folder.resolve("password"));
         Credentials alice = new Credentials(
-                new TlsSettings(true, keys, trust, password, ANY, ANY, 1), new RateLimitedLogger("test"));
+                new TlsSettings(true, CertificateAuthority.files(keys, trust, password), ANY, ANY, 1),
+                new RateLimitedLogger("test"));
         SSLEngine server = alice.server();
         server.setWantClientAuth(true);
         MemoryHandshake.between(alice.client("localhost", 8051), server);

@@ -3,14 +3,13 @@ package io.balsa.it.distribution;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.it.fixture.Shell;
+import io.balsa.tls.CertificateAuthority;
 import io.balsa.tls.CertificateIdentity;
 import io.balsa.tls.KeyFiles;
-import io.balsa.tls.TlsSettings;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.KeyStore;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -87,10 +86,9 @@ final class CertsIT {
     }
 
     private KeyFiles read(String name) {
-        Duration any = Duration.ofSeconds(1);
         Path keys = certs.resolve(name + ".p12");
         return KeyFiles.read(
-                new TlsSettings(true, keys, certs.resolve("trust.p12"), certs.resolve("password"), any, any, 1));
+                CertificateAuthority.files(keys, certs.resolve("authority.pem"), certs.resolve("password")));
     }
 
     private Shell.Result certs(String... words) throws Exception {

@@ -1,0 +1,70 @@
+package io.balsa.tls;
+
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.X509Certificate;
+import java.util.Arrays;
+import java.util.Collections;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509ExtendedTrustManager;
+
+/** Reads the trusted authorities from {@code raft.tls.trust-store}, in PEM, DER or PKCS12. */
+final class Authorities {
+    private Authorities() {}
+
+    /** @throws UnusableFileException when the file cannot be used */
+    static X509ExtendedTrustManager read(TlsFiles files) {
+        TlsFile file = files.trustStore();
+        byte[] bytes = file.bytes();
+        try {
+            return manager(Pkcs12.isStore(bytes) ? ofStore(files, bytes) : ofPem(new PemFile(file, bytes)));
+        } catch (GeneralSecurityException unusable) {
+            throw file.unusable("cannot be used: " + unusable.getMessage());
+        }
+    }
+
+    private static KeyStore ofPem(PemFile pem) throws GeneralSecurityException {
+        KeyStore store = Pkcs12.empty();
+        for (X509Certificate authority : pem.certificates()) {
+            store.setCertificateEntry("authority-" + store.size(), authority);
+        }
+        return store;
+    }
+
+    private static KeyStore ofStore(TlsFiles files, byte[] bytes) throws GeneralSecurityException {
+        TlsFile file = files.trustStore();
+        char[] password = Pkcs12.password(files.passwordFile(), file);
+        try {
+            KeyStore store = Pkcs12.open(file, bytes, password);
+            if (hasAuthority(store)) {
+                return store;
+            }
+            throw file.unusable("holds no certificate of an authority with the mark that Java needs, which keytool"
+                    + " sets and openssl does not; name the authority's PEM file instead, or make one: openssl pkcs12"
+                    + " -nokeys -cacerts -in '" + file.path() + "' -out ca.pem");
+        } finally {
+            Arrays.fill(password, ' ');
+        }
+    }
+
+    private static boolean hasAuthority(KeyStore store) throws GeneralSecurityException {
+        for (String alias : Collections.list(store.aliases())) {
+            if (store.isCertificateEntry(alias)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static X509ExtendedTrustManager manager(KeyStore trusted) throws GeneralSecurityException {
+        TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
+        factory.init(trusted);
+        for (TrustManager manager : factory.getTrustManagers()) {
+            if (manager instanceof X509ExtendedTrustManager found) {
+                return found;
+            }
+        }
+        throw new GeneralSecurityException("this Java has no trust manager for X.509");
+    }
+}

@@ -1,0 +1,66 @@
+package io.balsa.tls;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * The files that {@code raft.tls} names. The key and the certificate of a process are either together in the key store,
+ * or in a file each.
+ */
+public record TlsFiles(
+        TlsFile keyStore, TlsFile certificateFile, TlsFile keyFile, TlsFile trustStore, TlsFile passwordFile) {
+    static final String KEY_STORE = "raft.tls.key-store";
+    static final String CERTIFICATE_FILE = "raft.tls.certificate-file";
+    static final String KEY_FILE = "raft.tls.key-file";
+    static final String TRUST_STORE = "raft.tls.trust-store";
+    static final String PASSWORD_FILE = "raft.tls.password-file";
+
+    /** The two ways to give a process its certificate, for messages. */
+    public static final String OWN_SETTINGS = KEY_STORE + ", or " + CERTIFICATE_FILE + " with " + KEY_FILE;
+
+    /** @param paths returns the value of a setting, which is an empty path if it is not set */
+    public static TlsFiles of(Function<String, Path> paths) {
+        Function<String, TlsFile> file = setting -> new TlsFile(setting, paths.apply(setting));
+        return new TlsFiles(
+                file.apply(KEY_STORE),
+                file.apply(CERTIFICATE_FILE),
+                file.apply(KEY_FILE),
+                file.apply(TRUST_STORE),
+                file.apply(PASSWORD_FILE));
+    }
+
+    /** Returns the file that has the certificate of this process. */
+    public TlsFile own() {
+        return certificateFile.isSet() ? certificateFile : keyStore;
+    }
+
+    boolean hasOwn() {
+        return own().isSet() || keyFile.isSet();
+    }
+
+    List<Path> paths() {
+        return Stream.of(keyStore, certificateFile, keyFile, trustStore, passwordFile)
+                .filter(TlsFile::isSet)
+                .map(TlsFile::path)
+                .toList();
+    }
+
+    /** @throws UnusableFileException unless the key and the certificate are given in exactly one way */
+    void requireOneWay() {
+        if (keyStore.isSet() && (certificateFile.isSet() || keyFile.isSet())) {
+            throw keyStore.unusable("is set together with " + (keyFile.isSet() ? keyFile : certificateFile)
+                    + "; set only one way: " + OWN_SETTINGS);
+        } else if (certificateFile.isSet() && !keyFile.isSet()) {
+            throw certificateFile.unusable(
+                    "needs " + KEY_FILE + " too; one file with key and certificate belongs in " + KEY_STORE);
+        } else if (keyFile.isSet() && !certificateFile.isSet()) {
+            throw keyFile.unusable(
+                    "needs " + CERTIFICATE_FILE + " too; one file with key and certificate belongs in " + KEY_STORE);
+        } else if (!hasOwn()) {
+            throw keyStore.unusable("must name a file when TLS is on, unless " + CERTIFICATE_FILE + " and " + KEY_FILE
+                    + " do" + TlsFile.MAKE);
+        }
+    }
+}
