@@ -23,7 +23,9 @@ public enum ClientExitCode {
     FULL(11),
     INTERNAL(70),
     /** The verbs {@code lock} and {@code elect} cannot start the program. Shells use the same number. */
-    NOT_STARTED(127);
+    NOT_STARTED(127),
+    /** A signal has ended {@code lock} or {@code elect}, which had to kill the program. This is 128 plus SIGKILL. */
+    KILLED(137);
 
     private final int code;
 

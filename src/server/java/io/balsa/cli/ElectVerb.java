@@ -27,7 +27,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "elect",
         customSynopsis = {
-            "client.sh elect [--value=TEXT] [--ttl=TIME] NAME -- COMMAND [ARG…]",
+            "client.sh elect [--value=TEXT] [--ttl=TIME] [--stop-timeout=TIME] NAME -- COMMAND [ARG…]",
             "       client.sh elect [--watch] NAME"
         },
         description = {
@@ -54,6 +54,9 @@ final class ElectVerb extends Verb {
 
     @Mixin
     private LockVerbs.TimeToLive timeToLive;
+
+    @Mixin
+    private LockVerbs.StopTimeout stopTimeout;
 
     @Option(
             names = {"-w", "--watch"},
@@ -86,16 +89,18 @@ final class ElectVerb extends Verb {
             throw Failure.usage(
                     "--value is longer than " + LockCommand.MAX_VALUE_BYTES + " bytes", "use a shorter text");
         }
-        GuardedProgram program = GuardedProgram.of(client, command, timeToLive.get());
-        CleanupAtExit.run(() -> untilInterrupted(() -> {
-            requireElection(throughOutages(client, () -> state(client)));
-            Coordination shared = client.cluster().coordination(timeToLive.get());
-            try {
-                leadAgainAndAgain(client, shared.election(name), candidate, program);
-            } finally {
-                CleanupAtExit.finish(shared::close);
-            }
-        }));
+        GuardedProgram program = GuardedProgram.of(client, command, timeToLive.get(), stopTimeout.get());
+        CleanupAtExit.run(
+                program,
+                () -> untilInterrupted(() -> {
+                    requireElection(throughOutages(client, () -> state(client)));
+                    Coordination shared = client.cluster().coordination(timeToLive.get());
+                    try {
+                        leadAgainAndAgain(client, shared.election(name), candidate, program);
+                    } finally {
+                        CleanupAtExit.finish(shared::close);
+                    }
+                }));
     }
 
     private static String address(ClientMain client) {

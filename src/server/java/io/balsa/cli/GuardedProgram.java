@@ -4,9 +4,12 @@ import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -17,25 +20,27 @@ import java.util.stream.Stream;
 final class GuardedProgram {
     private static final String FENCE = "BALSA_FENCE";
 
-    /** How long the program has for its end after SIGTERM, unless the lock was lost. */
-    private static final Duration GRACE = Duration.ofSeconds(5);
+    /** After this time of a stop, the user is told what the client is waiting for. */
+    private static final Duration SLOW_STOP = Duration.ofSeconds(2);
 
     private final List<String> command;
     private final Redirect input;
-    private final Duration graceAfterLoss;
+    private final StopLimits limits;
     private final Consumer<String> remarks;
+
+    private volatile boolean running;
+    private volatile Optional<ClientExitCode> forcedEnd = Optional.empty();
 
     /**
      * @param command the program and its arguments
      * @param hasInput whether it reads the standard input of the client; otherwise its input is empty
-     * @param graceAfterLoss how long the program has for its end after SIGTERM when the lock was lost
      * @param remarks takes warnings for the user
      */
-    GuardedProgram(List<String> command, boolean hasInput, Duration graceAfterLoss, Consumer<String> remarks) {
+    GuardedProgram(List<String> command, boolean hasInput, StopLimits limits, Consumer<String> remarks) {
         this.remarks = remarks;
         this.command = List.copyOf(command);
         this.input = hasInput ? Redirect.INHERIT : Redirect.PIPE;
-        this.graceAfterLoss = graceAfterLoss.compareTo(GRACE) < 0 ? graceAfterLoss : GRACE;
+        this.limits = limits;
     }
 
     /**
@@ -44,14 +49,27 @@ final class GuardedProgram {
      * @param timeToLive of the session that holds the lock. When the lock is lost, the program is killed before this
      *     time is over, because another client can get the lock then
      */
-    static GuardedProgram of(ClientMain client, List<String> command, Duration timeToLive) {
+    static GuardedProgram of(
+            ClientMain client, List<String> command, Duration timeToLive, Optional<Duration> stopTimeout) {
         Duration certain = client.addresses().config().settings().certain(timeToLive);
-        Duration grace = timeToLive.minus(certain).dividedBy(2);
-        return new GuardedProgram(command, client.hasOwnInput(), grace, client.output()::remark);
+        StopLimits limits =
+                new StopLimits(stopTimeout, timeToLive.minus(certain).dividedBy(2));
+        return new GuardedProgram(command, client.hasOwnInput(), limits, client.output()::remark);
+    }
+
+    /** Returns true from the start of the program until its last process has ended. */
+    boolean isRunning() {
+        return running;
+    }
+
+    /** Returns the exit code for a client that was interrupted, if its program could not stop in order. */
+    Optional<ClientExitCode> forcedEnd() {
+        return forcedEnd;
     }
 
     /**
-     * Runs the program until it ends, the lock is lost, or this thread is interrupted. Then ends all its processes.
+     * Runs the program until it ends, the lock is lost, or this thread is interrupted. Then ends all its processes. A
+     * second interrupt kills them.
      *
      * @param lost completes when the lock is lost
      * @return the exit code of the program; empty when the lock was lost first
@@ -63,7 +81,8 @@ final class GuardedProgram {
             return OptionalInt.empty();
         }
         String mark = UUID.randomUUID().toString();
-        try (Watchdog watchdog = new Watchdog(mark, graceAfterLoss)) {
+        running = true;
+        try (Watchdog watchdog = new Watchdog(mark, limits.afterLoss())) {
             OptionalInt exitCode = guard(start(fence, mark), watchdog, mark, lost);
             if (Thread.interrupted()) {
                 throw new Verb.Interrupted();
@@ -77,6 +96,8 @@ final class GuardedProgram {
                     ClientExitCode.NOT_STARTED,
                     "the program cannot be started: " + refused.getMessage(),
                     "check its path, and whether it may be executed; shell commands need sh -c '…'");
+        } finally {
+            running = false;
         }
     }
 
@@ -89,17 +110,62 @@ final class GuardedProgram {
 
     private OptionalInt guard(Process process, Watchdog watchdog, String mark, CompletableFuture<String> lost)
             throws IOException {
+        int signals = 0;
         try {
             watchdog.watch(process);
             process.getOutputStream().close();
             Verb.await(CompletableFuture.anyOf(exit(process), lost));
             return process.isAlive() ? OptionalInt.empty() : OptionalInt.of(process.exitValue());
+        } catch (Verb.Interrupted interrupted) {
+            signals = 1;
+            throw interrupted;
         } finally {
-            ProgramProcesses all = new ProgramProcesses(mark, Stream.of(process.toHandle()));
-            List<ProcessHandle> rest =
-                    lost.isDone() ? all.end(graceAfterLoss, () -> false) : all.end(GRACE, lost::isDone);
+            new Stop(new ProgramProcesses(mark, Stream.of(process.toHandle())), signals, lost).run();
+        }
+    }
+
+    /** One stop of the program, from SIGTERM until its last process has ended. */
+    private final class Stop {
+        private final long begin = System.nanoTime();
+        private final ProgramProcesses processes;
+        private final int earlierSignals;
+        private final CompletableFuture<String> lost;
+        private Optional<String> reasonToKill = Optional.empty();
+        private boolean isAnnounced;
+
+        Stop(ProgramProcesses processes, int earlierSignals, CompletableFuture<String> lost) {
+            this.processes = processes;
+            this.earlierSignals = earlierSignals;
+            this.lost = lost;
+        }
+
+        void run() {
+            List<ProcessHandle> rest = processes.end(this::isOver);
+            Optional<String> report = reasonToKill.flatMap(processes::killReport);
+            if (report.isPresent() && signals() > 0) {
+                forcedEnd = Optional.of(lost.isDone() ? ClientExitCode.LOCK_LOST : ClientExitCode.KILLED);
+            }
+            report.ifPresent(remarks);
             rest.forEach(one -> remarks.accept("warning: process " + one.pid()
                     + " of the program cannot be ended, and continues without the lock"));
+        }
+
+        private boolean isOver() {
+            Duration stopping = Duration.ofNanos(System.nanoTime() - begin);
+            if (!isAnnounced && signals() == 1 && stopping.compareTo(SLOW_STOP) >= 0) {
+                isAnnounced = true;
+                // A reader of standard error that hangs must not delay the kill after a loss.
+                Future<?> unused = Verb.onOwnThread(
+                        "slow-stop",
+                        Executors.callable(() -> remarks.accept(
+                                "the program is still stopping, and keeps the lock; a second signal kills it")));
+            }
+            reasonToKill = limits.reasonToKill(stopping, signals(), lost.isDone());
+            return reasonToKill.isPresent();
+        }
+
+        private int signals() {
+            return earlierSignals + processes.interrupts();
         }
     }
 

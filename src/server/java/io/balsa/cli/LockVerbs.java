@@ -31,7 +31,10 @@ final class LockVerbs {
 
     @Command(
             name = "lock",
-            customSynopsis = "client.sh lock [--wait=TIME] [--ttl=TIME] [--permits=N --of=M] NAME -- COMMAND [ARG…]",
+            customSynopsis = {
+                "client.sh lock [--wait=TIME] [--ttl=TIME] [--stop-timeout=TIME] [--permits=N --of=M]",
+                "         NAME -- COMMAND [ARG…]"
+            },
             description = {
                 "Runs a program while this client holds a lock, and exits with the exit code of the program.",
                 "The program finds the fence of the lock in BALSA_FENCE. This number is larger than those of all"
@@ -44,7 +47,7 @@ final class LockVerbs {
                 "",
                 "Exit codes of its own, if the program has not run: 1 another client holds the lock, 3 the",
                 "cluster was unavailable, 127 the program cannot be started. 10: the lock was lost, and the",
-                "program was stopped.",
+                "program was stopped. 137: a signal has ended this client, which had to kill the program.",
                 "Example: client.sh lock backup --wait 0 -- ./backup.sh --full"
             })
     static final class Lock extends Verb {
@@ -71,6 +74,9 @@ final class LockVerbs {
         @Mixin
         private TimeToLive timeToLive;
 
+        @Mixin
+        private StopTimeout stopTimeout;
+
         @Option(
                 names = "--permits",
                 paramLabel = "N",
@@ -92,8 +98,8 @@ final class LockVerbs {
             if (permits < 1 || permits > limit) {
                 throw Failure.usage("--permits must be 1 or more, and at most --of", "client.sh lock pool --of 3 -- …");
             }
-            GuardedProgram program = GuardedProgram.of(client, command, timeToLive.get());
-            CleanupAtExit.run(() -> {
+            GuardedProgram program = GuardedProgram.of(client, command, timeToLive.get(), stopTimeout.get());
+            CleanupAtExit.run(program, () -> {
                 Coordination shared = client.cluster().coordination(timeToLive.get());
                 try (Held held = acquire(shared.semaphore(name, limit))) {
                     exitCode = run(program, held);
@@ -225,6 +231,21 @@ final class LockVerbs {
                         "--ttl must be 1s or more", "shorter times would be over at each small disturbance");
             }
             return time;
+        }
+    }
+
+    /** The option {@code --stop-timeout} of verbs that run a program. */
+    static final class StopTimeout {
+        @Option(
+                names = "--stop-timeout",
+                paramLabel = "TIME",
+                converter = Durations.Waits.class,
+                description = "Kills the program if it has not ended this long after SIGTERM; default: no limit after a"
+                        + " signal to this client, 5s for processes that the program leaves behind.")
+        private Duration time;
+
+        Optional<Duration> get() {
+            return Optional.ofNullable(time);
         }
     }
 

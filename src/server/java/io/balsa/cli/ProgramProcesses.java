@@ -10,7 +10,9 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -37,7 +39,8 @@ final class ProgramProcesses {
     /** What the last search has found. */
     private List<ProcessHandle> last = List.of();
 
-    private boolean interrupted;
+    private final Set<Long> killed = new TreeSet<>();
+    private int interrupts;
 
     /** @param first the process that was started, if it still exists */
     ProgramProcesses(String mark, Stream<ProcessHandle> first) {
@@ -49,28 +52,47 @@ final class ProgramProcesses {
     public static void main(String... args) {
         Stream<ProcessHandle> first =
                 Stream.of(args).skip(2).flatMap(id -> ProcessHandle.of(Long.parseLong(id)).stream());
-        new ProgramProcesses(args[0], first).end(Duration.ofMillis(Long.parseLong(args[1])), () -> false);
+        ProgramProcesses all = new ProgramProcesses(args[0], first);
+        all.end(after(Duration.ofMillis(Long.parseLong(args[1]))));
+        all.killReport("its client has died").ifPresent(System.err::println);
     }
 
     /**
-     * Ends all processes: with SIGTERM, and with SIGKILL if they still run after the grace. An interrupt of this thread
-     * is kept for the caller.
+     * Ends all processes: with SIGTERM, and with SIGKILL if they still run when the grace is over. An interrupt of this
+     * thread is kept for the caller.
      *
-     * @param urgent ends the grace early when it becomes true
      * @return the processes that still run, such as those of another user
      */
-    List<ProcessHandle> end(Duration grace, BooleanSupplier urgent) {
-        BooleanSupplier graceIsOver = after(grace);
+    List<ProcessHandle> end(BooleanSupplier graceIsOver) {
         List<ProcessHandle> rest = List.of();
-        if (!signalAndAwait(ProcessHandle::destroy, () -> urgent.getAsBoolean() || graceIsOver.getAsBoolean())) {
-            last.forEach(ProcessHandle::destroyForcibly);
-            signalAndAwait(ProcessHandle::destroyForcibly, after(KILL_TIMEOUT));
+        if (!signalAndAwait(ProcessHandle::destroy, graceIsOver)) {
+            last.forEach(this::kill);
+            signalAndAwait(this::kill, after(KILL_TIMEOUT));
             rest = last.stream().filter(ProgramProcesses::isRunning).toList();
         }
-        if (interrupted) {
+        if (interrupts > 0) {
             Thread.currentThread().interrupt();
         }
         return rest;
+    }
+
+    /** Returns how often this thread was interrupted during {@link #end}, so far. */
+    int interrupts() {
+        return interrupts;
+    }
+
+    /** Returns a warning for the user if {@link #end} has had to kill a process. */
+    Optional<String> killReport(String reason) {
+        return killed.isEmpty()
+                ? Optional.empty()
+                : Optional.of(
+                        "warning: the program was killed with SIGKILL (processes " + killed + "), because " + reason);
+    }
+
+    private void kill(ProcessHandle process) {
+        if (isRunning(process) && process.destroyForcibly()) {
+            killed.add(process.pid());
+        }
     }
 
     /**
@@ -145,7 +167,7 @@ final class ProgramProcesses {
 
     private void pause() {
         LockSupport.parkNanos(PAUSE);
-        interrupted |= Thread.interrupted();
+        interrupts += Thread.interrupted() ? 1 : 0;
     }
 
     private static BooleanSupplier after(Duration time) {

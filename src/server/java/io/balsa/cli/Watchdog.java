@@ -31,7 +31,7 @@ final class Watchdog implements AutoCloseable {
         // The user's flags, such as a larger heap or an agent, could keep this JVM from starting.
         List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS").forEach(builder.environment()::remove);
         shell = builder.redirectOutput(Redirect.DISCARD)
-                .redirectError(Redirect.DISCARD)
+                .redirectError(Redirect.INHERIT)
                 .start();
     }
 

@@ -35,9 +35,16 @@ final class CliPageTest {
             ## Programs under lock and elect
 
             **No process of the program outlives the lock.** When the program ends, or the client gets SIGTERM, SIGINT
-            or SIGHUP, all its processes get SIGTERM, and SIGKILL after 5 s. Then the lock is released. When the lock is
-            lost, SIGKILL comes after about a tenth of `--ttl` and 5 s at most, so before another client gets the lock.
-            When the client is killed, a small process beside it ends the program.
+            or SIGHUP, all its processes get SIGTERM. The client keeps the lock until they have ended.
+
+            | why the program stops | when it gets SIGKILL | exit code after SIGKILL |
+            | --- | --- | --- |
+            | a signal to the client | at a second SIGTERM or SIGINT, or after `--stop-timeout` if given | 137 |
+            | it has ended, and left processes | after `--stop-timeout`, by default 5 s | its own |
+            | the lock is lost, even during a stop | after about a tenth of `--ttl`, 5 s at most | 10 |
+            | the client is killed | as after a loss, from a small process beside the client | |
+
+            So the program is gone before another client gets the lock. A warning reports each SIGKILL.
 
             The program has its caller's variables, arguments and descriptors, and the fence in `BALSA_FENCE`. The
             client finds its processes by the variable `BALSA_RUN`. So start a service that is meant to stay with
@@ -60,7 +67,7 @@ final class CliPageTest {
             | a verb that asks all members waits after the first answer | 1 s; 3 s more for one that another hears |
             | `diagnose` waits for each further answer | 2 s |
             | after "unavailable", the client looks for the reason | 1 s for each step; none begins after 4 s |
-            | `lock`, `elect` and `backup save` clean up after a signal | 15 s |
+            | `lock`, `elect` and `backup save` clean up after a signal | 15 s, besides the stop of a program |
             """;
 
     private final CommandLine verbs = Verbs.of(ClientMain.of(new TerminalContext(

@@ -2,20 +2,23 @@ package io.balsa.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.fail;
 
 import io.balsa.threads.OwnThreads;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -25,6 +28,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs small shell scripts, which write what the test must know into a pipe. */
@@ -36,6 +40,9 @@ final class GuardedProgramTest {
 
     private final CompletableFuture<String> lost = new CompletableFuture<>();
     private final List<ProcessHandle> started = new CopyOnWriteArrayList<>();
+
+    private final List<String> remarks = new CopyOnWriteArrayList<>();
+    private Optional<Duration> stopTimeout = Optional.empty();
 
     @TempDir
     private Path folder;
@@ -55,6 +62,7 @@ final class GuardedProgramTest {
 
         assertThat(script("echo $BALSA_FENCE > \"$0\"; exit 7").run(42, lost)).hasValue(7);
         assertThat(fence.join()).isEqualTo("42");
+        assertThat(remarks).isEmpty();
     }
 
     @Test
@@ -92,6 +100,46 @@ final class GuardedProgramTest {
 
         assertThat(ended).isEmpty();
         assertThat(program.join()).returns(false, ProgramProcesses::isRunning);
+        assertThat(remarks)
+                .singleElement()
+                .asString()
+                .contains("killed", "" + program.join().pid(), "lock was lost");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"signal,a second signal,KILLED", "limit,--stop-timeout,KILLED", "loss,the lock was lost,LOCK_LOST"})
+    void aStopThatIsCutShortIsReported(String cause, String reason, ClientExitCode code) {
+        Thread verb = Thread.currentThread();
+        stopTimeout = Optional.of(GRACE).filter(limit -> cause.equals("limit"));
+        GuardedProgram program =
+                script("exec >\"$0\" 2>/dev/null; trap 'echo stopping' TERM; echo $$; while :; do sleep 1; done");
+        Future<?> unused = Verb.onOwnThread("user", () -> {
+            try (BufferedReader said = Files.newBufferedReader(pipe)) {
+                ProcessHandle.of(Long.parseLong(said.readLine())).ifPresent(started::add);
+                verb.interrupt();
+                said.readLine();
+                Map.<String, Runnable>of("signal", verb::interrupt, "loss", () -> lost.complete("lost"))
+                        .getOrDefault(cause, () -> {})
+                        .run();
+                return said.transferTo(Writer.nullWriter());
+            }
+        });
+
+        assertThatThrownBy(() -> program.run(1, lost)).isInstanceOf(Verb.Interrupted.class);
+
+        assertThat(started).hasSize(1).noneMatch(ProgramProcesses::isRunning);
+        assertThat(remarks).anyMatch(remark -> remark.contains("killed") && remark.contains(reason));
+        assertThat(program.forcedEnd()).hasValue(code);
+    }
+
+    @Test
+    void onlyAStopAfterASignalHasNoLimit() {
+        StopLimits limits = new StopLimits(Optional.empty(), Duration.ofMinutes(1));
+
+        assertThat(limits.reasonToKill(Duration.ofDays(1), 1, false)).isEmpty();
+        assertThat(limits.reasonToKill(Duration.ofSeconds(4), 0, false)).isEmpty();
+        assertThat(limits.reasonToKill(Duration.ofSeconds(5), 0, false)).isPresent();
+        assertThat(limits.reasonToKill(Duration.ofSeconds(5), 1, true)).isPresent();
     }
 
     @Test
@@ -174,8 +222,8 @@ final class GuardedProgramTest {
         return program(true, "sh", "-c", text, pipe.toString());
     }
 
-    private static GuardedProgram program(boolean hasInput, String... command) {
-        return new GuardedProgram(List.of(command), hasInput, GRACE, remark -> fail(remark));
+    private GuardedProgram program(boolean hasInput, String... command) {
+        return new GuardedProgram(List.of(command), hasInput, new StopLimits(stopTimeout, GRACE), remarks::add);
     }
 
     /** Returns the process whose id the script writes. */

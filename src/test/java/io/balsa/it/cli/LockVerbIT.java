@@ -143,6 +143,27 @@ final class LockVerbIT {
         }
     }
 
+    /** The stop takes longer than the time to live, so the client must renew its session while its JVM is ending. */
+    @Test
+    void aSlowStopKeepsTheLockUntilASecondSignal() throws Exception {
+        String script = "trap 'sleep 6; echo saved' TERM; echo begun; while :; do sleep 1; done 2>/dev/null";
+        try (Background holder = client(overArtery, "lock", "slow", "--ttl", "5s", "--", "sh", "-c", script)) {
+            holder.line();
+            ProcessHandle program = holder.program();
+
+            holder.client.toHandle().destroy();
+            assertThat(holder.line()).isEqualTo("saved");
+            assertThat(nodes.verb("lock", "slow", "--wait", "0", "--", "true").code())
+                    .isEqualTo(1);
+
+            holder.client.toHandle().destroy();
+            assertThat(holder.code()).isEqualTo(137);
+            assertThat(program.isAlive()).isFalse();
+            assertThat(nodes.verb("lock", "slow", "--wait", "0", "--", "true").code())
+                    .isZero();
+        }
+    }
+
     @Test
     void theProgramOfAKilledClientEndsBeforeTheNextOneBegins() throws Exception {
         String script = "echo $(setsid sleep 600 >/dev/null & echo $!); " + RUNS_ON;

@@ -1,0 +1,38 @@
+package io.balsa.cli;
+
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * Decides when a program under a lock is killed, after it has been sent SIGTERM.
+ *
+ * @param timeout the user's limit for the stop, if there is one
+ * @param afterLoss the limit when the lock is lost, because another client may then get it
+ */
+record StopLimits(Optional<Duration> timeout, Duration afterLoss) {
+    /** The longest time for a stop that no signal has asked for, so that no user is there to hurry it. */
+    private static final Duration UNATTENDED = Duration.ofSeconds(5);
+
+    StopLimits {
+        afterLoss = afterLoss.compareTo(UNATTENDED) < 0 ? afterLoss : UNATTENDED;
+    }
+
+    /**
+     * Returns why the program must be killed now, or nothing if it may go on stopping.
+     *
+     * @param stopping the time since SIGTERM
+     * @param signals how often the client was asked to end; 0 if the program has ended and left processes behind
+     */
+    Optional<String> reasonToKill(Duration stopping, int signals, boolean isLost) {
+        if (isLost && stopping.compareTo(afterLoss) >= 0) {
+            return Optional.of("the lock was lost");
+        }
+        if (signals > 1) {
+            return Optional.of("a second signal came");
+        }
+        return timeout.or(() -> signals == 0 ? Optional.of(UNATTENDED) : Optional.empty())
+                .filter(limit -> stopping.compareTo(limit) >= 0)
+                .map(limit ->
+                        "it had not ended " + limit.toMillis() + " ms after SIGTERM; --stop-timeout sets this time");
+    }
+}
