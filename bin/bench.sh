@@ -1,6 +1,6 @@
 #!/bin/sh
 # Measures a cluster on this machine: bin/bench.sh TEST [OPTIONS]; --help lists them. bin/bench.sh micro is for JMH.
-# TMPDIR is where the nodes write, on the disk to be measured. JAVA_OPTS has more flags for their JVMs.
+# TMPDIR is where the nodes write, on the disk to be measured. NODE_JAVA_OPTS has more options for their JVMs.
 set -eu
 
 home=$(readlink -f "$0")
@@ -13,7 +13,7 @@ if [ "${1:-}" = micro ]; then
 fi
 
 # The nodes run from the distribution.
-. "$home/bin/java.sh"
+find_jars
 
 folder=$(mktemp -d "${TMPDIR:-/tmp}/balsa-bench.XXXXXX")
 bench= terminal=false
@@ -34,7 +34,7 @@ trap clean EXIT
 trap 'exit 130' HUP INT TERM
 
 "$java" \
-    -XX:+UseG1GC -XX:+IgnoreUnrecognizedVMOptions --sun-misc-unsafe-memory-access=allow $native \
+    -XX:+UseG1GC -Dsun.misc.unsafe.memory.access=allow --enable-native-access=ALL-UNNAMED \
     -Dlogback.configurationFile="$home/conf/logback-client.xml" \
     -Dbench.home="$home" -Dbench.folder="$folder" -Dbench.terminal=$terminal \
     -cp "$classes" io.balsa.bench.Bench "$@" &

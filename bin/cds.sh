@@ -6,8 +6,8 @@ usage: bin/cds.sh [--if-missing]
 
 Starts three nodes and a client for some seconds, and saves what Java has learnt about their classes in lib/cds-…/, or in
 ~/.cache/balsa if lib cannot be written. From then on bin/node.sh and bin/client.sh use these files. They fit only this
-version of Java and these jars: after an update of either, run this again. The first start from a terminal also runs it, in
-the background. To turn this off, delete the files; with BALSA_ARCHIVE= in the environment they are neither used nor made.
+version of Java and these jars: after an update of either, run this again.
+To turn this off, delete the files; with BALSA_ARCHIVE= in the environment they are not used.
 With --if-missing it does nothing when the files exist, or BALSA_ARCHIVE is set.
 Exit codes: 0 made, 2 usage or no Java, 6 no folder can be written, 70 a node or the client has failed, 130 interrupted.
 After any code but 0 the old files are unchanged.
@@ -23,14 +23,17 @@ set -eu
 
 home=$(readlink -f "$0")
 home=${home%/bin/*}
+# shellcheck source=SCRIPTDIR/java.sh
 . "$home/bin/java.sh"
+find_jars
 
 fail() {
     echo "$2" >&2
     echo "hint: $3" >&2
     exit "$1"
 }
-# Settings in the environment belong to a real node, and may name its data folder.
+# Settings in the environment belong to a real node, and may name its data folder or its ports.
+unset NODE_JAVA_OPTS CLIENT_JAVA_OPTS JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS
 for variable in $(env | sed -n 's/^\(RAFT_[A-Z0-9_]*\)=.*/\1/p'); do unset "$variable"; done
 archive_folders
 for place in "$beside" "$cache"; do
@@ -126,27 +129,14 @@ joined n?.classes >node.classes
 joined actor.classes http.classes lock.classes >client.classes
 
 # Unlike an archive that a program writes at its exit, this kind also has old class files and ready objects of the JDK.
-# It fits only the class path that its program has.
-dump() {
-    name=$1
-    shift
-    exec "$java" -Xshare:dump -XX:+UseG1GC $native -XX:SharedClassListFile="$name.classes" \
-        -XX:SharedArchiveFile="$name.jsa" "$@"
-}
 rm ./*.out
-node_paths
-(dump node ${boot:+"-Xbootclasspath/a:$boot"} -cp "$classpath") >node.out 2>&1 &
-running=$!
-(dump client -cp "$lib/*") >client.out 2>&1 || failed "Java has not made client.jsa"
-ended=0
-wait "$running" || ended=$?
-running=
-[ "$ended" = 0 ] || failed "Java has not made node.jsa"
-# For archives of other programs, which have another class path.
-joined node.classes client.classes >"$place/classes"
 for name in node client; do
+    "$java" -Xshare:dump -XX:+UseG1GC --enable-native-access=ALL-UNNAMED -XX:SharedClassListFile="$name.classes" \
+        -XX:SharedArchiveFile="$name.jsa" -cp "$lib/*" >"$name.out" 2>&1 || failed "Java has not made $name.jsa"
     cp "$name.jsa" "$place/$name.jsa.$$"
 done
+# For archives of other programs, which have another class path.
+joined node.classes client.classes >"$place/classes"
 for name in node client; do
     mv "$place/$name.jsa.$$" "$place/$name.jsa"
     ls -l "$place/$name.jsa"

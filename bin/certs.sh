@@ -32,7 +32,7 @@ shift
 : "${days:=365}"
 
 home=$(readlink -f "$0")
-home=${home%/bin/*} lib=none
+home=${home%/bin/*}
 . "$home/bin/java.sh"
 fail() {
     printf '%s\nhint: %s\n' "$2" "$3" >&2

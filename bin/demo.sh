@@ -4,14 +4,17 @@ set -eu
 
 home=$(readlink -f "$0")
 home=${home%/bin/*}
+# shellcheck source=SCRIPTDIR/java.sh
 . "$home/bin/java.sh"
+find_jars
 
-# The demonstration is mostly a client. If there are no archives yet, it does not start to make them.
-new=false
-archive client
+# The demonstration is mostly a client.
+find_archive client
+defaults=$home/conf/jvm-client.options
+[ -f "$defaults" ] || defaults=
 
 folder=$(mktemp -d "${TMPDIR:-/tmp}/balsa-demo.XXXXXX")
-demo= keep=false
+demo='' keep=false
 case " $* " in *" --keep "*) keep=true ;; esac
 
 # Runs at every end: leaves no process and no file, unless the demonstration succeeded and --keep was given.
@@ -31,11 +34,7 @@ clean() {
 trap clean EXIT
 trap 'exit 130' HUP INT TERM
 
-"$java" \
-    -XX:TieredStopAtLevel=1 -XX:C1MaxInlineSize=10 -XX:C1MaxInlineLevel=2 -XX:+UseSerialGC -Xshare:auto \
-    -XX:+IgnoreUnrecognizedVMOptions --sun-misc-unsafe-memory-access=allow $native \
-    -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote \
-    ${archive:+"-XX:SharedArchiveFile=$archive"} ${archive:+"-Xlog:cds*=off"} \
+"$java" ${defaults:+"@$defaults"} ${archive:+"-XX:SharedArchiveFile=$archive"} \
     -Dlogback.configurationFile="$home/conf/logback-client.xml" \
     -cp "$lib/*" io.balsa.cli.local.Demo --home "$home" --folder "$folder" "$@" &
 # Runs in the background, because a shell that waits for a background process can be interrupted.

@@ -7,15 +7,14 @@ if [ ! -f "$home/pom.xml" ]; then
     exit 2
 fi
 
-lib=none
 . "$home/bin/java.sh"
 
 # The class path is written last; if a source is newer, it is all made anew.
 paths=$home/target/test.classpath
 if [ ! -f "$paths" ] || [ -n "$(find "$home/pom.xml" "$home/src" -type f -newer "$paths" | head -n 1)" ]; then
     echo "compiling $home" >&2
-    maven -pl src/test -am test-compile dependency:build-classpath -Dmdep.outputFile="$paths.tmp" \
-        -Dmdep.includeScope=test ||
+    "$home/src/build/maven.sh" -pl src/test -am test-compile dependency:build-classpath \
+        -Dmdep.outputFile="$paths.tmp" -Dmdep.includeScope=test ||
         fail "the build has failed" "run it by itself: mvn test-compile"
     mv "$paths.tmp" "$paths"
 fi

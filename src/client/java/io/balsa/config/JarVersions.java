@@ -62,7 +62,7 @@ public final class JarVersions {
      */
     public static void requireEqual() {
         if (!checked) {
-            // With bin/node.sh, Balsa is on the boot class path, whose loader is null.
+            // The loader is null if a program has put Balsa on the boot class path.
             requireEqual(
                     Objects.requireNonNullElse(JarVersions.class.getClassLoader(), ClassLoader.getSystemClassLoader()));
             checked = true;

@@ -32,7 +32,7 @@ public final class OwnThreads {
         return task -> {
             Thread thread = new Thread(null, task, name, 0, false);
             thread.setDaemon(true);
-            ClassLoader own = OwnThreads.class.getClassLoader(); // null on the boot class path, as with bin/node.sh
+            ClassLoader own = OwnThreads.class.getClassLoader(); // null on the boot class path
             thread.setContextClassLoader(own == null ? ClassLoader.getSystemClassLoader() : own);
             return thread;
         };

@@ -39,7 +39,7 @@ public final class ClassPath {
      * the program too. Otherwise returns the loader of Balsa.
      */
     public static ClassLoader loader() {
-        // With bin/node.sh, Balsa is on the boot class path, whose loader is null.
+        // The loader is null if a program has put Balsa on the boot class path.
         ClassLoader own =
                 Objects.requireNonNullElse(ClassPath.class.getClassLoader(), ClassLoader.getSystemClassLoader());
         ClassLoader context = Thread.currentThread().getContextClassLoader();

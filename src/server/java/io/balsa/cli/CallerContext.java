@@ -7,16 +7,18 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Gives a program what the caller of {@code client.sh} gave to the client: its locale, the bytes of its arguments, and
- * its descriptors.
+ * Gives a program what the caller of {@code client.sh} gave to the client: its variables and locale, the bytes of its
+ * arguments, and its descriptors.
  *
  * <p>Java passes on only text and three descriptors. When a program needs more, bash starts it, with what Linux shows
  * of this process in {@code /proc}.
@@ -27,6 +29,9 @@ final class CallerContext {
 
     /** From {@code client.sh}: the numbers of the caller's descriptors above 2, separated by blanks. */
     private static final String DESCRIPTORS = "balsa.caller.descriptors";
+
+    /** From {@code client.sh}: the variables that its shell may have dropped, each followed by a NUL, in Base64. */
+    private static final String DROPPED = "BALSA_DROPPED";
 
     /** The numbers of Linux for the flags of a descriptor, and for the types of files. */
     private static final int ACCESS = 3;
@@ -50,6 +55,7 @@ final class CallerContext {
     static ProcessBuilder builder(List<String> command) {
         ProcessBuilder builder = new ProcessBuilder(command);
         Map<String, String> environment = builder.environment();
+        restoreDropped(environment);
         String locale = System.getProperty(LOCALE);
         if (locale != null) {
             environment.compute("LC_ALL", (name, own) -> locale.isEmpty() ? null : locale.substring(1));
@@ -61,6 +67,16 @@ final class CallerContext {
             tool("bash").ifPresent(bash -> builder.command(throughBash(bash, script, command, environment)));
         }
         return builder;
+    }
+
+    private static void restoreDropped(Map<String, String> environment) {
+        String encoded = Objects.requireNonNullElse(environment.remove(DROPPED), "");
+        String text = new String(Base64.getMimeDecoder().decode(encoded), ARGUMENTS);
+        // The script cuts a text that is too long, and so may have cut its last variable.
+        Stream.of(text.substring(0, text.lastIndexOf('\0') + 1).split("\0"))
+                .map(variable -> variable.split("=", 2))
+                .filter(parts -> parts.length == 2)
+                .forEach(parts -> environment.putIfAbsent(parts[0], parts[1]));
     }
 
     private static boolean canBeFound(String program) {

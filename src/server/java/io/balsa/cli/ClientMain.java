@@ -126,7 +126,6 @@ public final class ClientMain implements Callable<Integer>, Console, BackupSourc
     public static void main(String... args) {
         System.setOut(System.err); // what a library prints must not get into an answer, which may be a backup
         NameCache.keepShort();
-        Preloading.checkArchive();
         if (!seemsHttp(args)) {
             Preloading.start();
             // Before any other thread logs: otherwise SLF4J holds its lines back and prints a warning on standard

@@ -5,12 +5,7 @@ import io.balsa.config.host.Preloading;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
 
-/**
- * {@code bin/node.sh}: runs one node in the foreground until it is asked to stop.
- *
- * <p>This class must name no class of picocli, or that would get into the archive of {@code bin/cds.sh}. They are Java
- * 5 class files, and Java 17 crashes when it takes such a class of the boot class path from an archive.
- */
+/** {@code bin/node.sh}: runs one node in the foreground until it is asked to stop. */
 public final class Main {
     /** A file name in printable ASCII that is neither an option nor an {@code @file} argument of picocli. */
     private static final Pattern PLAIN_FILE_NAME = Pattern.compile("[!-~&&[^-@]][ -~]*");

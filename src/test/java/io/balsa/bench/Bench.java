@@ -32,7 +32,7 @@ import picocli.CommandLine.Command;
         footer = {
             "",
             "bench.sh micro [OPTIONS] [PATTERN] runs the micro-benchmarks, by JMH; -h lists its options.",
-            "The nodes write below TMPDIR, on the disk that is measured. JAVA_OPTS has flags for their JVMs.",
+            "The nodes write below TMPDIR, on the disk that is measured. NODE_JAVA_OPTS has options for their JVMs.",
         })
 final class Bench {
     private static final int FAILED = 1;

@@ -32,17 +32,14 @@ final class InsideNode {
         this.raft = raft;
     }
 
-    /** The flags of {@code bin/node.sh}, except those that make the start fast. */
+    /** Uses the options of {@code bin/node.sh}. */
     static NodeCommand launch(Path home, String javaOpts) {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:+UseG1GC",
-                "-XX:MaxGCPauseMillis=50",
-                "-XX:+ExitOnOutOfMemoryError",
-                "-XX:+IgnoreUnrecognizedVMOptions",
-                "--sun-misc-unsafe-memory-access=allow",
+                "@" + home.resolve("conf/jvm-node.options"),
                 "-Dlogback.configurationFile=" + home.resolve("conf/logback.xml")));
-        String given = System.getenv().getOrDefault("JAVA_OPTS", "");
+        String given = System.getenv().getOrDefault("JAVA_OPTS", "") + " "
+                + System.getenv().getOrDefault("NODE_JAVA_OPTS", "");
         Stream.of((javaOpts + " " + given).split(" ", -1))
                 .filter(flag -> !flag.isBlank())
                 .forEach(command::add);

@@ -33,7 +33,7 @@ public final class Preloading {
         String archive = System.getProperty("balsa.archive");
         if (archive != null && !System.getProperty("java.vm.info", "").contains("sharing")) {
             System.err.println("Java cannot use the class archive " + archive + ", so this start is slower: run"
-                    + " bin/cds.sh, or set BALSA_ARCHIVE= if a flag in JAVA_OPTS rules archives out");
+                    + " bin/cds.sh, or set BALSA_ARCHIVE= if an option such as -XX:+UseZGC rules archives out");
         }
     }
 

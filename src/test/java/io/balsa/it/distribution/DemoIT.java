@@ -40,12 +40,12 @@ final class DemoIT {
     void keepLeavesTheProcessesAndTheirFolder(@TempDir Path jdk) throws Exception {
         Path java = Files.writeString(Files.createDirectory(jdk.resolve("bin")).resolve("java"), """
                 #!/bin/sh
+                [ "$1" != -fullversion ] || exec echo 'openjdk full version "17.0.1"'
                 while [ "$1" != --folder ]; do shift; done
                 sleep 600 &
                 echo $! | tee "$2/node-1.pid"
                 """);
         assertThat(java.toFile().setExecutable(true)).isTrue();
-        Files.writeString(jdk.resolve("release"), "JAVA_VERSION=\"17.0.1\"\n");
 
         Result demo = Shell.run(
                 Map.of("TMPDIR", temporary.toString(), "JAVA_HOME", jdk.toString(), "BALSA_ARCHIVE", ""),

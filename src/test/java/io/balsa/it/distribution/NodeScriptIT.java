@@ -16,7 +16,6 @@ import io.balsa.storage.StorageOptions;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -127,66 +126,16 @@ final class NodeScriptIT {
 
         Shell.Result wrong = Shell.run(SCRIPT.toString(), "node-1.conf", "--chek");
         assertThat(wrong.code()).as(wrong.text()).isEqualTo(2);
-        Shell.Result archived =
-                Shell.run(Map.of("JAVA_OPTS", "-XX:+PrintSharedArchiveAndExit"), SCRIPT.toString(), "--version");
-        assertThat(archived.text().lines())
-                .as("Main says why picocli must not be in the archive")
-                .anyMatch(line -> line.contains(": io.balsa.launcher.Main "))
-                .noneMatch(line -> line.contains(": picocli."));
 
-        Shell.Result refused = Shell.run(Shell.archiveOf("client"), SCRIPT.toString(), "--version");
+        Shell.Result refused = Shell.run(Map.of("NODE_JAVA_OPTS", "-XX:+UseZGC"), SCRIPT.toString(), "--version");
         assertThat(refused.text()).isEqualTo(used.text());
-        assertThat(refused.err().lines()).singleElement().asString().contains("cannot use", "client.jsa");
+        assertThat(refused.err().lines()).singleElement().asString().contains("cannot use", "node.jsa");
 
         Path home = install(Files.createDirectory(folder.resolve("updated")));
         Files.createFile(Files.createDirectory(home.resolve("lib/cds-1-2")).resolve("node.jsa"));
         Shell.Result stale = Shell.run(home.resolve("bin/node.sh").toString(), "--version");
         assertThat(stale.text()).isEqualTo(used.text());
-        assertThat(stale.err().lines()).singleElement().asString().contains("cds-1-2/node.jsa", "run bin/cds.sh");
-    }
-
-    /** Classes on the boot class path see neither JDBC nor the JDK's HTTP client, which an appender may need. */
-    @Test
-    void theJarsAreOnTheBootClassPathOnlyWhileAllAreOfTheDistribution() throws Exception {
-        Path home = install(Files.createDirectory(folder.resolve("extended")));
-        String script = home.resolve("bin/node.sh").toString();
-        Map<String, String> shown = Map.of("JAVA_OPTS", "-XshowSettings:properties");
-        assertThat(Shell.run(shown, script, "--version").err())
-                .contains("rocksdbjni")
-                .doesNotContain("pekko-actor");
-
-        Files.copy(jarOf(home, "jspecify"), home.resolve("lib/logback-jdbc-appender-1.0.jar"));
-
-        assertThat(Shell.run(shown, script, "--version").err()).contains("logback-jdbc-appender", "pekko-actor");
-    }
-
-    private static Path jarOf(Path home, String name) throws IOException {
-        try (DirectoryStream<Path> jars = Files.newDirectoryStream(home.resolve("lib"), name + "-*.jar")) {
-            return jars.iterator().next();
-        }
-    }
-
-    /** The first start from a terminal prepares faster starts, even if the installation cannot be written. */
-    @Test
-    void onlyTheFirstStartFromATerminalHasTheArchivesMade() throws Exception {
-        Path home = install(Files.createDirectory(folder.resolve("new")));
-        String client = home.resolve("bin/client.sh").toString();
-        Map<String, String> cache =
-                Map.of("XDG_CACHE_HOME", folder.resolve("cache").toString());
-        // Replaces bin/cds.sh, which the start runs in the background and which takes half a minute.
-        Path made = folder.resolve("made");
-        Files.writeString(home.resolve("bin/cds.sh"), "#!/bin/sh\necho once >>" + made + "\n");
-
-        assertThat(Shell.run(cache, client, "--version").err()).isEmpty();
-        assertThat(made).doesNotExist();
-        String inTerminal = client + " --version";
-        assertThat(Shell.run(cache, "script", "-qec", inTerminal, "/dev/null").text())
-                .contains("the next starts are faster")
-                .contains("balsa ");
-        Waiting.await("it is made", () -> Files.exists(made));
-        assertThat(Shell.run(cache, "script", "-qec", inTerminal, "/dev/null").text())
-                .doesNotContain("the next starts are faster");
-        assertThat(made).content().isEqualTo("once\n");
+        assertThat(stale.err().lines()).singleElement().asString().contains("no class archive", "run bin/cds.sh");
     }
 
     /** A service asks for the archives at each start, and its environment may name the data of a real node. */

@@ -1,0 +1,151 @@
+package io.balsa.it.distribution;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.it.fixture.Shell;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * The options that {@code node.sh} and {@code client.sh} give to Java. Most tests use a copy of the scripts without a
+ * folder {@code conf}, and a shim in the place of Java that prints its arguments.
+ */
+final class StartScriptsIT {
+    private static final String SHIM = """
+            #!/bin/sh
+            case $* in
+                -fullversion) echo "openjdk full version \\"${RELEASE:-17.0.1+1}\\"" >&2 ;;
+                *-XshowSettings:system*) printf '    CPU Period: 100000us\\n    CPU Quota: %s\\n' "${QUOTA:--1}" >&2 ;;
+                *) printf '%s\\n' "$@" ;;
+            esac
+            """;
+
+    private Path home;
+
+    @BeforeEach
+    void install(@TempDir Path folder) throws Exception {
+        home = Files.createDirectories(folder.resolve("a home/lib")).getParent().toRealPath();
+        Shell.run("cp", "-Rp", Shell.HOME.resolve("bin").toString(), home.toString());
+        assertThat(Files.writeString(home.resolve("bin/java"), SHIM).toFile().setExecutable(true))
+                .isTrue();
+        writeJar("old");
+    }
+
+    @Test
+    void eachProgramGetsItsOwnOptionsAfterTheSharedOnes() throws Exception {
+        String[] variables = {"JAVA_OPTS=-Xmx1g -Da=b", "NODE_JAVA_OPTS=-Xmx2g", "CLIENT_JAVA_OPTS=-Xmx3g /*"};
+
+        assertThat(arguments("node.sh", variables))
+                .containsSequence("-Xmx1g", "-Da=b", "-Xmx2g")
+                .doesNotContain("-Xmx3g");
+        assertThat(arguments("client.sh", variables))
+                .containsSequence("-Xmx1g", "-Da=b", "-Xmx3g", "/*")
+                .doesNotContain("-Xmx2g");
+    }
+
+    @Test
+    void theClientLeavesMemoryPortsAndFilesToTheNode() throws Exception {
+        List<String> ofANode = List.of(
+                "-Xms1g",
+                "-XX:InitialRAMPercentage=50",
+                "-XX:+AlwaysPreTouch",
+                "-Xlog:gc*:file=gc",
+                "-Xloggc:/var/log/gc.log",
+                "-Dcom.sun.management.jmxremote.port=9010",
+                "-agentlib:jdwp=transport=dt_socket,server=y,address=5005",
+                "-javaagent:exporter.jar=9404:rules.yml");
+        String shared = "JAVA_OPTS=-javaagent:tracer.jar " + String.join(" ", ofANode);
+
+        assertThat(arguments("client.sh", shared))
+                .contains("-javaagent:tracer.jar")
+                .doesNotContainAnyElementsOf(ofANode);
+        assertThat(arguments("client.sh", "CLIENT_" + shared)).containsAll(ofANode);
+        assertThat(arguments("node.sh", shared)).containsAll(ofANode);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"50000us,true", "100000us,false", "-1,false"})
+    void aNodeWithLessThanACoreUsesOnlyTheQuickCompiler(String quota, boolean isQuick) throws Exception {
+        assertThat(arguments("node.sh", "QUOTA=" + quota).contains("-XX:TieredStopAtLevel=1"))
+                .isEqualTo(isQuick);
+    }
+
+    @Test
+    void anArchiveIsOnlyForItsJavaAndTheBytesOfItsJars() throws Exception {
+        String script = "home=$0; . \"$home/bin/java.sh\"; archive_folders; mkdir \"$beside\"; : >\"$beside/node.jsa\"";
+        Shell.run(Map.of("JAVA_HOME", home.toString()), "sh", "-c", script, home.toString());
+
+        assertThat(arguments("node.sh")).anyMatch(word -> word.endsWith("node.jsa"));
+        assertThat(arguments("node.sh", "RELEASE=17.0.1+2")).noneMatch(word -> word.endsWith(".jsa"));
+        assertThat(arguments("node.sh", "BALSA_ARCHIVE=")).noneMatch(word -> word.endsWith(".jsa"));
+        writeJar("new");
+        assertThat(arguments("node.sh")).noneMatch(word -> word.endsWith(".jsa"));
+    }
+
+    @Test
+    void aNodeWithoutItsFileOfOptionsWarnsAndStillEndsWhenItsHeapIsFull() throws Exception {
+        Shell.Result node = run("node.sh");
+
+        assertThat(node.err()).contains("jvm-node.options is missing");
+        assertThat(node.text()).contains("-XX:+ExitOnOutOfMemoryError").doesNotContain("jvm-node.options");
+        assertThat(run("client.sh").text()).contains("ClientMain").doesNotContain("jvm-client.options");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"node.sh", "client.sh"})
+    void anOldJavaIsRefused(String script) throws Exception {
+        Shell.Result result = run(script, "RELEASE=1.8.0_402");
+
+        assertThat(result.code()).isEqualTo(2);
+        assertThat(result.err()).contains("is not Java 17 or newer", "1.8.0_402");
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @CsvSource({
+        "node.sh,NODE_JAVA_OPTS,-XX:ActiveProcessorCount=1 -XX:MaxRAM=256m,Using G1",
+        "node.sh,JAVA_TOOL_OPTIONS,-XX:+UseSerialGC,Using Serial",
+        "client.sh,JDK_JAVA_OPTIONS,-XX:+UseParallelGC,Using Parallel",
+        "node.sh,NODE_JAVA_OPTS,-XX:MaxRamPercentage=75,Unrecognized VM option",
+        "client.sh,CLIENT_JAVA_OPTS,-XX:MaxRamPercentage=75,Unrecognized VM option"
+    })
+    void theRealJavaTakesAnyCollectorAndNoMistypedOption(String script, String variable, String options, String said)
+            throws Exception {
+        Shell.Result result = Shell.run(
+                Map.of(variable, options, "JAVA_OPTS", "-Xlog:gc:stderr"),
+                Shell.HOME.resolve("bin").resolve(script).toString(),
+                "--version");
+
+        assertThat(result.err()).contains(said);
+    }
+
+    /** All builds of a jar of Balsa have the same date. */
+    private void writeJar(String bytes) throws Exception {
+        Path jar = Files.writeString(home.resolve("lib/balsa-core-1.jar"), bytes);
+        Files.setLastModifiedTime(jar, FileTime.fromMillis(0));
+    }
+
+    private List<String> arguments(String script, String... variables) throws Exception {
+        Shell.Result result = run(script, variables);
+        assertThat(result.code()).as(result.err()).isZero();
+        return result.text().lines().toList();
+    }
+
+    private Shell.Result run(String script, String... variables) throws Exception {
+        List<String> line = new ArrayList<>(List.of("env", "JAVA_HOME=" + home));
+        line.addAll(List.of(variables));
+        line.add(home.resolve("bin").resolve(script).toString());
+        return Shell.run(line.toArray(String[]::new));
+    }
+}
