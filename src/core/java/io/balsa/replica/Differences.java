@@ -11,7 +11,10 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 
-/** The result of this server's last comparison with each other member. A difference stays until the next one. */
+/**
+ * The result of this server's last comparison with each other member. A difference is kept until the next comparison
+ * with that member.
+ */
 final class Differences {
     private final SortedMap<NodeId, Difference> differing = new TreeMap<>();
     private final Map<NodeId, Long> agreedAt = new TreeMap<>();
@@ -41,7 +44,10 @@ final class Differences {
         differing.clear();
     }
 
-    /** The last index at which the members that differ now still agreed; without any, the last that agreed at all. */
+    /**
+     * The last index at which the members that differ now still agreed with this server. If none differs, it is the
+     * last index at which any member agreed.
+     */
     long agreedIndex() {
         return differing.keySet().stream()
                 .mapToLong(member -> agreedAt.getOrDefault(member, 0L))

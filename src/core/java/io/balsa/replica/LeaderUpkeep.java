@@ -35,7 +35,7 @@ final class LeaderUpkeep implements Replica.Upkeep {
         this.electedAt = node.clock().now();
     }
 
-    /** A blocked leader appends nothing that it could not apply. */
+    /** Appends an entry, unless this leader's machine fails on a command and so could not apply the entry. */
     private boolean propose(Payload payload) {
         return !own.poison.isBlocked() && leader.propose(payload);
     }
@@ -57,7 +57,10 @@ final class LeaderUpkeep implements Replica.Upkeep {
         }
     }
 
-    /** A damaged leader appends nothing but the time, so that its successor can catch up. */
+    /**
+     * Does the periodic work. A leader with a damaged state only keeps the log time, so that its log stops growing and
+     * its successor can catch up.
+     */
     @Override
     public void tick() {
         keepTime();
@@ -86,7 +89,10 @@ final class LeaderUpkeep implements Replica.Upkeep {
         }
     }
 
-    /** A member that is silent for a moment keeps its transfer, but no snapshot is taken for it. */
+    /**
+     * Provides the snapshots that members need for a refill, or else compares the replicas when that is due. The
+     * transfer to a member that is silent for a moment goes on, but no new snapshot is taken for that member.
+     */
     private void keepReplicas() {
         SortedMap<NodeId, Hello.Replica> others = own.others.ofMembers();
         leader.sendSnapshotsAfter(
@@ -123,8 +129,8 @@ final class LeaderUpkeep implements Replica.Upkeep {
     }
 
     /**
-     * A session with a lifetime of its own needs format level 3, and a new cluster has a leader before its last node
-     * has said which formats it reads.
+     * Postpones a session with a lifetime of its own while the format level may be about to rise. Such a session needs
+     * level 3, and a new cluster has a leader before its last node has said which formats it reads.
      */
     @Override
     public boolean postpones(ClientRequest.OpenSession request) {

@@ -23,9 +23,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** This server's {@link Replica}. It passes each event to the part that it concerns, and sums the parts up. */
+/**
+ * This server's {@link Replica}. It passes each event to the part that it concerns, and combines the answers of the
+ * parts.
+ */
 public final class LocalReplica implements Replica {
-    /** Text after the name of a peer. */
+    /** The reason for refusing a peer whose version is too old. It follows the peer's name in a message. */
     public static final String TOO_OLD =
             " runs a version that cannot read what this cluster writes; start it with the version of the others";
 
@@ -91,7 +94,10 @@ public final class LocalReplica implements Replica {
         return suspension.reason().isPresent() || refill.isUnderWay() || machines.hasWrongMain();
     }
 
-    /** A damaged server may be the only one that can be elected, and only another leader can refill it. */
+    /**
+     * Returns whether a member may lead. A server with a damaged state may still lead in order to hand over: it may be
+     * the only one that can be elected, and only another leader can refill it.
+     */
     @Override
     public Eligibility eligibility(NodeId member) {
         if (member.equals(node.id())) {
@@ -146,9 +152,10 @@ public final class LocalReplica implements Replica {
     }
 
     /**
-     * A state on disk takes long to send, so its log is kept for a member that lags, up to the size of that state.
-     * Every server does so, because any may lead when the member is back. That also outlasts the transfer of a
-     * snapshot, unless clients write faster than a follower can receive.
+     * Keeps the log for a member that lags, if the state is on disk, because such a state takes long to send as a
+     * snapshot. The log may grow by the size of that state. Every server keeps it, because any of them may lead when
+     * the member is back. That much log also lasts for the transfer of a snapshot, unless clients write faster than a
+     * follower can receive.
      */
     @Override
     public Optional<Retention> retention() {

@@ -63,7 +63,7 @@ final class MachineVersions {
 
     /**
      * Returns the first configuration of a new cluster, at its format level. A state machine that does not support
-     * version 1 needs the level that names versions, whoever has been heard.
+     * version 1 needs level 4, which names versions, even if not all members have been heard yet.
      */
     Configuration first(Configuration members) {
         Decisions first = supported.atOldest(Decisions.NONE);

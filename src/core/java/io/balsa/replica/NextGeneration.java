@@ -17,14 +17,19 @@ import java.util.concurrent.TimeUnit;
  * 2255.
  */
 final class NextGeneration {
-    /** A clock outside these bounds is wrong. The later one leaves room for 10^15 fences below 2^53. */
+    /**
+     * A wall clock outside these bounds is taken to be wrong. The upper bound leaves room for 10^15 fences below 2^53.
+     */
     private static final long EARLIEST_MILLIS =
             Instant.parse("2025-01-01T00:00:00Z").toEpochMilli();
 
     private static final long LATEST_MILLIS =
             Instant.parse("2220-01-01T00:00:00Z").toEpochMilli();
 
-    /** The step with a wrong clock: room for four billion lost grants. A right clock passes it in 72 minutes. */
+    /**
+     * The generation grows by this step if the clock is wrong. That leaves room for four billion grants of the lost
+     * history, and a correct clock is ahead of it again after 72 minutes.
+     */
     static final long STEP_WITHOUT_CLOCK = 1L << 32;
 
     private NextGeneration() {}

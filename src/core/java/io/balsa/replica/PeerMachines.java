@@ -24,9 +24,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Compares the state machines of the members. A server without a machine passes over its commands. So requests for a
- * named machine wait while only some voters have it. A server that has missed some nevertheless, because it was down,
- * takes no snapshot, so that it replays them when it is started with the machine.
+ * Compares which state machines the members have. A server that lacks a named machine ignores the commands for it, so
+ * requests for that machine wait while only some voters have it. If such a server was down, commands for the machine
+ * may be in its log all the same. It then takes no snapshot, so that it can replay them when it is started with the
+ * machine.
  *
  * <p>A server whose main machine differs from that of the majority behaves as if suspended. The others go on, because
  * one wrong node must not stop the whole cluster.
@@ -34,14 +35,20 @@ import java.util.stream.Stream;
 final class PeerMachines {
     private static final String BUILT_IN = "balsa.";
 
-    /** It has a state of its own exactly when the main machine is not the key-value store. */
+    /**
+     * The name of the built-in key-value machine. It has a section of its own in snapshots exactly when the main
+     * machine is not the key-value store, so that section shows that the program has its own main machine.
+     */
     private static final String KEYS = "balsa.keys";
 
     private final Node node;
     private final PeerReplicas others;
     private final List<String> own;
 
-    /** The named machines that are typed. Versions that do not name their machines still name their versions. */
+    /**
+     * The named machines that are typed. An older version of Balsa does not list its machines in its greetings, but it
+     * does list the versions of the typed ones.
+     */
     private final List<String> typed;
 
     private Set<String> paused = Set.of();
@@ -97,7 +104,10 @@ final class PeerMachines {
         }
     }
 
-    /** Of a version that does not name its machines, it is only known which typed ones it lacks. */
+    /**
+     * Returns the machines that a peer has. A peer of an older version does not list them. It is taken to have the same
+     * machines as this server, except the typed ones for which it names no version.
+     */
     static List<String> namedBy(Hello.Replica peer, List<String> own, List<String> typed) {
         List<String> versioned =
                 peer.versions().stream().map(MachineVersion::machine).toList();
@@ -119,7 +129,8 @@ final class PeerMachines {
 
     private boolean mustWait(String name, Set<NodeId> differing) {
         if (!name.equals(Digests.MAIN)) {
-            // A voter that is down and lacks the machine must not stop it: it will keep the commands in its log.
+            // A voter that lacks the machine but is down does not make requests wait: it will keep the commands in its
+            // log.
             return differing.stream()
                     .filter(node.configuration()::isVoter)
                     .anyMatch(voter -> !own.contains(name) || !node.peers().isQuiet(voter));

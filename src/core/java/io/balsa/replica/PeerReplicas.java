@@ -17,7 +17,10 @@ final class PeerReplicas {
         this.node = node;
     }
 
-    /** Empty for an unknown peer, before its first greeting, and for a version below format level 4. */
+    /**
+     * Returns what a peer last said of its replica. Empty for an unknown peer, before its first greeting, and for a
+     * version below format level 4.
+     */
     Optional<Hello.Replica> of(NodeId peer) {
         return node.peers().lastHello(peer).flatMap(Hello::replica);
     }
@@ -34,7 +37,10 @@ final class PeerReplicas {
         return replicas;
     }
 
-    /** The lowest index that another member has applied; 0 while one has not said, and empty without any. */
+    /**
+     * The lowest index that another member has applied. It is 0 while a member has not named its index, and empty if
+     * there is no other member.
+     */
     OptionalLong leastApplied() {
         return otherMembers()
                 .mapToLong(member -> of(member).map(Hello.Replica::appliedIndex).orElse(0L))

@@ -51,7 +51,10 @@ final class Poison {
                         .anyMatch(other -> !other.suspended() && other.appliedIndex() >= index());
     }
 
-    /** The applier must know that a command is skipped before it reaches the entry that says so, which comes later. */
+    /**
+     * Tells the applier which commands the newest committed configuration skips. The applier must learn that ahead of
+     * time, because the entry that orders a skip comes after the command in the log.
+     */
     void announceSkipped(long commitIndex) {
         if (node.configuration().decisions().skipped().equals(skipped)) {
             return; // the common case, and this runs for every commit
@@ -75,7 +78,10 @@ final class Poison {
                 .ifPresent(indexes -> node.workers().applier().tell(new Applier.Skip(indexes)));
     }
 
-    /** A command may be skipped only if a majority fails on it and no member is known to have applied it. */
+    /**
+     * Returns why a command must not be skipped; empty if it may be. It may be skipped only if a majority fails on it
+     * and no member is known to have applied it.
+     */
     Optional<String> objectionToSkipping(long index, Hello.Replica own) {
         SortedMap<NodeId, Hello.Replica> members = others.ofMembers();
         members.put(node.id(), own);

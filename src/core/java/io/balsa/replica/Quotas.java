@@ -63,7 +63,10 @@ final class Quotas {
                 .withDiskQuota(agreedOnDisk(onDisk, allKnown, before.diskQuota(), applied.usage())));
     }
 
-    /** The smallest limit; 0 for none. While that of a member is unknown, the present one can only shrink. */
+    /**
+     * Returns the smallest limit, or 0 for none. While the limit of a member is unknown, the present limit can only
+     * shrink.
+     */
     private static long smallest(LongStream limits, boolean allKnown, long now) {
         return LongStream.concat(limits, LongStream.of(allKnown ? 0 : now))
                 .filter(bytes -> bytes > 0)
@@ -72,13 +75,15 @@ final class Quotas {
     }
 
     /**
-     * Returns the smallest limit of the members. The key-value store counts towards it from the moment at which all
-     * have it on disk, until one has it on the heap and it fits there, or most have. So a member that was started with
-     * the wrong setting does not make the others refuse writes.
+     * Returns the quota on disk that the members agree on. Its size is the smallest limit of any member.
+     *
+     * <p>The key-value store begins to count toward this quota when all members keep it on disk. It ceases to count
+     * when one member keeps it on the heap and it fits there, or when most members keep it on the heap. So one member
+     * that was started with the wrong setting does not make the others refuse writes.
      *
      * @param members the quotas that are known
-     * @param allKnown if not, the quota can only shrink
-     * @param usage of the leader's state
+     * @param allKnown whether the quotas of all members are known; if not, the quota can only shrink
+     * @param usage the usage of the leader's state
      */
     static DiskQuota agreedOnDisk(List<DiskQuota> members, boolean allKnown, DiskQuota now, Usage usage) {
         long smallest = smallest(members.stream().mapToLong(DiskQuota::bytes), allKnown, now.bytes());

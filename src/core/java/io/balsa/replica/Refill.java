@@ -63,7 +63,10 @@ final class Refill {
         node.commitQueue().pause();
     }
 
-    /** A damaged server that no other can refill ends. It starts again if only the working folder was damaged. */
+    /**
+     * Fails a damaged server if no other server can refill it. It can start again if only its working folder was
+     * damaged.
+     */
     void requireSource() {
         if (damage.isPresent() && !hasSource()) {
             throw damage.get();

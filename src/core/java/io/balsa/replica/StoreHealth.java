@@ -6,14 +6,17 @@ import io.balsa.protocol.reply.Alarm;
 import io.balsa.role.state.Node;
 import java.util.Optional;
 
-/** What is wrong with the files of this server's state and its snapshots, short of making the state unusable. */
+/** The problems with the files of this server's state and snapshots that still leave the state usable. */
 final class StoreHealth {
     private final Node node;
     private boolean full;
     private int damages;
     private long damagedSnapshot = -1;
 
-    /** The machine that has kept a snapshot from being taken, and the index of the newest snapshot at that time. */
+    /**
+     * The machine whose state could not be read back, so that no snapshot was taken, and the index of the newest
+     * snapshot at that time.
+     */
     private String unreadableMachine = "";
 
     private long unreadableAfter = -1;
@@ -41,7 +44,10 @@ final class StoreHealth {
         return damagedSnapshot == node.logCompaction().last().index() ? damagedSnapshot : -1;
     }
 
-    /** A new snapshot frees the log, and the files that only the last one still has. */
+    /**
+     * Notes whether the disk has too little room for the state. If so, takes a snapshot, because that frees the log and
+     * the files that only the previous snapshot still needs.
+     */
     void onRoom(Local.StoreFull room) {
         full = room.full();
         node.stateFull(full);
@@ -65,7 +71,7 @@ final class StoreHealth {
         }
     }
 
-    /** It lasts until the process ends. */
+    /** Returns the alarm for a lost data folder. It lasts until the process ends. */
     Optional<Alarm> folderAlarm() {
         return node.workers()
                 .storage()
@@ -90,7 +96,11 @@ final class StoreHealth {
                 "free space in " + node.settings().dataDir() + ", or make the disk larger"));
     }
 
-    /** It ends with the next snapshot. Anybody may read it, so only the log has the cause, which may quote a value. */
+    /**
+     * Returns the alarm for a state that would not come back from a snapshot. It ends with the next snapshot. The alarm
+     * does not name the cause, which may quote a value of the state, because every client may read alarms. The node's
+     * log has the cause.
+     */
     Optional<Alarm> snapshotAlarm() {
         if (unreadableAfter != node.logCompaction().last().index()) {
             return Optional.empty();

@@ -44,7 +44,10 @@ final class Suspension {
         node.workers().applier().tell(new Applier.Suspended(reason.isPresent()));
     }
 
-    /** Repeats a write that has failed. The only member of a cluster is not suspended: no other could refill it. */
+    /**
+     * Saves the suspension again if saving it has failed. Ends the suspension of a cluster's only member, because no
+     * other member could refill it.
+     */
     void tick() {
         if (reason.isPresent() && node.memberStatus().isAlone()) {
             end();

@@ -69,7 +69,10 @@ final class Verification {
                                 + " then run client.sh refill NODE for each wrong one"));
     }
 
-    /** Snapshots that differ may only have another order, which an upgraded cluster must be able to live with. */
+    /**
+     * Whether the states certainly differ. Hashes of snapshots do not prove that, because equal states may be written
+     * in another order. A cluster whose machine has always done so must not get a critical alarm from an upgrade.
+     */
     private boolean isDifferenceCertain() {
         return node.settings().replica().trustSnapshots()
                 || digested.digests().parts().stream().anyMatch(part -> part.exact() && differences.isIn(part.name()));

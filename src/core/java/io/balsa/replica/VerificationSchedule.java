@@ -13,7 +13,9 @@ import java.util.function.Predicate;
 
 /** Decides on a leader when all members digest their state: at intervals, after a refill, and for an operator. */
 final class VerificationSchedule {
-    /** Each so many bytes that were hashed while commands waited add a second before the next comparison. */
+    /**
+     * For each time this many bytes were hashed while commands had to wait, the next comparison comes one second later.
+     */
     private static final long BLOCKING_BYTES_PER_SECOND = 100_000;
 
     private final Node node;
@@ -63,7 +65,10 @@ final class VerificationSchedule {
         return mayCompare() && compare() ? Answers.begun(request, verifyIndex) : Answers.notReady(request);
     }
 
-    /** An idle cluster is compared once, and again when a member has lost its digests by a restart or a refill. */
+    /**
+     * Whether the next comparison is due. An idle cluster is compared only once, and again when a member has lost its
+     * digests through a restart or a refill.
+     */
     private boolean isComparisonDue(Map<NodeId, Hello.Replica> others) {
         Duration interval = node.settings().replica().verifyInterval();
         Duration pause = interval.plusSeconds(verification.digested().blockingBytes() / BLOCKING_BYTES_PER_SECOND);

@@ -3,7 +3,7 @@
  * fit on their servers, and that every member's code can apply the log.
  *
  * <p>The roles see it only through {@link io.balsa.role.state.Replica}, which {@link io.balsa.replica.LocalReplica}
- * implements. It changes no term, vote, entry or commit index. It can only withhold: an answer, a candidacy, a peer's
+ * implements. It changes no term, vote, entry or commit index. It can only withhold things: an answer, a candidacy, a peer's
  * admission, the entries for the applier. And it asks a leader for entries, through {@code Replica.Proposer}.
  *
  * <p>Every subject follows one pattern. A member says what it knows in its greetings, where the others read it ({@code

@@ -15,7 +15,7 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.ReceiveBuilder;
 
 /**
- * Has raised its term and voted for itself, and asks the other voters for their votes.
+ * A candidate has raised its term and voted for itself, and asks the other voters for their votes.
  *
  * <p>Rules for Servers, Candidates (Figure 2, §5.2). Next role: {@link Leader}, with votes from a majority;
  * {@link Follower}, when another server leads or the election is lost; {@link PreCandidate}, when the election timeout

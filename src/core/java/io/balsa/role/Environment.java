@@ -35,7 +35,7 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
  * @param disk the data folder
  * @param links opens the links to peers
  * @param nanos monotonic time in nanoseconds
- * @param random for election timeouts, and for numbers that must stay unpredictable to those who know others of them:
+ * @param random for election timeouts, and for numbers that must stay unpredictable even to a reader of earlier ones:
  *     the storage id, passes, the ids of sessions
  * @param machine applies the committed commands
  * @param view shows to any thread what the server is doing
@@ -64,7 +64,7 @@ public record Environment(
     }
 
     /**
-     * The same with a data folder that may be {@link FileDisk#reserve reserved}.
+     * The environment of a real node, with a data folder that the caller may have {@link FileDisk#reserve reserved}.
      *
      * @param disk for the folder {@code raft.data-dir}
      */

@@ -29,7 +29,7 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.ReceiveBuilder;
 
 /**
- * Replicates the leader's log and grants at most one vote in each term.
+ * A follower replicates the leader's log and grants at most one vote in each term.
  *
  * <p>Rules for Servers, Followers (Figure 2, §5.2). An instance lives for one term at most. Next role:
  * {@link PreCandidate}, when the election timer fires; {@link Candidate}, when the leader asks this server to take
@@ -74,7 +74,9 @@ final class Follower extends Role {
         return enter(server, "term " + rpc.term() + " heard from " + rpc.from());
     }
 
-    /** A candidate or leader that steps down in its current term. Its vote in this term remains valid. */
+    /**
+     * Makes a follower of a server that gives up another role in its current term. Its vote in this term remains valid.
+     */
     static Follower inSameTerm(Server server, String reason) {
         return enter(server, reason);
     }
@@ -150,7 +152,10 @@ final class Follower extends Role {
         resignRequests.clear();
     }
 
-    /** A folder that belongs to no history yet may hear the leaders of two, in the same term. */
+    /**
+     * Whether the request comes from a second leader while this server's log is still empty. An empty server belongs to
+     * no history yet, so it may hear the leaders of two histories in the same term.
+     */
     private boolean isFromSecondHistory(Rpc.Request request) {
         return namedEntry(request).isPresent()
                 && node.history().isBlank()
@@ -162,7 +167,10 @@ final class Follower extends Role {
         return inSameTerm(server, request.from() + " leads another history").receive(node.context(), request);
     }
 
-    /** Only the leader of another history lacks a committed entry. Its tag shows that too, if it has one. */
+    /**
+     * Whether the request names an entry that differs from one that is committed here. Only the leader of another
+     * history sends such a request (§5.4.3). Its history tag shows that too, but older versions send no tag.
+     */
     private boolean contradictsCommitted(Rpc.Request request) {
         return namedEntry(request).filter(node.history()::contradicts).isPresent();
     }
@@ -173,7 +181,10 @@ final class Follower extends Role {
                         request.from(), namedEntry(request).orElseThrow().index());
     }
 
-    /** The entry of its log that a leader's request names; empty for other requests. */
+    /**
+     * Returns the entry of the leader's log that the request builds on; empty for a request that only a non-leader
+     * sends.
+     */
     private static Optional<EntryId> namedEntry(Rpc.Request request) {
         if (request instanceof AppendEntries.Request append) {
             return Optional.of(append.previous());
@@ -235,7 +246,10 @@ final class Follower extends Role {
         }
     }
 
-    /** Refuses the leader if these entries would replace a committed one. The last of them decides (§5.3). */
+    /**
+     * Refuses the leader, and returns true, if these entries would replace a committed one. It is enough to compare the
+     * last entry at a committed index, because logs that agree in one entry agree in all before it (§5.3).
+     */
     private boolean refusesToReplace(Entries entries, NodeId from) {
         long index = entries.isEmpty()
                 ? 0
@@ -363,7 +377,11 @@ final class Follower extends Role {
         return Candidate.campaign(server, "asked by the leader " + request.from(), true);
     }
 
-    /** Only the leader lets a query wait for a change, because a follower may cease to get entries at any time. */
+    /**
+     * Whether this follower must ask the leader for a read index before it answers the query. It does not take a
+     * linearizable query that waits for a change: only the leader does, because a follower may cease to get entries at
+     * any time.
+     */
     private boolean asksLeader(ClientRequest.Query query) {
         boolean linearizable = query.consistency() == Consistency.LINEARIZABLE
                 && query.waitMillis().orElse(0L) <= 0;

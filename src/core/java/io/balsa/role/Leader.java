@@ -37,7 +37,7 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.ReceiveBuilder;
 
 /**
- * Accepts commands from clients, replicates them, and tells clients when they are committed.
+ * The leader accepts commands from clients, replicates them, and tells clients when they are committed.
  *
  * <p>Rules for Servers, Leaders (Figure 2, §5.3, §5.4.2, §8). Next role: {@link Follower}, when it hears of a newer
  * term, hears no majority any more, is no longer a voter, or becomes ineligible.
@@ -146,7 +146,8 @@ final class Leader extends Role implements Replica.Proposer {
         Configuration newest = node.log().holdsConfiguration()
                 ? node.configuration()
                 : server.founding().firstMembers();
-        // Founding relies on every log having a configuration, so there it comes before the no-op.
+        // While a cluster is being founded, the configuration comes before the no-op, because founding relies on every
+        // log that is not empty having a configuration.
         int position = server.founding().isPending() ? 0 : 1;
         upkeep.opening(newest).ifPresent(opening -> first.add(position, new Payload.Reconfigure(opening)));
         log.append(first);
@@ -188,7 +189,7 @@ final class Leader extends Role implements Replica.Proposer {
         return this;
     }
 
-    /** Returns why the leader appends nothing now, however urgent. */
+    /** Returns the reason why the leader appends no entry now, not even an urgent one; empty if it may append. */
     private Optional<Reason> refusal() {
         if (node.isStorageFull()) {
             return Optional.of(Reason.STORAGE_FULL);
@@ -240,8 +241,9 @@ final class Leader extends Role implements Replica.Proposer {
     }
 
     /**
-     * Appends the next configuration: for a change of members, or else for the replicas, or else for a node that asks
-     * to join. A leader that is no longer a voter steps down once the configuration without it is committed (§6).
+     * Appends the next configuration, if one is due. A change of members goes first, then a change that the replicas
+     * need, then a node that asks to join. A leader that is no longer a voter steps down once the configuration without
+     * it is committed (§6).
      */
     private Behavior<RaftMessage> reconfigure() {
         if (!leadershipTransfer.isUnderWay()) {

@@ -53,13 +53,13 @@ public final class NodeView {
         return refusal;
     }
 
-    /** Only the check of the admission calls this. */
+    /** Sets or clears the {@link #refusal}. It is for Balsa's own admission check, not for programs. */
     @InternalApi
     public void refused(Optional<String> reason) {
         refusal = reason;
     }
 
-    /** Only the check of the certificates and tokens calls this. */
+    /** Sets the alarms about certificates and tokens. It is for Balsa's own check of those files, not for programs. */
     @InternalApi
     public void credentialAlarms(List<Alarm> raised) {
         credentialAlarms = raised;
@@ -96,7 +96,7 @@ public final class NodeView {
         return handled.get();
     }
 
-    /** Only the server calls this. */
+    /** Counts a handled message. Only the server's thread calls this, so the increment need not be atomic. */
     void countHandled() {
         handled.setRelease(handled.getPlain() + 1);
     }

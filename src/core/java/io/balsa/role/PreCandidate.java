@@ -17,8 +17,8 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.ReceiveBuilder;
 
 /**
- * Asks the other voters whether it could win an election before it raises its term, so that a server that was cut off
- * does not depose a working leader when it returns (thesis §9.6).
+ * A pre-candidate asks the other voters whether it could win an election before it raises its term, so that a server
+ * that was cut off does not depose a working leader when it returns (thesis §9.6).
  *
  * <p>Next role: {@link Candidate}, when a majority agrees; {@link Follower}, when it hears a leader, grants a vote or
  * yields to another server, or must no longer campaign.
@@ -36,7 +36,7 @@ final class PreCandidate extends Role {
                 node.log().configuration(), node.id(), server.founding().isPending());
     }
 
-    /** The election timer has fired. */
+    /** Begins a round of pre-votes, because the election timer has fired. */
     static Behavior<RaftMessage> ask(Server server, String reason) {
         Node node = server.node();
         node.clock().stopHeartbeat();
@@ -105,8 +105,9 @@ final class PreCandidate extends Role {
     }
 
     /**
-     * Of two servers that ask at the same time, the one with the first name goes on: both would split the vote. This
-     * server yields only once between two elections, because the other may be unable to win.
+     * This server has granted a pre-vote to a rival. If both went on they would split the vote, so the one whose name
+     * sorts later becomes a follower again. It yields only once between two elections, because the rival may be unable
+     * to win; while a cluster is being founded, it always yields.
      */
     @Override
     Behavior<RaftMessage> afterPreVoteFor(NodeId other) {
@@ -115,7 +116,7 @@ final class PreCandidate extends Role {
         return yields ? Follower.inSameTerm(server, other + " asks for pre-votes too, and goes first") : this;
     }
 
-    /** The server has learnt during its campaign that it must not campaign. */
+    /** Becomes a follower again, because the server has learnt during its campaign that it must not campaign. */
     static Behavior<RaftMessage> giveUp(Server server) {
         return Follower.inSameTerm(server, "its history must get no leader now");
     }

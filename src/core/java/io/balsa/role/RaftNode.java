@@ -205,7 +205,10 @@ public final class RaftNode {
         return Behaviors.same();
     }
 
-    /** A parent fails with the cause of its child, unless the server must stay up for a backup of its lost folder. */
+    /**
+     * Fails a parent with the cause of its child's failure. The exception is a child that failed because the data
+     * folder is lost: the server then stays up, so that an operator can still take a backup from it.
+     */
     static <T> Behavior<T> afterFailure(ChildFailed child, Storage storage, Logger logger) {
         if (storage.isDueToLoss(child.cause())) {
             logger.warn(

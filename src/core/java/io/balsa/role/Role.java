@@ -67,7 +67,7 @@ abstract class Role extends AbstractBehavior<RaftMessage> {
         return false;
     }
 
-    /** The delay of messages that the election timeout must allow for, ns. */
+    /** The delay of messages, in nanoseconds, that the election timeout must allow for. */
     long delay() {
         return node.peers().majorityDelay();
     }
@@ -269,7 +269,11 @@ abstract class Role extends AbstractBehavior<RaftMessage> {
         return granted ? afterPreVoteFor(request.from()) : this;
     }
 
-    /** This server has granted a pre-vote. To found a cluster takes all votes, so any rival would spoil it. */
+    /**
+     * Called after this server has granted a pre-vote. While a cluster is being founded, the server restarts its
+     * election timer: the first election needs the votes of all members, so it would fail if this server campaigned
+     * too.
+     */
     Behavior<RaftMessage> afterPreVoteFor(NodeId other) {
         if (server.founding().isPending()) {
             node.clock().armElection();
@@ -277,7 +281,7 @@ abstract class Role extends AbstractBehavior<RaftMessage> {
         return this;
     }
 
-    /** Counts the query as open and passes it on, unless too many are open. */
+    /** Counts the query as open and passes it to {@code reads}. Rejects it as busy if too many queries are open. */
     final Behavior<RaftMessage> take(ClientRequest.Query query, Consumer<QueryAwaitingIndex> reads) {
         if (node.workers().queries().isFull()) {
             return reject(query, Reason.BUSY);
@@ -309,7 +313,11 @@ abstract class Role extends AbstractBehavior<RaftMessage> {
                 && !server.clients().isBehind(request.target());
     }
 
-    /** Clients wait if this server leads, because it knows no better one. Subscribers need no leader. */
+    /**
+     * Rejects a request that this server may not answer now. A leader says {@code BUSY}, so that the client tries it
+     * again later, because there is no better server to name. A subscriber is told the same, because it needs no
+     * leader. Any other client is sent to the leader.
+     */
     private Behavior<RaftMessage> putOff(ClientRequest request) {
         boolean waits = leader().equals(Optional.of(node.id())) || request instanceof ClientRequest.Subscribe;
         return reject(request, waits ? Reason.BUSY : Reason.NOT_LEADER);

@@ -32,7 +32,7 @@ import org.slf4j.event.Level;
 
 /**
  * One server, put together: its {@link Node}, and the parts beside Raft that outlast a role. This is the only class of
- * the roles that knows who implements {@link Replica}.
+ * the roles that knows which class implements {@link Replica}.
  */
 final class Server {
     private final Environment environment;
@@ -96,12 +96,17 @@ final class Server {
         return founding;
     }
 
-    /** Whether this server may campaign. No election may make a second history, or revive one that was given up. */
+    /**
+     * Whether this server may campaign. It may not if its election would begin a second history of the cluster, or
+     * revive a history that was given up.
+     */
     boolean mayCampaign() {
         return founding.allowsCampaign() && !node.otherHistories().forbidsElection();
     }
 
-    /** Whether the message serves such an election. */
+    /**
+     * Whether this server must ignore the message, because it belongs to an election that {@link #mayCampaign} forbids.
+     */
     boolean forbids(Rpc rpc) {
         boolean asksForVote = rpc instanceof PreVote.Request || rpc instanceof RequestVote.Request;
         return founding.forbids(rpc) || (asksForVote && node.otherHistories().forbidsElection());
@@ -115,7 +120,10 @@ final class Server {
         return clients;
     }
 
-    /** Tells the clients in this process which history they must keep to. */
+    /**
+     * Publishes this server's position in its history. The clients in this process name it in each request, so that no
+     * server of another history serves them.
+     */
     void showPosition() {
         view.show(new Target(
                 node.settings().clusterId(),

@@ -23,7 +23,7 @@ public final class AdminAnswers {
         this.admission = admission;
     }
 
-    /** Reports on the machine this server runs on, and on the peers whose messages it refuses. */
+    /** Reports on the host that this server runs on, and on the peers whose messages it refuses. */
     public void onGetCondition(AdminRequest.GetCondition request) {
         long now = node.clock().now();
         Measures measures = node.measures();
@@ -58,7 +58,7 @@ public final class AdminAnswers {
         node.workers().reader().tell(new LogRead.Snapshots(request));
     }
 
-    /** Continues a backup that this server began as leader. */
+    /** Sends the next piece of a backup that this server began as leader. Only a leader begins a new backup. */
     public void onGetBackup(AdminRequest.GetBackup request) {
         if (request.piece() == 0) {
             new BackupAwaitingIndex(node, request).refuse();

@@ -20,8 +20,9 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.slf4j.Logger;
 
 /**
- * Looks at the certificates and tokens of a node every second, and raises their alarms. So a changed file is used or
- * refused also while no connection is opened. The actor reads files, and needs a dispatcher that may block.
+ * Checks the certificates and tokens of a node every second, and raises their alarms. So the node loads or refuses a
+ * changed file even while no new connection makes it read the file. The actor reads files, and needs a dispatcher that
+ * may block.
  */
 public final class CredentialCheck {
     private static final Logger LOG = QueuedLogger.of(CredentialCheck.class);
@@ -41,7 +42,9 @@ public final class CredentialCheck {
         DUE
     }
 
-    /** @param alarms receives all that are raised, after each check */
+    /**
+     * @param alarms receives, after each check, all alarms that are raised
+     */
     public CredentialCheck(
             NodeId node, CredentialFiles files, Measures measures, Consumer<List<Alarm>> alarms, InstantSource clock) {
         this.node = node;
@@ -64,7 +67,7 @@ public final class CredentialCheck {
         });
     }
 
-    /** Checks once. The replica logs when an alarm begins and ends, and this class repeats it in between. */
+    /** Checks the files once. The replica logs when an alarm begins and ends; this method logs reminders in between. */
     public void run() {
         Instant now = clock.instant();
         List<CertificateEnd> certificates = files.certificates();
@@ -85,7 +88,10 @@ public final class CredentialCheck {
         return one.isBefore(other) ? one : other;
     }
 
-    /** The nearer an end is, before or after, the more often the log tells of it. */
+    /**
+     * Returns the pause between two reminders in the log. It is a tenth of the time until, or since, the nearest expiry
+     * of a certificate, so reminders are most frequent around the expiry.
+     */
     private static Duration silence(List<CertificateEnd> certificates, Instant now) {
         Stream<Duration> tenths = certificates.stream()
                 .map(one -> Duration.between(now, one.until()).abs().dividedBy(10));

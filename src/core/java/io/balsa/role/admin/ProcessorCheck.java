@@ -18,7 +18,7 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
  * Finds out whether the process is short of processor time, by how late a timer fires. That shows a limit of its
- * container, other programs on its machine, and pauses of the JVM alike.
+ * container, other programs on its host, and pauses of the JVM alike.
  *
  * <p>The intervals are random. A container gets its time in periods of 100 ms, and a regular timer would fall into step
  * with them and seldom be late.

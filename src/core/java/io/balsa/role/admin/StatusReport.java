@@ -86,7 +86,8 @@ public final class StatusReport {
     }
 
     private String state(PeerLink link, Progress known) {
-        // Followers refuse the messages of a voter that was set back, so to them its link is always silent.
+        // A follower refuses the messages of a voter whose disk was set back, so that voter always seems silent to it.
+        // Only the leader can tell the two states apart.
         boolean showsSetBack = known == null || !link.isQuiet();
         if (showsSetBack && node.log().configuration().isSetBack(link.peer())) {
             return AdminReply.Peer.SET_BACK;

@@ -68,8 +68,8 @@ public final class AdmissionCheck extends AbstractBehavior<AdmissionCheck.Comman
     }
 
     /**
-     * @param server to check, which has recovered
-     * @param publish takes the reason for the refusal; empty when it has ended
+     * @param server the server to check, which must have recovered
+     * @param publish receives the reason why the server is refused, or an empty value when it no longer is
      */
     public static Behavior<Command> create(
             Settings settings, ActorRef<RaftMessage> server, Consumer<Optional<String>> publish) {

@@ -9,7 +9,7 @@ import io.balsa.role.time.Clock;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Tells the peers who this server is, in a {@link Hello}. {@link PeerAdmission} reads the greetings of the peers. */
+/** Tells the peers which server this is, in a {@link Hello}. {@link PeerAdmission} reads the greetings of the peers. */
 public final class Greetings {
     private static final Duration REPORT_OWN_DISK_AFTER = Duration.ofSeconds(3);
 

@@ -38,7 +38,10 @@ final class HistoryAdmission {
         return others.differenceOf(peer).isEmpty();
     }
 
-    /** Whether Raft may see the message. If the sender has another history, {@link OtherHistories} says so. */
+    /**
+     * Whether the roles may see the message. If its sender has another history, that is noted in
+     * {@link OtherHistories}.
+     */
     boolean admits(Rpc rpc) {
         Optional<HistoryTag> tag = rpc.sender().history();
         tag.ifPresent(shown -> compare(rpc.from(), shown));
@@ -46,7 +49,10 @@ final class HistoryAdmission {
         return mayLead && others.differenceOf(rpc.from()).isEmpty() && (tag.isPresent() || !isUnexplained(rpc.from()));
     }
 
-    /** Whether this log can never have the committed entry that is another server's {@link OwnHistory#position}. */
+    /**
+     * Whether this server's log can never contain the committed entry that another server names as its
+     * {@link OwnHistory#position}.
+     */
     boolean excludes(Claim position) {
         if (own.isBlank() || own.hasSameLeader(position)) {
             return false;
@@ -59,7 +65,11 @@ final class HistoryAdmission {
         return rpc instanceof Rpc.Request && !(rpc instanceof Rpc.ReadIndex.Request);
     }
 
-    /** A tag without a claim was made for a state that this server has left. It shows nothing. */
+    /**
+     * Compares a peer's tag with this server's history. A sender leaves the claim out when it believes that both have
+     * the same fingerprint. If the fingerprints differ all the same, this server's has changed since, and the tag
+     * proves nothing.
+     */
     private void compare(NodeId peer, HistoryTag tag) {
         if (tag.fingerprint() == own.fingerprint() && tag.claim().isEmpty()) {
             others.remove(peer);
@@ -85,7 +95,7 @@ final class HistoryAdmission {
         }
     }
 
-    /** Returns what proves that neither log can ever continue the other. */
+    /** Returns the evidence that neither log can ever continue the other; empty if there is none. */
     private Optional<String> difference(Claim claim) {
         if (own.hasSameLeader(claim)) {
             return Optional.empty();
@@ -130,7 +140,10 @@ final class HistoryAdmission {
         return true;
     }
 
-    /** Whether the sender leads a cluster that {@link #admits} refuses because it was founded anew. */
+    /**
+     * Whether the sender leads a newly founded cluster, which {@link #admits} refuses because this empty server has
+     * heard of an earlier one.
+     */
     boolean leadsNewFounding(Rpc rpc) {
         return rpc instanceof AppendEntries.Request
                 && rpc.sender()
@@ -154,8 +167,9 @@ final class HistoryAdmission {
     }
 
     /**
-     * A server before format level 5 says nothing of its history. It may share one that has an id, if it has begun
-     * empty here, or if its folder is known.
+     * Judges the greeting of a server that predates format level 5, and so does not name its history. If this server's
+     * history has an id, the peer may still share it: when the peer's log is empty, when it is a learner, or when its
+     * data folder is known here. This server then gives up the id, which the peer cannot store.
      */
     private void compareOlderVersion(Hello hello) {
         NodeId peer = hello.sender().from();
@@ -180,7 +194,10 @@ final class HistoryAdmission {
                 .equals(Optional.of(hello.sender().storage()));
     }
 
-    /** Whether a server of an older version must greet first, because its log may belong to another history. */
+    /**
+     * Whether this server must wait for a greeting before it admits a peer without a tag. Until then it cannot tell
+     * whether the peer's log belongs to another history.
+     */
     private boolean isUnexplained(NodeId peer) {
         return !own.isBlank()
                 && own.history().excludesUnnamed()

@@ -11,7 +11,7 @@ import java.time.Duration;
  * one, and name data folders that were replaced long ago.
  */
 final class OwnCatchUp {
-    /** After so long without entries or a chunk, no newer configuration is on its way. */
+    /** After this time without entries or a snapshot chunk, the server no longer expects a newer configuration. */
     private static final Duration ABANDONED_AFTER = Duration.ofSeconds(10);
 
     private final Node node;
@@ -23,7 +23,8 @@ final class OwnCatchUp {
     }
 
     /**
-     * Notes an accepted message. A snapshot does not say how many entries follow it. A heartbeat says nothing, because
+     * Notes from an accepted message how far this server has to catch up. A request with entries names the leader's
+     * commit index. A snapshot chunk does not, so any number of entries may follow. A heartbeat is of no use, because
      * its commit index is never above the entry that it names.
      */
     void note(Rpc rpc) {

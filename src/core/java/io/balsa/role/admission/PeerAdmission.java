@@ -76,7 +76,7 @@ public final class PeerAdmission {
     }
 
     /**
-     * Whether the message must be ignored because its sender is not who it should be.
+     * Whether the message must be ignored because its sender is not the peer that it should be, or has another history.
      *
      * <p>Responses, and requests for votes or pre-votes from a server with an empty log, count only if the sender still
      * has the data folder that it is known by: another folder has forgotten votes and acknowledgements. Other requests
@@ -113,7 +113,8 @@ public final class PeerAdmission {
     }
 
     /**
-     * Notes that the peer was heard. A peer that the replica objects to counts as silent.
+     * Notes that the peer was heard. A peer that the replica objects to, as for a version that is too old, counts as
+     * silent.
      *
      * @return whether it counts as heard
      */
@@ -184,7 +185,7 @@ public final class PeerAdmission {
         reportOtherHistory(leader);
     }
 
-    /** A peer of another history counts as silent. */
+    /** Reports a peer that has another history, and treats it as silent. */
     private void reportOtherHistory(NodeId peer) {
         node.otherHistories().differenceOf(peer).ifPresent(difference -> {
             node.peers().link(peer).markReplaced();
@@ -203,7 +204,7 @@ public final class PeerAdmission {
         }
         if (isProven(sender) && !histories.admits(hello)) {
             reportOtherHistory(sender.from());
-            // It may be no member here, and would not learn of this history otherwise.
+            // Greet the peer once. It may be no member here, and would then never learn that this history exists.
             node.peers()
                     .link(sender.from())
                     .greet(greetings::greeting, node.peers().majorityDelay());
@@ -235,8 +236,9 @@ public final class PeerAdmission {
     }
 
     /**
-     * Whether the sender belongs to this cluster, means this server, and has the data folder that it is known by.
-     * Reports the reason if not, except a wrong folder while this server catches up.
+     * Whether the sender belongs to this cluster, means this server, and has the data folder that it is known by. If
+     * not, reports the reason. A wrong folder is not reported while this server catches up, because its configuration
+     * may be out of date.
      */
     private boolean admits(Sender sender, Optional<Long> knownStorage, boolean member) {
         Optional<String> reason = rejectionReason(sender, knownStorage, member);
@@ -248,8 +250,8 @@ public final class PeerAdmission {
     }
 
     /**
-     * Whether both servers were configured with the same first members, which matters only while both logs are empty.
-     * Nothing is kept of servers of other clusters.
+     * Whether both servers were configured with the same first members, which matters only while both logs are empty. A
+     * server of another cluster is not compared, so that nothing is stored about it.
      */
     private boolean agrees(Hello hello, boolean member) {
         NodeId peer = hello.sender().from();
@@ -309,8 +311,8 @@ public final class PeerAdmission {
     }
 
     /**
-     * Reports a message without the right pass. Not in the first seconds after a start, nor while the peer itself may
-     * still show the pass that it got before this server restarted.
+     * Reports a message without the right pass. There is no report in the first seconds after a start, nor while the
+     * real peer may still show the pass that it got before this server restarted.
      */
     private void reportImpostor(Sender sender) {
         countRefusal();

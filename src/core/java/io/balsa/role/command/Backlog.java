@@ -12,21 +12,28 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The requests that a leader has appended and not yet applied, and whether it takes another. An entry cannot be taken
- * back, so this is the last place where work can be dropped. The leader takes only what it can do soon: then it works
- * for clients that still wait, and a renewal finds a short queue.
+ * The requests that a leader has appended and not yet applied. The leader asks this class whether to accept another.
+ *
+ * <p>An entry cannot be taken back, so this is the last place where work can be dropped. The leader accepts only what
+ * it can finish soon. So it works only for clients that still wait, and the renewal of a session finds a short queue.
  */
 final class Backlog {
-    /** How long a request may be expected to wait behind others, for its commit or for the state machine. */
+    /** The leader is busy if a new request would wait longer than this for its commit, or for the state machine. */
     private static final long LONGEST_WAIT = Duration.ofMillis(500).toNanos();
 
-    /** So many bytes can be on their way to the followers together. Their wait is the network's, and no queue. */
+    /**
+     * This many bytes can travel to the followers at the same time. Up to that amount, a slow commit is due to the
+     * network and not to a queue, so the leader does not count as busy.
+     */
     private static final long PIPELINE = 512 * 1024;
 
-    /** A copy of a smaller message costs less to append than to refuse and receive again. */
+    /**
+     * From this size in bytes on, the leader refuses a second copy of a message whose first copy it has not applied
+     * yet. For a smaller message, appending the copy costs less than refusing it and receiving it again.
+     */
     private static final long LARGE = 1024;
 
-    /** The speed of the state machine is an average over about so many nanoseconds. */
+    /** The measured speed of the state machine is an average over about this many nanoseconds. */
     private static final double MEMORY = 2e9;
 
     private final Deque<Accepted> uncommitted = new ArrayDeque<>();
@@ -37,13 +44,18 @@ final class Backlog {
     private long uncommittedBytes;
     private long reservedBytes;
 
-    /** The last entry that was accepted, the last that was seen to be applied, and when that was seen, ns. */
+    /**
+     * The index of the last accepted entry, that of the last applied one, and when the latter was seen, in nanoseconds.
+     */
     private long acceptedIndex;
 
     private long appliedIndex;
     private long appliedAt;
 
-    /** For how long the state machine has recently had a queue, ns, and how many entries it has applied. Both fade. */
+    /**
+     * For how many nanoseconds the state machine has recently had a queue, and how many entries it has applied in that
+     * time. Both values decay, so that their ratio is the recent time for one entry.
+     */
     private double busyNanos;
 
     private double entriesApplied;
@@ -66,14 +78,16 @@ final class Backlog {
     }
 
     /**
-     * @param since when the entries were appended, or were seen to be committed, ns
-     * @param ahead the bytes that were not committed then, with its own
-     * @param commands present for a large message
+     * A request that the leader has appended.
+     *
+     * @param since when its entries were appended, or were seen to be committed, in nanoseconds
+     * @param ahead the bytes that were not committed when it was appended, including its own
+     * @param commands present only for a large message
      */
     private record Accepted(
             long last, long bytes, long since, long ahead, boolean inReserve, Optional<Commands> commands) {}
 
-    /** Forgets the requests that are done. */
+    /** Moves the committed requests to the queue for the state machine, and forgets the applied ones. */
     void advance(long commitIndex, long applied, long now) {
         while (!uncommitted.isEmpty() && uncommitted.peekFirst().last() <= commitIndex) {
             Accepted first = uncommitted.removeFirst();
@@ -88,7 +102,10 @@ final class Backlog {
         measureMachine(applied, now);
     }
 
-    /** The machine was certainly busy for as long as its oldest request has waited. */
+    /**
+     * Updates the measured speed of the state machine. Only the time for which the oldest request has waited counts,
+     * because only then was the machine certainly busy.
+     */
     private void measureMachine(long applied, long now) {
         if (applied > appliedIndex) {
             long waited = unapplied.isEmpty() ? 0 : now - unapplied.peekFirst().since();
@@ -100,7 +117,11 @@ final class Backlog {
         }
     }
 
-    /** The age of the queue alone would let a burst in whenever the queue has just run empty. */
+    /**
+     * Estimates how long a new request would wait for the state machine: the age of the oldest waiting request, or the
+     * length of the queue times the time for one entry, whichever is more. The age alone would let a whole burst in
+     * whenever the queue has just run empty.
+     */
     private long waitForMachine(long now) {
         long age = unapplied.isEmpty() ? 0 : now - unapplied.peekFirst().since();
         return Math.max(age, (long) ((acceptedIndex - appliedIndex) * busyNanos / Math.max(1, entriesApplied)));
@@ -139,7 +160,10 @@ final class Backlog {
                 new Accepted(block.last().index(), block.bytes(), now, uncommittedBytes, inReserve, commands));
     }
 
-    /** The oldest request has waited so long for the bytes ahead of it. A new one waits longer for more bytes. */
+    /**
+     * Estimates how long a new request would wait for its commit. The estimate is the wait of the oldest request so
+     * far, scaled by how many more bytes are ahead of a new request than were ahead of that one.
+     */
     private long waitForCommit(long now) {
         Accepted oldest = uncommitted.peekFirst();
         if (oldest == null) {
@@ -164,7 +188,7 @@ final class Backlog {
                 : request instanceof ClientRequest.CloseSession;
     }
 
-    /** Returns the nanoseconds for which the client waits. */
+    /** Returns for how many nanoseconds the client will wait for the answer. */
     private static long timeout(ClientRequest request) {
         Optional<Long> millis = Optional.empty();
         if (request instanceof ClientRequest.Submit submit) {

@@ -8,20 +8,22 @@ import java.util.NavigableSet;
 import java.util.TreeSet;
 
 /**
- * The commands that a leader has refused and that their clients will send again. Later commands of the same session
- * must not overtake them. A client that does not say which sequences it still waits for gets no such order.
+ * The gaps in the sequences of sessions: commands that a leader has refused, and that their clients will send again.
+ * Later commands of the same session must not overtake them. The order is kept only for clients that say which
+ * sequences they still wait for.
  */
 final class Gaps {
     /**
-     * How long the first gap of a session is expected back: a client's longest pause and a slow round trip. Its client
-     * may have given it up, and messages that were made before that do not say so.
+     * How long the leader waits for the first refused message of a session to come again: a client's longest pause plus
+     * a slow round trip. The wait needs a limit, because the client may have given the message up, and messages that it
+     * made before then do not say so.
      */
     private static final long LONGEST_ABSENCE = Duration.ofSeconds(2).toNanos();
 
     /** The limit for the gaps of all sessions together. */
     private static final int MOST = 20_000;
 
-    /** The session that has had gaps for the longest time is the first. */
+    /** The gaps by session. The first session is the one that has had gaps for the longest time. */
     private final Map<Long, Missing> sessions = new LinkedHashMap<>();
 
     private int count;
@@ -31,7 +33,7 @@ final class Gaps {
         /** The first sequence of each refused message. */
         private final NavigableSet<Long> sequences = new TreeSet<>();
 
-        /** When the lowest of them was last seen, ns. */
+        /** When the message with the lowest of these sequences last arrived, in nanoseconds. */
         private long seenAt;
     }
 
@@ -61,7 +63,10 @@ final class Gaps {
         return missing != null && isOrdered(submit) && missing.sequences.first() < submit.firstSequence();
     }
 
-    /** Records a refusal. One that only keeps the order extends no wait, or such refusals could sustain each other. */
+    /**
+     * Records a refused message as a gap. Only the refusal of a session's first gap restarts the wait for it. If later
+     * messages, which are refused just to keep the order, restarted it too, the refusals might never end.
+     */
     void refused(ClientRequest.Submit submit, long now) {
         if (!isOrdered(submit)) {
             return;

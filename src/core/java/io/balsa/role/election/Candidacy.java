@@ -9,8 +9,8 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Watches the leader for a follower, and chooses the moment at which one that may campaign does so. Safety does not
- * depend on it: it makes elections early, rare, and won by the server that should lead.
+ * Watches the leader on behalf of a follower, and chooses the moment at which the follower begins to campaign. Safety
+ * does not depend on this class. It makes elections early and rare, and lets the preferred server win them.
  */
 public final class Candidacy {
     private static final int TIMEOUTS_BEFORE_LAST_RESORT = 4;
@@ -34,7 +34,7 @@ public final class Candidacy {
         node.clock().armElection(isFirstInLine(leader));
     }
 
-    /** Publishes a message of the leader that comes late. Call it before {@link #onLeaderHeard}. */
+    /** Publishes an event if this message of the leader comes late. Call it before {@link #onLeaderHeard}. */
     public void reportIfLate(NodeId leader) {
         if (!node.clock().isWithin(node.clock().timing().lateAfter(), leaderHeard)) {
             node.recorder().heartbeatLate(leader, Duration.ofMillis(node.clock().millisSince(leaderHeard)));
@@ -55,8 +55,9 @@ public final class Candidacy {
     }
 
     /**
-     * Whether the replica lets this server campaign at this election timeout. One that leads only to hand over is the
-     * last resort: an eligible voter is up, but is not elected, as with a shorter log.
+     * Whether the replica lets this server campaign at this election timeout. A server that may lead only to hand over
+     * campaigns as a last resort: when an eligible voter is up but has not been elected for several timeouts, for
+     * instance because its log is shorter.
      */
     public boolean isEligible() {
         Replica.Eligibility own = node.replica().eligibility(node.id());
@@ -76,8 +77,9 @@ public final class Candidacy {
     }
 
     /**
-     * Restarts the election timer and returns true if this server waits once more. If the timer fired much too late,
-     * this process was paused, and the leader's messages may still be in the mailbox; so it handles them first.
+     * Returns true, and restarts the election timer, if this server should wait once more before it campaigns. There
+     * are two reasons. If the timer fired much too late, this process was paused, and the leader's messages may still
+     * be in the mailbox. And if a voter with a higher priority is up, that voter gets the first chance.
      */
     public boolean waitsOnceMore(Optional<NodeId> leader) {
         if (node.clock().isElectionLate() && !waitedAfterPause) {

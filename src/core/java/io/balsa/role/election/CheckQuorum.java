@@ -6,9 +6,11 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * Decides whether a leader has lost its majority (thesis §6.2): it has heard none for nearly an election timeout, and
- * has sent half a timeout's worth of heartbeats in that time. A leader that was paused has sent none, so it first asks
- * again, and reads the answers that have queued up. Ticks that have queued up too count as one.
+ * Decides whether a leader has lost its majority (thesis §6.2). That is so when it has heard no majority for nearly an
+ * election timeout, although it has sent heartbeats for half a timeout in that time.
+ *
+ * <p>The second condition protects a leader whose process was paused. It has sent no heartbeats, so it first sends some
+ * and reads the answers that have queued up. Timer ticks that have queued up during the pause count as one heartbeat.
  */
 public final class CheckQuorum {
     private final Clock clock;
@@ -24,7 +26,7 @@ public final class CheckQuorum {
     }
 
     /**
-     * Call it before each heartbeat.
+     * Returns whether the leader has lost its majority. Call it before each heartbeat.
      *
      * @param quorumHeard the latest moment since which the leader has heard from a majority
      */

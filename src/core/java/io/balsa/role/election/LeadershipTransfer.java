@@ -37,7 +37,10 @@ public final class LeadershipTransfer {
     private static final int MOST_DOUBLINGS = 6;
     private static final long TIMEOUTS_BEFORE_PREFERRED = 10;
 
-    /** The target syncs a file and its folder before it asks for votes. The rest allows for slower syncs. */
+    /**
+     * The target gets time for this many syncs to take over. It needs two, of a file and of its folder, before it asks
+     * for votes; the others allow for syncs that are slower than measured.
+     */
     private static final int SYNCS_TO_TAKE_OVER = 6;
 
     private final Node node;
@@ -88,7 +91,9 @@ public final class LeadershipTransfer {
         proceed();
     }
 
-    /** An operator asks for another leader, a certain one or any. Repeating a request is idempotent. */
+    /**
+     * Handles an operator's request for another leader, either a named one or any. Repeating a request is idempotent.
+     */
     public void request(AdminRequest.Transfer request) {
         node.recorder().adminRequested(request, "transfer to " + request.to().orElse("any voter"));
         Optional<AdminReply> before = node.completedAdminRequests().repeatedAnswer(request);
@@ -117,7 +122,7 @@ public final class LeadershipTransfer {
         }
     }
 
-    /** The time that a target with a slow disk gets on top of the usual one. */
+    /** Returns the extra time for taking over that the target gets because of the speed of its disk. */
     private Duration syncsOf(NodeId target) {
         Duration sync = Collections.min(List.of(followers.syncTime(target), electionTimeout()));
         return sync.multipliedBy(SYNCS_TO_TAKE_OVER);

@@ -5,9 +5,9 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Detects that a leader's disk has stalled: it has synced nothing for an election timeout although entries are waiting.
- * Another server should then lead. Commands still commit without this disk, but each of them waits for the slowest of
- * the other servers. A pause of the process is no stall: it is over when the leader notices it.
+ * Detects that a leader's disk has stalled: the disk has synced nothing for an election timeout although entries are
+ * waiting. Another server should then lead. Commands still commit without this disk, but each of them waits for the
+ * slowest of the other servers. A pause of the process is no stall: it is over when the leader notices it.
  *
  * <p>One detector serves all terms of a server, so that two servers that both stall do not keep passing the leadership
  * to each other: after each attempt the detector waits twice as long before it asks for another transfer. All moments

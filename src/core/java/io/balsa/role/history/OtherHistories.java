@@ -15,10 +15,13 @@ import java.util.function.Predicate;
 
 /** The peers whose logs belong to another history than this server's, and the alarms about histories. */
 public final class OtherHistories {
-    /** A peer that has been stopped is forgotten after this time. One that runs is heard far more often. */
+    /**
+     * A peer of another history is forgotten when it has not been heard for this time. A running peer is heard far more
+     * often.
+     */
     private static final Duration MEMORY = Duration.ofSeconds(30);
 
-    /** A server that starts hears the peers that run within this time, also on a slow machine. */
+    /** Within this time after its start, a server has heard all peers that are running, even on a slow host. */
     private static final Duration MEETING = Duration.ofSeconds(30);
 
     private static final int MAX_PEERS = 100;
@@ -32,7 +35,7 @@ public final class OtherHistories {
     private final Predicate<NodeId> hasMet;
     private final long startedAt;
 
-    /** Why this server's history must have no leader beside the peer's. */
+    /** Why this server's history must yield to the peer's, and so must elect no leader. */
     private enum Precedence {
         NONE(""),
         OLDER("its own cluster was founded just now, beside that one"),
@@ -47,7 +50,9 @@ public final class OtherHistories {
 
     private record Difference(String reason, Precedence precedence, long seenAt) {}
 
-    /** @param hasMet whether this server has known a peer within its own history */
+    /**
+     * @param hasMet tells whether this server has known a peer as a member of its own history
+     */
     public OtherHistories(OwnHistory own, Clock clock, Predicate<NodeId> hasMet) {
         this.hasMet = hasMet;
         this.own = own;
@@ -56,6 +61,8 @@ public final class OtherHistories {
     }
 
     /**
+     * Notes that a peer has another history.
+     *
      * @param reason how the peer's log differs, for people to read
      * @param history of the peer's log
      */
@@ -78,7 +85,7 @@ public final class OtherHistories {
         return wasOlder || isOlder ? Precedence.OLDER : Precedence.NONE;
     }
 
-    /** The peer has shown an empty log, or one of this server's history. */
+    /** Forgets a peer's difference, because the peer has shown an empty log or a log of this server's history. */
     public void remove(NodeId peer) {
         peers.remove(peer);
     }
@@ -88,14 +95,18 @@ public final class OtherHistories {
         return Optional.ofNullable(peers.get(peer)).map(Difference::reason);
     }
 
-    /** Whether this server must help no election, because that would set a second cluster beside the right one. */
+    /**
+     * Whether this server must neither campaign nor vote, because a leader would set a second cluster beside the right
+     * one.
+     */
     public boolean forbidsElection() {
         return precedence() != Precedence.NONE;
     }
 
     /**
-     * Whether this server, which leads, may have been elected only because it had not heard the other history yet. One
-     * that has run for longer goes on, because its clients rely on it: the mistake may as well be on the other side.
+     * Whether this leader must step down, because it has just started and may have been elected only because it had not
+     * heard of the other history yet. A leader that has run for longer goes on: its clients rely on it, and the other
+     * history may as well be the wrong one.
      */
     public boolean forbidsLeading() {
         return hasJustStarted() && forbidsElection();
@@ -112,7 +123,10 @@ public final class OtherHistories {
                 .orElse(Precedence.NONE);
     }
 
-    /** Call it at intervals. A recovered member is remembered while it is down, but not over this server's restart. */
+    /**
+     * Forgets the peers that are no longer heard. Call it at intervals. A member on which {@code recover} was run is
+     * remembered even while it is down, until this server restarts.
+     */
     public void tick(Predicate<NodeId> isMember) {
         peers.keySet().removeIf(peer -> {
             Difference last = peers.get(peer);

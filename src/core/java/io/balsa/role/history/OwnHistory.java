@@ -32,7 +32,7 @@ public final class OwnHistory {
     private boolean founded;
     private EntryId arriving = EntryId.NONE;
 
-    /** While this server leads with a history that is not settled, the index whose commit settles it. */
+    /** The index whose commit settles the history, while this server leads and the history is not settled yet. */
     private long settlesAt = NEVER;
 
     /** @param snapshotIndex the last index of the newest snapshot */
@@ -60,8 +60,8 @@ public final class OwnHistory {
     }
 
     /**
-     * Returns a claim that is short enough for every request of a client: its lineage has only the newest committed
-     * entry. Empty while the log does not belong to a history for good.
+     * Returns where this server stands in its history, as a claim that is short enough for every request of a client:
+     * its lineage has only the newest committed entry. Empty as long as the log may still change to another history.
      */
     public Optional<Claim> position() {
         long index = Math.min(committed(), log.last().index());
@@ -90,7 +90,11 @@ public final class OwnHistory {
         return (history.id() * 31 + store.current().followed().lastNonce()) * 31 + state;
     }
 
-    /** @param receiverHas whether the receiver has lately shown this fingerprint, and so needs no claim */
+    /**
+     * Returns the tag for a message to a peer.
+     *
+     * @param receiverHas tells whether the receiver has recently shown this same fingerprint, and so needs no claim
+     */
     public HistoryTag tag(LongPredicate receiverHas) {
         long own = fingerprint();
         return new HistoryTag(own, receiverHas.test(own) ? Optional.empty() : Optional.of(claim()));
@@ -101,7 +105,10 @@ public final class OwnHistory {
         return log.isEmpty() && arriving.index() == 0;
     }
 
-    /** The leader sends a snapshot up to this entry. It may be installed after another leader has been heard. */
+    /**
+     * Notes that the leader is sending a snapshot up to this entry. From now on the folder belongs to that leader's
+     * history, because the snapshot may still be installed after another leader has been heard.
+     */
     public void expectSnapshot(EntryId last) {
         arriving = last.index() > arriving.index() ? last : arriving;
     }
@@ -131,20 +138,23 @@ public final class OwnHistory {
         return log.isEmpty() && history().settled();
     }
 
-    /** Saves that a history with committed entries exists. The log must be empty, and so belongs to none. */
+    /**
+     * Saves that this server has heard of a history with committed entries, so that it founds no new one. Call it only
+     * while the log is empty.
+     */
     public void hearOf(History living) {
         if (!history().settled()) {
             store.save(living.asSettled(), Lineage.NONE, Lineage.NONE);
         }
     }
 
-    /** Whether this server has followed the leader whose log this is, or is that leader. */
+    /** Whether the claim names the same last leader as this server's log does. That leader may be this server. */
     public boolean hasSameLeader(Claim other) {
         long nonce = other.lineage().lastNonce();
         return nonce != Lineage.NO_NONCE && nonce == store.current().followed().lastNonce();
     }
 
-    /** Returns a term that has had one leader by this server's knowledge and another in this lineage. */
+    /** Returns a term whose leader in the other lineage is not the one that this server knows for that term. */
     public OptionalLong termLedTwice(Lineage other) {
         return other.terms().stream()
                 .filter(term -> areRivals(term.nonce(), store.current().nonceOf(term.term())))
@@ -156,7 +166,7 @@ public final class OwnHistory {
         return one != other && one != Lineage.NO_NONCE && other != Lineage.NO_NONCE;
     }
 
-    /** Whether a log with this entry lacks an entry that is known as committed here. */
+    /** Whether this entry differs from the one that this server knows as committed at the same index. */
     public boolean contradicts(EntryId entry) {
         return entry.index() <= Math.min(committed(), log.last().index()) && !log.contains(entry);
     }
@@ -164,7 +174,7 @@ public final class OwnHistory {
     /**
      * Takes history and lineage from the leader. Call it before anything of that leader is stored.
      *
-     * @param tag of its request; empty if it runs an older version
+     * @param tag the tag of the leader's request; empty if the leader runs an older version
      */
     public void follow(Optional<HistoryTag> tag) {
         settlesAt = NEVER;
@@ -192,7 +202,8 @@ public final class OwnHistory {
     /**
      * Begins the term of this server as leader. Call it before the first entry of the term is appended.
      *
-     * @param named whether a cluster that this server founds gets an id, because no member of an older version is known
+     * @param named whether a cluster that this server founds gets an id. It gets none if a member is known to run an
+     *     older version
      */
     public void lead(long term, boolean named, LongSupplier random) {
         History next = history();
@@ -207,7 +218,10 @@ public final class OwnHistory {
         beforeFormatLevel(log.configuration().formatLevel(), random);
     }
 
-    /** This leader is about to append an entry at this format level. From level 5 on, every history has an id. */
+    /**
+     * Gives the history an id if it has none and the level requires one, which level 5 and later do. Call it before
+     * this leader appends an entry at that format level.
+     */
     public void beforeFormatLevel(int level, LongSupplier random) {
         if (level >= FormatLevel.FIFTH && history().origin() == History.Origin.UNNAMED) {
             settlesAt = log.last().index() + 1;
@@ -215,7 +229,10 @@ public final class OwnHistory {
         }
     }
 
-    /** A server of an older version shares the log. Its copy will have no id, so the id must not count. */
+    /**
+     * Stops relying on the id of this history, because a server of an older version shares the log and cannot store the
+     * id.
+     */
     public void giveUpId() {
         if (history().excludesUnnamed()) {
             change(history().unnamed());
@@ -237,7 +254,10 @@ public final class OwnHistory {
         }
     }
 
-    /** Has what is committed saved in the background, now and then. Call it at intervals. */
+    /**
+     * Asks the journal to save the last committed entry in the background, at most twice a second. Call it at
+     * intervals.
+     */
     public void tick() {
         EntryId entry = durablyCommitted();
         if (entry.index() > store.current().committed().index() && !clock.isWithin(BETWEEN_SAVES, savedAt)) {
@@ -246,7 +266,7 @@ public final class OwnHistory {
         }
     }
 
-    /** Saves what is committed, so that the next start comes to the same conclusions as this process. */
+    /** Saves the last committed entry at once, so that the server judges its peers after a restart as it does now. */
     public void saveCommitted() {
         EntryId entry = durablyCommitted();
         if (entry.index() > store.current().committed().index()) {

@@ -58,8 +58,8 @@ public final class LeaderLease {
     }
 
     /**
-     * Updates the age of the state: when this server was last certainly the leader, every committed entry was at or
-     * below {@code commitIndex}.
+     * Records in {@code stateAge} what the lease proves: at the last moment at which this server was certainly the
+     * leader, every committed entry was at or below {@code commitIndex}.
      */
     public void prove(StateAge stateAge, long commitIndex) {
         if (since != NEVER) {

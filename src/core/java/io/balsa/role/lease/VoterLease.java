@@ -16,9 +16,9 @@ public final class VoterLease {
     private long heardAt;
 
     /**
-     * @param silence the time for which, at least, no former process of this server can have made a promise
-     * @param now the clock, read after {@code silence} was measured, because this process may have been paused between
-     *     the two
+     * @param silence the time before now in which no former process of this server can have made a promise
+     * @param now the clock, which must be read after {@code silence} was measured, because this process may have been
+     *     paused between the two
      */
     public VoterLease(Duration span, Duration silence, long now) {
         this.span = span.toNanos();

@@ -13,7 +13,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 
 /**
  * Hands committed entries to the state machine's actor, the applier, in the order of the log. Only a few messages are
- * in flight at a time. Entries that are no longer in memory the applier reads from disk itself.
+ * in flight at a time. If entries are no longer in memory, the applier reads them from disk itself.
  */
 public final class CommitQueue {
     private static final int MAX_MESSAGES = 4;
@@ -54,7 +54,10 @@ public final class CommitQueue {
         return sentIndex;
     }
 
-    /** Whether a leader's snapshot up to this index is of use: it has uncommitted entries, or ends a pause. */
+    /**
+     * Whether this server needs a leader's snapshot up to this index. It does if the snapshot includes entries that are
+     * not committed here. While the queue is paused for a refill, any snapshot beyond the applier's entries will do.
+     */
     public boolean needsSnapshot(long index) {
         return index > (paused ? sentIndex : commitIndex);
     }
@@ -81,7 +84,7 @@ public final class CommitQueue {
     /**
      * Commits all entries up to {@code index}.
      *
-     * @param clients who wait for entries of which at least the first is now committed
+     * @param clients the waiting requests whose first entry is now committed
      */
     public void commit(long index, List<Pending.Batch> clients) {
         Invariant.check(index >= commitIndex, "commit index may not fall from %s to %s", commitIndex, index);

@@ -5,7 +5,7 @@ import io.balsa.model.NodeId;
 import java.util.LinkedHashSet;
 import java.util.Set;
 
-/** The newest names in the configurations that snapshots have replaced. */
+/** The names of servers in configurations that have been dropped from the log. Only the newest names are kept. */
 final class FormerMembers {
     private static final int MOST = 1024;
 

@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The newest entries of the log in memory, as consecutive blocks. With one command at a time these are tens of
- * thousands, and nearly every access is to the last few. So a search begins at the end.
+ * The newest entries of the log in memory, as consecutive blocks. If clients send one command at a time, there are tens
+ * of thousands of blocks. Nearly every access is to the last few, so a search begins at the end.
  */
 final class LogTail {
     /** Blocks before {@link #oldest} are evicted. Their slots are removed when they are half of the list. */
@@ -54,7 +54,7 @@ final class LogTail {
         return sum;
     }
 
-    /** See {@link RaftLog#blocks}. */
+    /** Reads consecutive entries, as {@link RaftLog#blocks} describes. */
     List<Entries> read(long index, long upTo, int maxBytes) {
         List<Entries> found = new ArrayList<>();
         int left = maxBytes;

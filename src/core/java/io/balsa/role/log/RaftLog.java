@@ -63,7 +63,7 @@ public final class RaftLog {
         return last().index() == 0;
     }
 
-    /** The base, and then the first entry of each later term. */
+    /** Returns the base of the log, followed by the first entry of each later term. */
     public List<EntryId> termStarts() {
         return terms.starts();
     }

@@ -18,8 +18,8 @@ public final class CatchUp {
     private Verdict verdict = Verdict.WAIT;
 
     /**
-     * @param now monotonic, ns
-     * @param last index of the last entry of the leader's log
+     * @param now the monotonic clock, in nanoseconds
+     * @param last the index of the last entry of the leader's log
      */
     public CatchUp(Limits limits, long now, long last) {
         this.limits = limits;

@@ -76,15 +76,16 @@ public record MembershipChange(
         return new MembershipChange(Collections.emptySortedMap(), new TreeSet<>(Set.of(node)), none, none, none);
     }
 
-    /** The reason why the change is impossible with the present members; empty when it is possible. */
+    /** Returns the reason why the change is impossible with the present members; empty when it is possible. */
     public Optional<Refusal> refusal(Configuration now) {
         return refusal(now, server -> false);
     }
 
     /**
-     * The same, but the removal of a former member is possible, and changes nothing.
+     * Returns the reason why the change is impossible, but allows the removal of a former member, which changes
+     * nothing.
      *
-     * @param wasMember tells a server that was removed before from a name that is mistyped
+     * @param wasMember distinguishes a server that was removed earlier from a mistyped name
      */
     public Optional<Refusal> refusal(Configuration now, Predicate<NodeId> wasMember) {
         if (contradictsItself() || votersAfter(now).isEmpty()) {
@@ -125,7 +126,7 @@ public record MembershipChange(
     /**
      * The next configuration to append; the present one when the change is complete.
      *
-     * @param now committed, and not joint
+     * @param now the present configuration, which must be committed and not joint
      * @param storageIds the data folders of the servers, as far as the leader knows them
      */
     public Configuration next(Configuration now, Map<NodeId, Long> storageIds) {

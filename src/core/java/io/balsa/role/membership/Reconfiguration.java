@@ -55,7 +55,7 @@ public final class Reconfiguration {
      * A change that an operator has asked for.
      *
      * @param requests the first request, and the equal ones that have come since
-     * @param change what of it is still to be done
+     * @param change the part of the change that is still to be done
      * @param newcomers the catch-up of the servers that are to become voters
      */
     private record PendingChange(
@@ -64,7 +64,10 @@ public final class Reconfiguration {
             return requests.getFirst().members();
         }
 
-        /** Lets another request wait for the end. The oldest one gets no answer when there are too many. */
+        /**
+         * Adds an equal request, which gets the same answer when the change ends. If too many wait, the oldest one is
+         * dropped without an answer.
+         */
         void join(ChangeMembers request) {
             if (requests.stream().noneMatch(earlier -> CompletedAdminRequests.isSame(earlier, request))) {
                 requests.addLast(request);
@@ -75,7 +78,10 @@ public final class Reconfiguration {
         }
     }
 
-    /** An operator asks for other members. A change that is under way, or was made, succeeds again. */
+    /**
+     * Handles an operator's request for other members. A request for a change that is under way waits for that change,
+     * and a request for a change that is already made succeeds.
+     */
     public void request(ChangeMembers request) {
         node.recorder().adminRequested(request, request.members().toString());
         Optional<AdminReply> before = node.completedAdminRequests().repeatedAnswer(request);
@@ -122,7 +128,9 @@ public final class Reconfiguration {
         return false;
     }
 
-    /** Takes a single step that no operator waits for. Call it only while this {@link #isIdle}. */
+    /**
+     * Appends the next configuration of a change that no operator waits for. Call it only while this {@link #isIdle}.
+     */
     public void step(MembershipChange change) {
         append(change.next(node.log().configuration(), storageIds()));
     }
@@ -219,8 +227,9 @@ public final class Reconfiguration {
     }
 
     /**
-     * When a majority of the present voters is quiet too, the leader itself may have paused. A change then waits until
-     * the leader hears them again, or steps down.
+     * Whether the leader has recently heard a majority of the present voters. If it has not, the leader itself may have
+     * been paused, so the silence of the future voters proves nothing. A change then waits until the leader hears the
+     * voters again, or steps down.
      */
     private boolean hearsPresentVoters() {
         return node.clock().isWithin(node.clock().timing().quietAfter(), followers.quorumHeard());

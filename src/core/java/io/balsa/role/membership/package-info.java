@@ -1,6 +1,6 @@
 /**
  * Changes of the members (§6, thesis §4). {@link io.balsa.role.membership.Reconfiguration} carries them out on a
- * leader, with decisions that need no actor and no clock.
+ * leader. The other classes make its decisions, and need neither an actor nor a clock.
  */
 @InternalApi
 package io.balsa.role.membership;

@@ -61,7 +61,7 @@ public final class Recorder {
     /**
      * The server has recovered.
      *
-     * @param configuration the one it begins with, which is not published
+     * @param configuration the server's first configuration, which is not published as a change
      */
     public void started(Configuration configuration) {
         publishedTerm = server.currentTerm();

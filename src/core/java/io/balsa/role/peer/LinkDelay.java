@@ -13,18 +13,22 @@ import java.util.concurrent.TimeUnit;
  * round trip, or the time by which a {@link Hello} came later than announced. Both include the queues and pauses of the
  * two processes.
  *
- * <p>The delay is the highest sample, and fades while quicker ones follow: quickly while it is long, because outages
- * give long samples too, and then slowly. It does not change while the peer is silent, so a peer that dies is noticed
- * as quickly as it answered before. All moments are nanoseconds on this server's clock.
+ * <p>The delay is the highest recent sample, and decays while lower samples follow. A long delay decays quickly,
+ * because an outage gives long samples too. A moderate delay decays slowly. It does not change while the peer is
+ * silent, so a peer that dies is noticed as quickly as it answered before. All moments are nanoseconds on this server's
+ * clock.
  */
 final class LinkDelay {
-    /** Only a delay that stretches the timeout by at most this factor fades slowly. Locks outlast such a failover. */
+    /**
+     * A delay decays slowly only up to the length that stretches the election timeout by this factor. A failover with
+     * such a timeout is still short enough that sessions keep their locks.
+     */
     private static final int REMEMBERED = 4;
 
-    /** It halves within this many of the shortest election timeouts. */
+    /** The slowly decaying delay halves within this many minimum election timeouts. */
     private static final int HALF_LIFE = 20;
 
-    /** The latest delay halves this many times in one half-life of the delay. */
+    /** The quickly decaying delay, {@link #latest}, halves this many times while the slow one halves once. */
     private static final int QUICKER = 10;
 
     /** The delay grows at most by this factor in one hello interval, so that a single outage counts for little. */
@@ -51,7 +55,7 @@ final class LinkDelay {
         return Math.max(delay, latest);
     }
 
-    /** The same delay, but always fading quickly: what the next few messages will probably need. */
+    /** The delay in nanoseconds without its slowly decaying part. It predicts the delay of the next few messages. */
     long latestNanos() {
         return latest;
     }
@@ -70,7 +74,7 @@ final class LinkDelay {
      * Returns the stamp for a {@link Hello} that is sent now.
      *
      * @param next the longest time until the next one is sent
-     * @param majorityDelay with which this server reaches a majority, ns
+     * @param majorityDelay the delay in nanoseconds with which this server reaches a majority
      */
     Hello.Stamp stamp(long now, Duration next, long majorityDelay) {
         // An older stamp is not echoed, because the two clocks may have drifted apart since.
@@ -85,7 +89,10 @@ final class LinkDelay {
                 millis(majorityDelay));
     }
 
-    /** Takes the stamp of a {@link Hello} that has arrived now. The time that a peer was down is no delay. */
+    /**
+     * Measures the link with the stamp of a {@link Hello} that has just arrived. If the peer has opened a new link, as
+     * after a restart, the measurement begins anew, because the time for which it was down is no delay.
+     */
     void onHello(Hello.Stamp stamp, long now) {
         if (last.isPresent() && stamp.opened() == last.get().opened()) {
             add(Math.max(lateness(last.get(), now), roundTrip(stamp, now)), now);
@@ -102,7 +109,10 @@ final class LinkDelay {
         lastAt = now;
     }
 
-    /** Forgets the figures of a peer that is of a version without stamps again. Not at once: echoes have none. */
+    /**
+     * Forgets the measurements if the peer has sent no stamp for a while, as after a downgrade to a version without
+     * stamps. One greeting without a stamp is not enough, because the echo of a pass has none in any version.
+     */
     void onHelloWithoutStamp(long now) {
         if (now - lastAt > timing.firstWord().toNanos()) {
             last = Optional.empty();
@@ -111,13 +121,19 @@ final class LinkDelay {
         }
     }
 
-    /** A silence that no election timeout could bridge is an outage, and gives no sample. */
+    /**
+     * Returns by how much this greeting is later than the one before announced. A silence that even the longest
+     * election timeout could not bridge is an outage, and counts as 0.
+     */
     private long lateness(Hello.Stamp before, long now) {
         long late = now - lastAt - nanos(before.next());
         return late > ElectionTimeout.forDelay(timing, Long.MAX_VALUE).min().toNanos() ? 0 : late;
     }
 
-    /** A greeting from before the first contact may have waited for the peer to start, and gives no sample. */
+    /**
+     * Returns the round trip of the greeting that the stamp echoes. A greeting that was sent before the first contact
+     * may have waited for the peer to start, and counts as 0.
+     */
     private long roundTrip(Hello.Stamp stamp, long now) {
         long sentAt = openedAt + nanos(stamp.echo());
         return stamp.echo() == Hello.Stamp.NO_ECHO || sentAt - firstAt < 0 ? 0 : now - sentAt - nanos(stamp.held());

@@ -17,15 +17,14 @@ import java.util.stream.Stream;
 
 /**
  * Decides at which address this server reaches each member. The address in the configuration counts, unless the member
- * has moved. That takes two witnesses, because either alone may be wrong:
+ * has moved. A move needs two proofs, because either alone may be wrong:
  *
  * <ul>
- *   <li>This server's settings name the new address. They alone may be outdated.
- *   <li>The member greets from there with its known data folder, and no longer from the old address. It alone may be a
- *       copy of that folder.
+ *   <li>This server's settings name the new address. But the settings may be outdated.
+ *   <li>The member greets from there with its known data folder, and no longer from the old address. But the sender may run on a copy of that folder.
  * </ul>
  *
- * <p>The leader then records the new address in the configuration. A voter follows only voters, because the folder of a
+ * <p>The leader then records the new address in the configuration. A voter accepts only the move of another voter, because the folder of a
  * learner is not known: an earlier member of that name could take its place.
  */
 public final class MemberAddresses {
@@ -90,7 +89,7 @@ public final class MemberAddresses {
                 .toList();
     }
 
-    /** Notes an admitted greeting of a member, and returns whether its address is the one to use from now on. */
+    /** Notes an admitted greeting of a member, and returns whether the member has moved to the greeting's address. */
     boolean movesTo(NodeId member, String address) {
         Greeting greeting = new Greeting(address, clock.now());
         if (isSame(address, used.get(member))) {
@@ -110,12 +109,18 @@ public final class MemberAddresses {
         return last != null && isSame(last.address(), used.get(member)) && isRecent(last);
     }
 
-    /** A peer that does not hear this server greets it only once in each probe interval. */
+    /**
+     * Whether a greeting is recent. The limit includes the probe interval, because a peer that does not hear this
+     * server greets it only that often.
+     */
     private boolean isRecent(Greeting greeting) {
         return clock.isWithin(clock.timing().quietAfter().plus(clock.timing().probe()), greeting.at());
     }
 
-    /** The addresses at which only one member may answer: all but those that another member may have moved to. */
+    /**
+     * Returns each member with the address at which only that member may answer. An address that another member may
+     * have moved to is left out.
+     */
     SortedMap<NodeId, String> exclusive() {
         SortedMap<NodeId, String> all = new TreeMap<>(configuration.members());
         all.putAll(used);

@@ -30,7 +30,10 @@ public final class PeerLink {
     private Link link;
     private List<Link> alternatives = List.of();
 
-    /** The pass that the peer must show. It stays when the peer moves. */
+    /**
+     * The pass, a secret number that this server has given to the peer, and that the peer must show in its messages. It
+     * stays the same when the peer moves.
+     */
     private final long pass;
 
     private final Clock clock;
@@ -50,7 +53,10 @@ public final class PeerLink {
     private long fingerprint;
     private Optional<Hello> lastHello = Optional.empty();
 
-    /** @param tags makes the tag of a message, given whether the peer needs no claim for a fingerprint */
+    /**
+     * @param tags makes the history tag of a message. Its argument tells whether the peer already has a given
+     *     fingerprint, and so needs no claim
+     */
     public PeerLink(NodeId peer, Sender self, Link link, Clock clock, Function<LongPredicate, HistoryTag> tags) {
         this.tags = tags;
         this.peer = peer;
@@ -126,7 +132,7 @@ public final class PeerLink {
         return lastHeard != NEVER && clock.isWithin(quietAfter, lastHeard);
     }
 
-    /** The recent delay of this link, ns; see {@link LinkDelay}. */
+    /** The recent delay of this link in nanoseconds; see {@link LinkDelay}. */
     public long delay() {
         return delay.nanos();
     }
@@ -141,7 +147,7 @@ public final class PeerLink {
         return !isQuiet() && !delay.isOneWay();
     }
 
-    /** The delay with which the peer reaches a majority, as its last {@link Hello} says, ns. */
+    /** The delay in nanoseconds with which the peer reaches a majority, as its last {@link Hello} says. */
     long announcedDelay() {
         return delay.announced();
     }
@@ -163,8 +169,8 @@ public final class PeerLink {
     }
 
     /**
-     * Sends a small message. A process that has taken the peer's place gets one only now and then: it is refused, and
-     * with regular heartbeats it would take itself for a working member.
+     * Sends a small message. If another process has taken the peer's place, it gets a message only now and then: this
+     * server refuses that process, but regular heartbeats would make it believe that it is a working member.
      */
     public void tell(Function<Sender, RaftMessage> message) {
         boolean refused = replaced && !isHeardRecently();
@@ -182,10 +188,10 @@ public final class PeerLink {
     }
 
     /**
-     * Sends a {@link Hello}, which says who this server is and how it is reached; over a quiet link only when a probe
-     * is due.
+     * Sends a {@link Hello}, which says which server this is and how it is reached. A quiet link gets one only when a
+     * probe is due.
      *
-     * @param majorityDelay with which this server reaches a majority, ns
+     * @param majorityDelay the delay in nanoseconds with which this server reaches a majority
      */
     public void greet(Function<Sender, Hello> greeting, long majorityDelay) {
         Duration interval = clock.timing().hello();
@@ -215,8 +221,9 @@ public final class PeerLink {
     }
 
     /**
-     * Whether this may be a pass that the peer was given earlier, as by this server before a restart. The peer shows
-     * that until both connections are up and greetings have been exchanged, which an old address in DNS can delay.
+     * Whether the peer may have got this pass earlier, for instance from this server before its restart. The peer shows
+     * the old pass until both connections are up and greetings have been exchanged, and an outdated address in DNS can
+     * delay that.
      */
     public boolean mayBeOldPass(long shown) {
         return shown != 0

@@ -29,7 +29,7 @@ import org.slf4j.Logger;
 
 /**
  * The links to the other members, and to a limited number of servers that are no members by this server's newest
- * configuration. They are answered all the same, because that configuration may be older or newer than theirs (thesis
+ * configuration. This server answers those too, because its configuration may be older or newer than theirs (thesis
  * §4.2).
  */
 public final class Peers {
@@ -105,9 +105,10 @@ public final class Peers {
     }
 
     /**
-     * Returns the address at which a link works, if a configuration must not end that link. The configuration may
-     * record the very move, or be older than it: a server that catches up passes through old ones, and would lose its
-     * leader.
+     * Returns the address of a working link that must stay open although the configuration names another address; empty
+     * if the link is to be replaced. The configuration may just record the move that the link has already made. Or it
+     * may be older than the move: a server that catches up passes through old configurations, and would otherwise lose
+     * its leader.
      */
     private Optional<String> addressToKeep(NodeId member, String configured) {
         String current = isMember(member) ? memberAddresses.of(member) : unknownAddresses.get(member);
@@ -265,7 +266,8 @@ public final class Peers {
      * Finds the delay with which this server reaches the quickest majority of the voters that it hears and that hear
      * it. While there is no such majority, the last figure stays.
      *
-     * @param hasLeader without one, earlier slowness counts for less: no leadership needs protection from its return
+     * @param hasLeader whether a leader is known. Without one, only the latest delays count: the memory of earlier
+     *     delays serves to keep a working leader in place, and would now only slow the election down
      */
     public void measureMajority(Configuration configuration, boolean hasLeader) {
         ToLongFunction<PeerLink> delay = hasLeader ? PeerLink::delay : PeerLink::latestDelay;
@@ -275,19 +277,19 @@ public final class Peers {
         majorityDelay = negated == Long.MIN_VALUE ? majorityDelay : -negated;
     }
 
-    /** The result of {@link #measureMajority}, ns. */
+    /** The result of {@link #measureMajority}, in nanoseconds. */
     public long majorityDelay() {
         return majorityDelay;
     }
 
-    /** The delay with which a server reaches a majority, as far as this one knows, ns. */
+    /** The delay in nanoseconds with which a server reaches a majority, as far as this server knows. */
     public long majorityDelayOf(NodeId server) {
         return server.equals(self)
                 ? majorityDelay
                 : knows(server) ? link(server).announcedDelay() : 0;
     }
 
-    /** The recent delay of the link to a peer, ns; 0 for an unknown one. */
+    /** The recent delay of the link to a peer in nanoseconds; 0 for an unknown peer. */
     public long delayTo(NodeId peer) {
         return knows(peer) ? link(peer).delay() : 0;
     }

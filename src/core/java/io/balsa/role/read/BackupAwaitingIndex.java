@@ -11,7 +11,10 @@ import io.balsa.role.state.Node;
  * committed when its request arrived. It does not wait for the state machine.
  */
 public record BackupAwaitingIndex(Node node, AdminRequest.GetBackup request) implements ReadAwaitingIndex {
-    /** Backs up to the commit index, which has reached the read index and is never before the log's base. */
+    /**
+     * Begins a backup that ends at the commit index. That index has reached the read index, and unlike the read index
+     * it cannot have been compacted away.
+     */
     @Override
     public void read(long readIndex) {
         EntryId committed = new EntryId(node.commitIndex(), node.log().termAt(node.commitIndex()));
@@ -19,8 +22,9 @@ public record BackupAwaitingIndex(Node node, AdminRequest.GetBackup request) imp
     }
 
     /**
-     * A server whose folder is lost may hold the last copy, and may never have a leader again. It sends its whole log,
-     * like a backup from the folder of a stopped server.
+     * Refuses the backup, unless this server's data folder is lost. Such a server may hold the last copy of the data,
+     * and may never have a leader again. So it sends its whole log, as a backup from the folder of a stopped server
+     * would.
      */
     @Override
     public void refuse() {

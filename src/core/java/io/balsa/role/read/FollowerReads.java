@@ -21,7 +21,7 @@ public final class FollowerReads {
     private final Node node;
     private final LongSupplier random;
 
-    /** How long a request may stay unanswered before it is repeated, ns. */
+    /** How many nanoseconds a request may stay unanswered before it is repeated. */
     private final long timeout;
 
     private final Deque<Waiting> waiting = new ArrayDeque<>();

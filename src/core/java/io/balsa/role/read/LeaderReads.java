@@ -38,7 +38,9 @@ public final class LeaderReads {
     private boolean anyMayWaitForChange;
 
     /**
-     * @param since when the read arrived, ns
+     * A read that waits for a confirmation round.
+     *
+     * @param since when the read arrived, in nanoseconds
      */
     private record Waiting(ReadAwaitingIndex pendingRead, long since) {}
 
@@ -119,8 +121,8 @@ public final class LeaderReads {
     }
 
     /**
-     * Refuses all reads, also those that wait for a change, because this server no longer leads. Keeps what its last
-     * round proves of its state.
+     * Refuses all reads, also those that wait for a change, because this server no longer leads. Records how recent the
+     * last confirmed round proves this server's state to be, for later stale reads.
      */
     public void end() {
         if (anyMayWaitForChange) {

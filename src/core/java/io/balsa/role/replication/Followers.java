@@ -23,7 +23,9 @@ public final class Followers {
     private final Consumer<NodeId> reportSetBack;
     private boolean anySetBack;
 
-    /** @param reportSetBack is told each voter that lacks entries that it had acknowledged */
+    /**
+     * @param reportSetBack is called for each voter that lacks entries that it had acknowledged
+     */
     public Followers(Node node, Consumer<NodeId> reportSetBack) {
         this.node = node;
         this.reportSetBack = reportSetBack;
@@ -40,9 +42,9 @@ public final class Followers {
     }
 
     /**
-     * Returns the progress that the response is about; null if its sender is no follower. It begins anew when the
-     * follower has another data folder, or lacks entries that it had acknowledged. The leader sends those again, but no
-     * longer counts the follower as a voter.
+     * Returns the progress that the response is about; null if its sender is no follower. The progress begins anew when
+     * the follower has another data folder, or lacks entries that it had acknowledged. The leader sends those again,
+     * but no longer counts the follower as a voter.
      */
     Progress progressOf(AppendEntries.Response response) {
         NodeId follower = response.from();
@@ -152,8 +154,9 @@ public final class Followers {
     }
 
     /**
-     * The voter that should lead next: reachable, as eligible as possible, and with the highest match index. Equal ones
-     * take turns, because a voter without room or without its folder does not take over.
+     * The voter that should lead next: reachable, as eligible as possible, and with the highest match index. Among
+     * equal voters, the one that was asked least often goes first, because a voter whose disk is full or whose folder
+     * is lost ignores the request.
      */
     public Optional<NodeId> successor() {
         Configuration configuration = node.log().configuration();

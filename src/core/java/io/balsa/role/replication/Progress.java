@@ -41,7 +41,10 @@ public final class Progress {
     /** The leader's newest confirmation round when {@link #matchIndex} last rose. */
     private long matchRound;
 
-    /** What the log allows: never {@link State#SNAPSHOT}, which {@link #state} adds while a snapshot is sent. */
+    /**
+     * The state as far as the follower's log decides it. It is never {@link State#SNAPSHOT}: {@link #state} returns
+     * that while a snapshot is being sent.
+     */
     private State logState = State.REPLICATE;
 
     private Optional<SnapshotTransfer> snapshotTransfer = Optional.empty();
@@ -52,7 +55,10 @@ public final class Progress {
     /** The last entry that was sent on the connection for large messages. */
     private long lastBulkIndex;
 
-    /** Since when the leader waits for the next acknowledgement, and a fading maximum of such waits, ns. */
+    /**
+     * Since when the leader has been waiting for the next acknowledgement, and a decaying maximum of such waits. Both
+     * are in nanoseconds.
+     */
     private long waitingSince;
 
     private long timeToStore;
@@ -68,15 +74,15 @@ public final class Progress {
         /** Only empty requests, until the follower accepts one: the leader looks for where the logs agree (§5.3). */
         PROBE,
         /**
-         * One request with entries at a time, until the follower has stored one: it may have no room, and would refuse
-         * all that follow.
+         * One request with entries at a time, until the follower has stored one. The follower may have no room for that
+         * request, and would then refuse all later ones.
          */
         SINGLE,
         /** Requests with entries one after another, without waiting for the answers, up to the configured limits. */
         REPLICATE,
         /**
-         * Chunks of a snapshot: the leader's log no longer holds the next entry that the follower needs (§7). When the
-         * transfer ends early, because the follower turns out to need no snapshot, its state before still holds.
+         * Chunks of a snapshot: the leader's log no longer holds the next entry that the follower needs (§7). If the
+         * follower turns out to need no snapshot, the transfer ends and the follower returns to its previous state.
          */
         SNAPSHOT
     }
@@ -166,7 +172,8 @@ public final class Progress {
 
     /**
      * Whether entries on the connection for large messages have made no progress for so long that they count as lost.
-     * The follower does not refuse anything in this case: meanwhile heartbeats name only entries that it has.
+     * Only this timeout reveals the loss. No refusal does, because the heartbeats in the meantime name only entries
+     * that the follower has.
      */
     boolean isBulkOverdue(Duration timeout, long now) {
         return isBulkInFlight() && now - bulkSince > timeout.toNanos();
@@ -216,7 +223,7 @@ public final class Progress {
         nextIndex = Math.max(nextIndex, matchIndex + 1);
     }
 
-    /** How long the follower has recently needed to acknowledge entries, ns. */
+    /** How many nanoseconds the follower has recently needed to acknowledge entries. */
     long timeToStore() {
         return timeToStore;
     }
@@ -233,7 +240,7 @@ public final class Progress {
         entriesInFlight += batch.count();
     }
 
-    /** As {@link #onSent}, on the connection for large messages. */
+    /** Does the same as {@link #onSent} for entries that were sent on the connection for large messages. */
     void onSentInBulk(Entries batch, long now) {
         if (!isBulkInFlight()) {
             bulkSince = now;
@@ -256,7 +263,10 @@ public final class Progress {
         return storage;
     }
 
-    /** Whether a response comes from another data folder than those before; then nothing known here is true of it. */
+    /**
+     * Whether a response comes from another data folder than those before; if so, this progress does not describe its
+     * sender.
+     */
     boolean isFromAnotherFolder(Rpc.Response response) {
         return storage.filter(known -> known != response.sender().storage()).isPresent();
     }
@@ -275,7 +285,10 @@ public final class Progress {
         return removedSince;
     }
 
-    /** Takes from any response, positive or not, what it says about contact with the follower. */
+    /**
+     * Notes that the follower was heard, and which round it has answered. This holds for a refusal as for an
+     * acceptance.
+     */
     void onAnswered(AppendEntries.Response response, long now) {
         storage = Optional.of(response.sender().storage());
         lastHeard = now;
@@ -344,7 +357,10 @@ public final class Progress {
         setBack = found;
     }
 
-    /** Whether a refusal answers the newest request, and not one whose question is settled by now. */
+    /**
+     * Whether a refusal still tells the leader something. A refusal of an older request does not, if the leader has
+     * since learnt that the logs agree there, or is probing another index.
+     */
     boolean isCurrentRefusal(AppendEntries.Response refusal) {
         long previous = refusal.previous().index();
         return previous > matchIndex && (isProbing() ? previous == nextIndex - 1 : previous < nextIndex);

@@ -238,8 +238,8 @@ public final class Replication {
     private void send(NodeId follower, Progress progress, Batch batch) {
         EntryId previous = node.log().idAt(progress.nextIndex() - 1);
         byte[] block = batch.block();
-        // What follows a large message takes the same connection: on the other one it would arrive first and be
-        // refused.
+        // Entries that follow a large message take the same connection. On the connection for small messages they would
+        // arrive first, and the follower would refuse them.
         boolean bulk = block.length > Client.SMALL || progress.isBulkInFlight();
         node.peers()
                 .sendData(

@@ -8,7 +8,7 @@ import io.balsa.protocol.Local;
 import io.balsa.protocol.LogRead;
 import io.balsa.role.state.Node;
 
-/** A leader's side of InstallSnapshot (Figure 13): has the chunks read from disk, and sends them. */
+/** A leader's side of InstallSnapshot (Figure 13): asks the log reader for the chunks, and sends them. */
 final class SnapshotSender {
     private final Node node;
     private final Followers followers;

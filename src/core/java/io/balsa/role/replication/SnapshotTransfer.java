@@ -56,7 +56,10 @@ final class SnapshotTransfer {
         reading = true;
     }
 
-    /** A chunk could not be read. No other is read, because that one still counts as being read. */
+    /**
+     * Notes that a chunk could not be read. The transfer reads no further chunk, because this one still counts as being
+     * read.
+     */
     void markUnreadable() {
         unreadable = true;
     }

@@ -30,7 +30,9 @@ public final class CompletedAdminRequests {
         last.put(request.getClass(), new Completed(request, answer));
     }
 
-    /** Does the same for a request that was never begun. */
+    /**
+     * Answers the operator, and remembers the answer, for a request that the leader has refused without beginning it.
+     */
     public void refuse(AdminRequest request, AdminReply answer) {
         request.replyTo().tell(answer);
         lastRefused.put(request.getClass(), new Completed(request, answer));

@@ -135,7 +135,10 @@ public final class LogCompaction {
         }
     }
 
-    /** A segment that the snapshot covers is damaged. Without it, the follower that needs it gets the snapshot. */
+    /**
+     * Drops the entries that the snapshot covers, because a segment among them is damaged. The follower that needed
+     * that segment then gets the snapshot.
+     */
     public void dropDamaged() {
         node.logger().warn("{} drops old entries, because some are damaged; check its disk", node.id());
         workers.journal().tell(new Journal.Compact(last().index(), 0));

@@ -34,8 +34,8 @@ public record MemberStatus(
      *
      * <p>It need not be a voter by its own configuration, which may be older than the candidate's (thesis §4.2). But a
      * server that joined with an empty folder under the name of an earlier voter does not know how that voter has
-     * voted. It waits until its log shows that the cluster knows about the empty folder: until then it is not a learner
-     * there.
+     * voted. It grants no vote until its log shows it as a learner, or names its new folder, which proves that the
+     * cluster knows that the old folder is gone.
      */
     public boolean mayGrant() {
         return isKnownBy(!joined || configuration.isLearner(self));

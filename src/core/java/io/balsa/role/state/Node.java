@@ -158,7 +158,7 @@ public final class Node {
         return hardState().currentTerm();
     }
 
-    /** Who received its vote in the current term; persistent. */
+    /** The candidate that received this server's vote in the current term; persistent. */
     public Optional<NodeId> votedFor() {
         return hardState().votedFor();
     }
@@ -225,9 +225,9 @@ public final class Node {
     }
 
     /**
-     * Whether this server may grant a vote. It may not while a leader's lease that it helped to confirm, before its
-     * last start or since, can still be valid, or while others cannot rely on its memory. A server that is the only
-     * member has confirmed no other leader's lease.
+     * Whether this server may grant a vote. It may not while a leader's lease that it helped to confirm can still be
+     * valid, even if it did so before its last start. Nor may it while it may have forgotten earlier votes, or cannot
+     * save this one. A server that is the only member has confirmed no other leader's lease.
      *
      * @param transfer whether the leader itself asked for the election
      */
@@ -326,7 +326,7 @@ public final class Node {
     /**
      * Commits all entries up to {@code index}.
      *
-     * @param clients who wait for entries of which at least the first is now committed
+     * @param clients the waiting requests whose first entry is now committed
      */
     public void commit(long index, List<Pending.Batch> clients) {
         boolean more = index > commitIndex();
@@ -345,8 +345,9 @@ public final class Node {
     }
 
     /**
-     * The log time of the newest entry, ms. Log time continues from there when this server leads. Entries that were
-     * removed from the log do not count: they may be ahead of the time by which the cluster went on without them.
+     * The log time of the newest entry, in milliseconds. Log time continues from there when this server leads. Entries
+     * that were removed from the log do not count: they may be ahead of the time by which the cluster went on without
+     * them.
      */
     public long logTime() {
         return log.last().equals(logCompaction.last()) ? logCompaction.time() : logTime;

@@ -17,7 +17,7 @@ import java.util.function.ToLongFunction;
  * io.balsa.replica}. The roles ask for the consequences, and never for the reasons.
  */
 public interface Replica {
-    /** Whether a member may lead: this server, or another by what it has said last. */
+    /** Whether a member may lead. For another member than this server, the answer rests on its last greeting. */
     Eligibility eligibility(NodeId member);
 
     /** How much this server is preferred as a leader: its configured priority, or 0 while another should lead. */
@@ -35,13 +35,13 @@ public interface Replica {
     /** The entries that the log should keep although a snapshot covers them; empty for none. */
     Optional<Retention> retention();
 
-    /** What this server can read. The roles pass it on to peers and operators. */
+    /** The format levels that this server can read and agrees to. The roles pass them on to peers and operators. */
     Hello.Formats formats();
 
-    /** What the peers must know. The roles pass it on. */
+    /** The part of a greeting that describes this replica. The roles pass it on to the peers without reading it. */
     Hello.Replica greeting();
 
-    /** What operators see. The roles pass it on. */
+    /** The part of the status that describes this replica. The roles pass it on to operators without reading it. */
     AdminReply.Replica status();
 
     /** Whether the request is for {@link #answer}, or for {@link Upkeep#answer} on a leader. */
@@ -54,7 +54,7 @@ public interface Replica {
     /** Answers an operator while this server does not lead. */
     AdminReply answer(AdminRequest request, Optional<NodeId> leader);
 
-    /** The host of the state machine has found something. */
+    /** The host of the state machine reports a finding, such as a digest, a failing command or a damaged file. */
     void onFinding(Local.Finding finding);
 
     /** This follower has found its leader. */
@@ -69,19 +69,25 @@ public interface Replica {
     /** The leader's snapshot up to this index is durable and replaces the state. */
     void onInstalled(long index);
 
-    /** Call it before each round of greetings. */
+    /** Does the replica's periodic checks. Call it before each round of greetings. */
     void tick();
 
-    /** This server has been elected. The result lives as long as that leadership. */
+    /** Notes that this server has been elected, and returns the upkeep for the duration of that leadership. */
     Upkeep lead(Proposer leader);
 
     /** Whether a member may lead. */
     enum Eligibility {
         ELIGIBLE,
-        /** It may lead, but could serve no client. Any eligible member is a better choice. */
+        /**
+         * The member may lead, but could serve no client, because its machine fails on a command. Any eligible member
+         * is a better choice.
+         */
         LAST_CHOICE,
         INELIGIBLE,
-        /** It needs another leader to recover, so it leads only to bring an eligible voter's log up to date. */
+        /**
+         * The member's state is damaged, and only another leader can refill it. So it leads only to bring the log of an
+         * eligible voter up to date, and then hands over.
+         */
         ONLY_TO_HAND_OVER;
 
         public boolean mayLead() {
@@ -89,18 +95,21 @@ public interface Replica {
         }
     }
 
-    /** The entries from an index on, as long as they have at most so many bytes. */
+    /** Asks the log to keep the entries from {@code fromIndex} on, as long as they take at most {@code maxBytes}. */
     record Retention(long fromIndex, long maxBytes) {}
 
-    /** What a leader appends for the sake of the replicas. */
+    /** The work that a leader does for the replicas of all members, mostly by appending entries. */
     interface Upkeep {
         /** The configuration that the term must begin with, given the newest one; empty if that one may stay. */
         Optional<Configuration> opening(Configuration newest);
 
-        /** Call it whenever the configuration is committed and no change of members is due. */
+        /**
+         * Appends a configuration with a newer format level or newer machine versions, if all members are ready for
+         * them. Call it whenever the configuration is committed and no change of members is due.
+         */
         void proceed();
 
-        /** Call it at every heartbeat. */
+        /** Does the leader's periodic work for the replicas. Call it at every heartbeat. */
         void tick();
 
         /** Whether the client should ask again, because the leader expects to serve it better in a moment. */
@@ -123,10 +132,16 @@ public interface Replica {
         /** Appends a configuration with the same members, however busy the leader is. */
         void reconfigure(Configuration next);
 
-        /** Whether the log needs an entry, so that its time reaches this expiry or is not lost with the leader. */
+        /**
+         * Whether the leader should append an empty entry now. That is so when the time of this expiry has come, or
+         * when too much log time would be lost if the leader failed.
+         */
         boolean needsEntryFor(long expiry);
 
-        /** Has each follower sent a snapshot that exceeds its index, besides its entries; -1 asks for none. */
+        /**
+         * Tells the leader which followers want a snapshot in addition to their entries. For each follower, the
+         * function returns the index that the snapshot must exceed, or -1 if the follower wants none.
+         */
         void sendSnapshotsAfter(ToLongFunction<NodeId> index);
     }
 }

@@ -100,8 +100,9 @@ public final class Clock {
     }
 
     /**
-     * No server has answered a round of pre-votes. Before the first leader no delay is measured yet, so this counts as
-     * a failed election. It does so only when an election begins: until then, the server asks as often as before.
+     * Notes that no server has answered a round of pre-votes. Before the first leader no delay has been measured, so
+     * the silence may mean that the timeout is too short, and counts as a failed election. The longer timeout applies
+     * only once an election begins. Until then the server asks as often as before.
      */
     public void countSilence() {
         silences = hasKnownLeader ? 0 : Math.min(silences + 1, MOST_SILENCES);
@@ -116,7 +117,10 @@ public final class Clock {
         adapt();
     }
 
-    /** A rival begins an election. Returns true for the first one since this server has voted or heard a leader. */
+    /**
+     * Returns whether this server should yield to a rival that begins an election. It yields only to the first rival
+     * since it last voted or found a leader.
+     */
     public boolean yieldOnce() {
         boolean first = !yielded;
         yielded = true;
@@ -130,7 +134,7 @@ public final class Clock {
         timeout = ElectionTimeout.forDelay(timing, Math.max(delay, backoff));
     }
 
-    /** Lets a running election timer follow the timeout: a round under way may need more time, or less by now. */
+    /** Stretches or shortens a running election timer by the factor by which the timeout has changed. */
     private void rescaleElection() {
         if (timers.isTimerActive(Tick.ELECTION)) {
             double factor = (double) timeout.min().toNanos() / (double) armedWith.toNanos();

@@ -10,10 +10,12 @@ import java.time.Duration;
  * <p>Only liveness depends on these bounds. Leases count with the configured minimum, which they never fall below.
  */
 public record ElectionTimeout(Duration min, Duration max) {
-    /** The shortest timeout is at least this many delays. */
+    /** The minimum election timeout is at least this many times the delay of messages. */
     private static final int DELAYS = 3;
 
-    /** The largest factor. With the default settings it gives 16 to 32 s. */
+    /**
+     * The largest factor by which the configured timeout is stretched. With the default settings it gives 16 to 32 s.
+     */
     private static final int MOST = 32;
 
     /** The timeout for messages that are delayed by up to this many nanoseconds. */

@@ -13,7 +13,9 @@ public final class LeaderTime {
     private static final long SHORTEST_SILENCE = 250;
     private static final long LONGEST_SILENCE = 60_000;
 
-    /** A leader loses at most one part in so many of the time that it has led. */
+    /**
+     * When a leader fails, the log time that is lost is at most the time for which it has led, divided by this number.
+     */
     private static final int PARTS_OF_LEADERSHIP = 8;
 
     private final Clock clock;
