@@ -140,7 +140,9 @@ public final class Admin {
         return connection.runtime().request(() -> replicas().skip(index, wait));
     }
 
-    /** Returns these three requests for Balsa's own code. Their stages complete on Balsa's threads. */
+    /**
+     * Returns the requests to verify, refill and skip, for Balsa's own code. Their stages complete on Balsa's threads.
+     */
     @InternalApi
     public ReplicaAdmin replicas() {
         return new ReplicaAdmin(new ReplicaRequests(connection.runtime().direct()), connection.timeout());
@@ -169,7 +171,10 @@ public final class Admin {
         return toLeader(status -> change(status, members, deadline));
     }
 
-    /** A leader that was just elected is ready as soon as it has committed an entry. */
+    /**
+     * Asks the leader for a change of members. Asks again while the leader is not ready, because a leader that was just
+     * elected becomes ready as soon as it has committed an entry.
+     */
     private CompletionStage<Void> change(ClusterStatus before, Members members, long deadline) {
         boolean isRemoval = !members.remove().isEmpty()
                 && members.remove().stream().allMatch(id -> before.member(id).isPresent());
@@ -185,7 +190,10 @@ public final class Admin {
                 });
     }
 
-    /** The leader answers a promotion only when the member has caught up. */
+    /**
+     * Returns how to explain a missing answer. For a promotion the likely cause is a member that has not caught up,
+     * because the leader answers only after that.
+     */
     private static UnaryOperator<String> silence(Members members) {
         return reason -> members.promote().isEmpty()
                 ? reason
@@ -195,8 +203,10 @@ public final class Admin {
     }
 
     /**
+     * Returns the exception for a refused change of members.
+     *
      * @param isRemoval whether the request removes nodes that were members just before. A node of an earlier release
-     *     may have passed it on twice, and the first copy may be the reason why they are none now
+     *     may have passed the request on twice, so the refusal may only mean that the first copy has removed them
      */
     private static RuntimeException failure(MembersChanged.Refusal refusal, boolean isRemoval) {
         return switch (refusal) {
@@ -218,7 +228,10 @@ public final class Admin {
         };
     }
 
-    /** If the leader has stepped down before it got the request, the next leader shows the result. */
+    /**
+     * Returns the exception for a refused transfer. There is none if the leader stepped down before it got the request,
+     * because the caller then checks which node leads next.
+     */
     private static Optional<RuntimeException> failure(Transferred.Refusal refusal, String id) {
         return switch (refusal) {
             case NOT_LEADER -> Optional.empty();
@@ -261,7 +274,7 @@ public final class Admin {
         return System.nanoTime() - deadline < 0;
     }
 
-    /** A node that does not answer may have received the request. */
+    /** Turns a missing answer into an unknown outcome, because the node may have received the request. */
     static <T> CompletionStage<T> unknownIfUnanswered(CompletionStage<T> sent) {
         return unknownIfUnanswered(sent, UnaryOperator.identity());
     }
@@ -273,12 +286,17 @@ public final class Admin {
                 explain);
     }
 
-    /** Another node may have accepted the request before this one was sought in vain. */
+    /**
+     * Turns an unavailable repetition into an unknown outcome, because a node may have accepted the earlier attempt.
+     */
     static <T> CompletionStage<T> unknownIfUnavailable(CompletionStage<T> next) {
         return unknownIf(next, UnavailableException.class::isInstance, UnaryOperator.identity());
     }
 
-    /** A node has accepted the request, so no failure of a later step may say that it was not done. */
+    /**
+     * Turns a failure of a step into an unknown outcome. A node has already accepted the request, so the caller must
+     * not be told that nothing was done.
+     */
     static <T> CompletionStage<T> afterAcceptance(CompletionStage<T> step) {
         return unknownIf(
                 step,

@@ -31,13 +31,16 @@ final class CallbackThread {
     private static final Log LOG = new Log(Connection.class);
     private static final ThreadLocal<CallbackThread> CURRENT = new ThreadLocal<>();
 
-    /** A callback blocks when so many checks in a row find it. A pause of the whole process counts as one check. */
+    /**
+     * A callback counts as blocking when this many checks in a row find it still running. Checks are counted instead of
+     * time, so that a pause of the whole process counts only once.
+     */
     private static final int CHECKS = 4;
 
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(250);
     private static final int MOST_BLOCKED = 100;
 
-    /** The memory of a waiting answer beside its bytes. */
+    /** The bytes of memory that a waiting answer takes in addition to its content. */
     private static final int OVERHEAD = 128;
 
     private final long maxBytes;
@@ -56,7 +59,9 @@ final class CallbackThread {
     private int checksOfThisCallback;
     private int blocked;
 
-    /** The time of one thread as the callback thread. */
+    /**
+     * The turn of one thread as the callback thread. It ends when no answer waits, or when another thread takes over.
+     */
     private final class Turn implements Runnable {
         private volatile Thread thread;
 
@@ -79,7 +84,10 @@ final class CallbackThread {
         }
     }
 
-    /** The future of an answer, or one that depends on it. A callback that waited for it would wait for itself. */
+    /**
+     * The future of an answer, or one that depends on it. It refuses to let a callback wait for it, because the
+     * callback's own thread would have to complete it.
+     */
     private final class Stage<T> extends CompletableFuture<T> {
         private final CompletableFuture<?> answer;
 
@@ -152,7 +160,7 @@ final class CallbackThread {
     }
 
     /**
-     * @param maxBytes {@link #isFull} says when the waiting answers have more
+     * @param maxBytes the size of the waiting answers above which this object {@link #isFull}
      */
     CallbackThread(long maxBytes) {
         this.maxBytes = maxBytes;
@@ -170,7 +178,7 @@ final class CallbackThread {
         return new Stage<>();
     }
 
-    /** Returns a subscriber, for another thread, whose calls {@link #awaitCallbacks} waits for too. */
+    /** Wraps a subscriber that runs on another thread, so that {@link #awaitCallbacks} waits for its calls too. */
     <T> Consumer<T> awaited(Consumer<T> subscriber) {
         return value -> {
             calls.put(Thread.currentThread(), new CompletableFuture<>());
@@ -191,7 +199,10 @@ final class CallbackThread {
         return CURRENT.get() == this;
     }
 
-    /** Waits until the callbacks of all answers so far, and all subscribers, have returned; but not for the caller. */
+    /**
+     * Waits until the callbacks of all answers so far, and all running subscribers, have returned. If the caller is
+     * itself one of them, it does not wait for itself.
+     */
     void awaitCallbacks(Duration limit) {
         Stream<CompletionStage<?>> answers =
                 isCurrentThread() ? Stream.empty() : Stream.of(completing(CompletableFuture.completedFuture(null)));
@@ -225,7 +236,10 @@ final class CallbackThread {
         OwnThreads.CALLBACKS.execute(first);
     }
 
-    /** Returns null when the turn is over: no answer waits, or another thread has taken over. */
+    /**
+     * Returns the next answer to complete, or null when the turn is over because no answer waits or another thread has
+     * taken over.
+     */
     private synchronized Answer<?> next(Turn asking) {
         if (asking != turn) {
             blocked--;

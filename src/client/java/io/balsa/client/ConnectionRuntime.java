@@ -16,8 +16,12 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * What stands behind a {@link Connection}, for Balsa's own code: which thread completes a stage, and what ends when
- * the connection is closed. Several connections may use one client, each with its own answers to these questions.
+ * The internals of a {@link Connection}, for Balsa's own code. A runtime decides two things: which thread completes the
+ * stages of its connection, and what ends when that connection is closed. Several connections may use one client, each
+ * with a runtime that decides differently.
+ *
+ * <p>The methods named {@code send…} pass a request to the transport. Those named {@code …ForProgram} return a stage or
+ * a connection whose callbacks run on the {@link CallbackThread}, where the program's code may block.
  */
 @InternalApi
 public final class ConnectionRuntime {
@@ -27,7 +31,10 @@ public final class ConnectionRuntime {
     private final PendingFutures futures;
     private final Transport transport;
 
-    /** Present in a connection from {@link #share}: what ends when that is closed. */
+    /**
+     * Present in a connection from {@link #share}. It holds the sessions and subscriptions that end when that
+     * connection is closed.
+     */
     private final Optional<PendingFutures> shared;
 
     /** Empty when stages complete on the client's own thread. */
@@ -52,7 +59,7 @@ public final class ConnectionRuntime {
         this.direct = callbacks.isEmpty() ? connection : with(shared, Optional.empty());
     }
 
-    /** Returns the connection of a program, which ends together with its transport. */
+    /** Returns a connection for a program. Its requests fail when the transport ends. */
     static Connection owning(Transport transport, RequestQueue requestQueue) {
         Connection connection = over(transport, requestQueue).runtime().forProgram();
         transport.ended().thenRun(connection.runtime()::endRequests);
@@ -68,7 +75,7 @@ public final class ConnectionRuntime {
         return new ConnectionRuntime(requestQueue, futures, transport, lifetime, thread).connection;
     }
 
-    /** Returns this connection with a thread for the callbacks of a program. */
+    /** Returns a connection over the same client whose stages complete on a thread for the callbacks of a program. */
     public Connection forProgram() {
         CallbackThread thread = new CallbackThread(requestQueue.settings().maxPendingBytes());
         return with(shared, Optional.of(thread));
@@ -91,8 +98,8 @@ public final class ConnectionRuntime {
     }
 
     /**
-     * Begins a request over {@link #direct}, and returns a stage for the program. Refuses the request while too many
-     * answers wait for the callbacks of the program.
+     * Begins a request that completes on the client's thread, and returns a stage of it for the program. Refuses the
+     * request while too many answers wait for the callbacks of the program.
      */
     public <T> CompletionStage<T> request(Supplier<CompletionStage<T>> request) {
         if (callbacks.isPresent() && callbacks.get().isFull()) {
@@ -102,7 +109,10 @@ public final class ConnectionRuntime {
         return handOver(request.get());
     }
 
-    /** Returns a stage for the program. A request that has failed at once does so without another thread. */
+    /**
+     * Returns a stage that completes like this one, but on the thread for the program's callbacks. A stage that has
+     * already failed is returned as it is.
+     */
     public <T> CompletionStage<T> handOver(CompletionStage<T> stage) {
         return callbacks.isEmpty() || stage.toCompletableFuture().isCompletedExceptionally()
                 ? stage
@@ -114,7 +124,7 @@ public final class ConnectionRuntime {
         return callbacks.filter(CallbackThread::isCurrentThread).isPresent();
     }
 
-    /** Does {@link Connection#subscribe(long, Consumer)}. */
+    /** Implements {@link Connection#subscribe(long, Consumer)}. */
     CompletionStage<Void> subscribe(long from, Consumer<Delivered> subscriber) {
         CompletableFuture<String> closed = new CompletableFuture<>();
         shared.ifPresent(share -> share.addListener(closed::complete));
@@ -125,7 +135,7 @@ public final class ConnectionRuntime {
         return inquire(ended -> transport.subscribe(BlockingSubscriber.of(from, awaited, closed, ended)));
     }
 
-    /** Does {@link Connection#close}. */
+    /** Implements {@link Connection#close}. */
     void close() {
         if (shared.isPresent()) {
             shared.get().close(requestQueue.closedReason());
@@ -172,7 +182,7 @@ public final class ConnectionRuntime {
         return requestQueue.isClosingInOrder() || (lifetime().isClosed() && !futures.isClosed());
     }
 
-    /** Returns what requests are told when the client has ended. */
+    /** Returns the reason with which requests fail after the client has ended. */
     public String closedReason() {
         return requestQueue.closedReason();
     }
@@ -194,7 +204,7 @@ public final class ConnectionRuntime {
         return callbacks.map(CallbackThread::<T>newStage).orElseGet(CompletableFuture::new);
     }
 
-    /** Returns what {@link #close} of this connection closes. */
+    /** Returns the sessions and subscriptions that end when this connection is closed. */
     PendingFutures lifetime() {
         return shared.orElse(futures);
     }
@@ -216,17 +226,23 @@ public final class ConnectionRuntime {
         return namedMachines.require(connection);
     }
 
-    /** Sends a request of the program that changes nothing that the program could notice. */
+    /**
+     * Sends a request of the program that is harmless if its answer is lost, such as a query or the opening of a
+     * session. If the connection is closed before the answer, the request fails as unavailable.
+     */
     <T> CompletionStage<T> inquire(Consumer<OutcomeFuture<T>> command) {
         return request(() -> ask(command));
     }
 
-    /** Sends a request of the program that the client may still carry out when this connection is closed. */
+    /**
+     * Sends a request of the program that changes something. If the connection is closed before the answer, the outcome
+     * is unknown, because the cluster may still carry the request out.
+     */
     <T> CompletionStage<T> change(Consumer<OutcomeFuture<T>> command) {
         return request(() -> ask(command, Outcome.Unknown::new));
     }
 
-    /** Sends a request whose stage completes on the client's thread. */
+    /** Sends a harmless request of Balsa's own code. Its stage completes on the client's thread. */
     <T> CompletionStage<T> ask(Consumer<OutcomeFuture<T>> command) {
         return ask(command, Outcome.Unavailable::new);
     }

@@ -22,7 +22,7 @@ final class HttpAdminRequests {
     private sealed interface Open {
         long deadline();
 
-        /** Ends the request with a frame that no node has sent, or one that it has. */
+        /** Ends the request with a failure, which either a node has sent or the client has made up. */
         void fail(Frame.Failed failure);
     }
 
@@ -34,7 +34,7 @@ final class HttpAdminRequests {
             answer.accept(failure.<AdminReply>outcome());
         }
 
-        /** Ends a request that was sent and has no answer. */
+        /** Ends a request that was sent and has no answer. Its outcome is unknown unless it only reads. */
         void giveUp(Frame.Failed failure) {
             answer.accept(
                     question.isRepeatable()
@@ -43,7 +43,10 @@ final class HttpAdminRequests {
         }
     }
 
-    /** Waits for a tunnel, to learn the address of its node. */
+    /**
+     * A request for the addresses of servers. It waits for a tunnel, and is answered with the address of that tunnel's
+     * node.
+     */
     private record ListServers(long deadline, Consumer<? super Outcome<List<String>>> answer) implements Open {
         @Override
         public void fail(Frame.Failed failure) {
@@ -68,7 +71,7 @@ final class HttpAdminRequests {
         return unsent.isEmpty() && sent.isEmpty();
     }
 
-    /** Call it only while the node answers. */
+    /** Sends the requests that have not been sent yet. Call it only while the node answers. */
     void sendPending(long now) {
         for (Open open : unsent) {
             if (open instanceof Question asked) {
@@ -83,7 +86,7 @@ final class HttpAdminRequests {
         unsent.clear();
     }
 
-    /** Ignores the frames of other requests. */
+    /** Passes the answer in a frame to its request. Ignores the frames of other requests. */
     void onFrame(Frame frame) {
         if (frame instanceof Frame.Answered answered && sent.containsKey(frame.id())) {
             sent.remove(frame.id()).answer().accept(new Outcome.Done<>(answered.reply()));
@@ -97,7 +100,10 @@ final class HttpAdminRequests {
         }
     }
 
-    /** A second change would be a new request, so its caller must look at the cluster first. */
+    /**
+     * Marks the questions that only read to be sent again. A request that changes something ends with an unknown
+     * outcome: a second copy would count as a new request, so its caller must look at the cluster first.
+     */
     void connectionLost() {
         for (Question asked : sent.values()) {
             if (asked.question().isRepeatable()) {

@@ -70,7 +70,10 @@ final class HttpSubscriptions {
         return subscriptions.isEmpty();
     }
 
-    /** Call it only while the node answers. A consumer that still has a window of entries gets no second one. */
+    /**
+     * Subscribes those that have no subscription in the current tunnel. One whose consumer is still processing entries
+     * waits, so that it never holds two windows of entries. Call it only while the node answers.
+     */
     void sendPending(long now) {
         for (State state : subscriptions) {
             if (state.id == 0
@@ -86,7 +89,7 @@ final class HttpSubscriptions {
         subscriptions.forEach(state -> state.id = 0);
     }
 
-    /** Ignores the frames of other requests. */
+    /** Passes a delivery or a failure to its subscription. Ignores the frames of other requests. */
     void onFrame(Frame frame, long now) {
         State state = subscriptions.stream()
                 .filter(one -> one.id == frame.id())

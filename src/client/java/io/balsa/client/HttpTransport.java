@@ -60,7 +60,10 @@ final class HttpTransport implements Transport {
     private Optional<Duration> interval = Optional.empty();
     private boolean closed;
 
-    /** The last id of an admin request or a subscription. It counts down, and those of the dispatcher count up. */
+    /**
+     * The last id of an admin request or a subscription. These ids count down and the dispatcher's count up, so they
+     * never collide.
+     */
     private long ids;
 
     private HttpTransport(HttpClientSettings settings, Target target, RequestQueue requestQueue) {
@@ -287,7 +290,10 @@ final class HttpTransport implements Transport {
         }
     }
 
-    /** Also answers the requests that come after the end. */
+    /**
+     * Ends all open requests. It runs again for each task that arrives after the end, so late requests are answered
+     * too.
+     */
     private void endAll() {
         timer.cancel(false);
         CompletionStage<Void> unused = tunnel.close();
@@ -305,7 +311,7 @@ final class HttpTransport implements Transport {
         return tunnel.close();
     }
 
-    /** What the sockets report, and what the dispatcher asks. */
+    /** Receives the events of the sockets, and answers the dispatcher's questions. */
     private final class Events implements TunnelSocket.Listener, RequestDispatcher.Context {
         @Override
         public void onFrames(TunnelSocket socket, List<Frame> frames) {
@@ -341,7 +347,7 @@ final class HttpTransport implements Transport {
 
         @Override
         public void askWhoLeads(Endpoint endpoint) {
-            // The node says by itself when it knows a leader again.
+            // There is no need to ask: the node sends a frame by itself when it knows a leader again.
         }
     }
 }

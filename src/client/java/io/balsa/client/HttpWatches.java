@@ -19,8 +19,9 @@ import java.util.concurrent.Future;
 import java.util.function.Consumer;
 
 /**
- * The queries of watches that the node has sent before the client asked. A watch that asks in time shares such a query,
- * and sends nothing. No answer is kept for a watch that is late: it sends its own query, and gets all changes since.
+ * The queries that the node has sent on behalf of watches, before the client asked for them. A watch that asks while
+ * such a query is open shares its answer, and sends nothing. No answer is kept for a watch that asks later: that watch
+ * sends its own query, and gets all changes since its last answer.
  */
 final class HttpWatches {
     private final RequestQueue requestQueue;
@@ -45,7 +46,10 @@ final class HttpWatches {
         return outcome != null;
     }
 
-    /** Opens the next query before it passes the answer on, so that the watch finds it. */
+    /**
+     * Passes on the answer to a watch's query. First registers the next query, which the node has already sent, so that
+     * the watch finds it when it asks again.
+     */
     void onContinued(Frame.Continued frame, Endpoint tunnel, long now) {
         ByteBuffer key = ByteBuffer.wrap(frame.next());
         CompletableFuture<Outcome<Applied>> shared = new CompletableFuture<>();

@@ -221,7 +221,10 @@ public final class KeptSession implements AutoCloseable {
         return connection.runtime().request(() -> commands.submit(command, false));
     }
 
-    /** Submits a command that gives something back. It is repeated also while the client is refused. */
+    /**
+     * Submits a command that gives something back, such as a lock. Unlike {@link #submit(byte[])}, it is repeated even
+     * while the nodes refuse this client, because others wait for what it gives back.
+     */
     @InternalApi
     public CompletionStage<Applied> giveBack(String machine, byte[] command) {
         return commands.submit(MachineAddress.put(machine, command), true);
@@ -271,8 +274,8 @@ public final class KeptSession implements AutoCloseable {
     }
 
     /**
-     * Prolongs the session from the moment at which an answered command was sent. An answer that comes when the time is
-     * over ends it instead: the program may have learnt already that the session is lost.
+     * Prolongs the session from the moment at which an answered command was sent. An answer that comes after the
+     * lifetime is over ends the session instead, because the program may have learnt already that the session is lost.
      */
     boolean renew(long sentAt) {
         synchronized (this) {
@@ -290,7 +293,10 @@ public final class KeptSession implements AutoCloseable {
         return renewedAt + renewAfter - timers.nanos();
     }
 
-    /** There is one timer or one open renewal at a time, and each leads to the next. */
+    /**
+     * Sets the timer for the next renewal. At any time either this timer runs or a renewal is open, and the end of one
+     * starts the other.
+     */
     private void scheduleRenewal() {
         long due = TimeUnit.NANOSECONDS.toMillis(nanosUntilRenewal());
         after(Math.max(SessionCommands.SHORTEST_MILLIS, due), this::renewIfDue);

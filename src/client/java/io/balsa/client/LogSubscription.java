@@ -58,7 +58,7 @@ public final class LogSubscription implements AutoCloseable {
     private boolean answeredBefore;
     private boolean hasRead;
 
-    /** Entries that the node gets confirmed when the reader has taken them. */
+    /** Entries that have arrived. They are confirmed to the node when the reader has taken them. */
     private record Block(Entries entries, CompletableFuture<Void> taken) {}
 
     private LogSubscription(Connection connection, long from, Optional<String> machine) {
@@ -129,14 +129,20 @@ public final class LogSubscription implements AutoCloseable {
         return fresh;
     }
 
-    /** The timer's thread must not run the callbacks of the stage. */
+    /**
+     * Completes a stage with an empty list when its wait is over. It does so on the thread for callbacks, because the
+     * timer's thread must not run the program's code.
+     */
     private void giveNothing(CompletableFuture<List<LogEntry>> waiting) {
         CompletableFuture<List<LogEntry>> nothing = new CompletableFuture<>();
         connection.runtime().handOver(nothing).thenAccept(waiting::complete);
         nothing.complete(List.of());
     }
 
-    /** Returns whether the caller must read: the last stage has left no entries, and no read is under way. */
+    /**
+     * Makes this the current stage. Returns whether the caller must start a read, which it must unless a cancelled
+     * stage has left its entries behind or a read is under way.
+     */
     private synchronized boolean replaceStage(CompletableFuture<List<LogEntry>> fresh) {
         if (!stage.isDone()) {
             throw new IllegalStateException(
@@ -165,7 +171,10 @@ public final class LogSubscription implements AutoCloseable {
         connection.runtime().handOver(take()).whenComplete(this::onTaken);
     }
 
-    /** Decodes on the thread for callbacks, because the client's own thread renews sessions. */
+    /**
+     * Decodes the entries and gives them to the reader. This runs on the thread for callbacks, because the client's own
+     * thread must stay free to renew sessions.
+     */
     private void onTaken(Entries block, Throwable why) {
         List<LogEntry> entries = why == null ? select(block) : List.of();
         if (why == null && entries.isEmpty()) {
@@ -249,7 +258,10 @@ public final class LogSubscription implements AutoCloseable {
         }
     }
 
-    /** Servers refuse an index before their log in the same way as one that they have not applied yet. */
+    /**
+     * Finds out from the status of the servers why they refuse the index. They give the same refusal for an index that
+     * is compacted and for one that they have not applied yet.
+     */
     private synchronized void onOutOfRange(Collection<Status> servers) {
         long oldestIndex = servers.stream().mapToLong(Status::firstIndex).min().orElse(0);
         long newest = servers.stream()
@@ -268,7 +280,10 @@ public final class LogSubscription implements AutoCloseable {
         }
     }
 
-    /** A follower may lag, but a leader that hears a majority has every committed entry in its log (§5.4). */
+    /**
+     * Whether the subscription has read entries that the cluster does not have. Only a leader that hears a majority
+     * proves that, because it has every committed entry (§5.4), while a follower may lag.
+     */
     private boolean isAheadOf(Collection<Status> servers) {
         return servers.stream().anyMatch(server -> server.quorum() && Survey.leads(server))
                 && servers.stream().allMatch(server -> server.last().index() < next - 1);

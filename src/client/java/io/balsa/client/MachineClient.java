@@ -30,7 +30,7 @@ public final class MachineClient implements BalsaClient {
     @Override
     public CompletionStage<Applied> submit(byte[] command) {
         byte[] addressed = MachineAddress.put(name, command);
-        // A cluster that has opened a kept session knows named machines.
+        // A kept session needs no check for named machines: a cluster that has opened one supports them.
         return session.map(kept -> kept.submit(addressed).thenApply(this::known))
                 .orElseGet(() -> request(direct -> direct.submit(addressed)));
     }

@@ -35,7 +35,10 @@ final class NamedMachineCheck {
         return asked;
     }
 
-    /** The leader opens such a session only at a format level with named machines, and waits if that is near. */
+    /**
+     * Asks by opening a session with a lifetime of its own. The leader opens such a session only at a format level that
+     * has named machines, and postpones the request if the cluster is about to reach that level.
+     */
     private static CompletionStage<Void> ask(Connection direct) {
         return direct.openSession(Duration.ofSeconds(1))
                 .thenAccept(opened -> {})
@@ -45,7 +48,9 @@ final class NamedMachineCheck {
                                 : CompletableFuture.failedFuture(failure));
     }
 
-    /** A client that may only read gets no session. */
+    /**
+     * Reads the format level from a node's status instead, because a client that may only read cannot open a session.
+     */
     private static CompletionStage<Void> askAsReader(Connection direct) {
         return direct.runtime()
                 .servers()

@@ -20,7 +20,7 @@ public interface NodeAdmin {
     /** Returns the status of the node, and its view of the cluster. */
     CompletionStage<AdminReply.Status> status(String address);
 
-    /** Returns the state of the machine that the node runs on, and the peers whose messages it rejects. */
+    /** Returns the state of the host that the node runs on, and the peers whose messages it rejects. */
     CompletionStage<AdminReply.Condition> condition(String address);
 
     /**

@@ -8,11 +8,11 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * The open futures and sessions of a client, which end when the client is closed. A message to a stopped actor is lost,
- * so its future would never complete.
+ * The open futures and sessions of a client, which end when the client is closed. Without this class, a request that
+ * was sent to a stopped actor would never complete.
  */
 final class PendingFutures {
-    /** Each gets the reason why the client is closed. */
+    /** The listeners of the open futures and sessions. Each is called with the reason when the client is closed. */
     private final Set<Consumer<String>> open = ConcurrentHashMap.newKeySet();
 
     /** Empty until the client is closed. */
@@ -21,7 +21,7 @@ final class PendingFutures {
     /**
      * Sends a request and returns its future, which fails at once when the client is closed.
      *
-     * @param cutOff the outcome when the client is closed after it was sent, from the reason
+     * @param cutOff makes the outcome from the reason, if the client is closed after the request was sent
      */
     <T> CompletionStage<T> open(Consumer<OutcomeFuture<T>> request, Function<String, Outcome<T>> cutOff) {
         OutcomeFuture<T> future = new OutcomeFuture<>();

@@ -46,12 +46,14 @@ public final class ReplicaAdmin {
         this.timeout = timeout;
     }
 
-    /** A request that a node has accepted in this term, with {@link Begun#index}. */
+    /** The proof that a node has accepted a request: its term at that time, and {@link Begun#index}. */
     private record Accepted(long term, long index) {}
 
     /**
-     * @param among finds the node for a request
-     * @param silence what to say when it finds none
+     * The node that must get a request.
+     *
+     * @param among finds that node among the answers to a survey
+     * @param silence the message for the caller if it is not among them
      */
     private record Receiver(Function<Collection<Status>, Optional<Status>> among, String silence) {}
 
@@ -73,8 +75,9 @@ public final class ReplicaAdmin {
     }
 
     /**
-     * A leader is not ready while it digests its state for an earlier comparison. A new leader may have removed the
-     * entry of the old one, so it is asked again.
+     * Asks for a comparison, and waits for its result. The request is repeated while the leader is still digesting its
+     * state for an earlier comparison. It is also repeated after an election, because the new leader may have removed
+     * the old leader's entry.
      */
     private CompletionStage<Verification> verify(Deadline end) {
         return toLeader(AdminQuestion.Plain.VERIFY, end).thenCompose(accepted -> {
@@ -88,14 +91,20 @@ public final class ReplicaAdmin {
         });
     }
 
-    /** A machine may give no digest while its snapshot is written. */
+    /**
+     * Repeats a comparison that has left out a machine, because a machine may give no digest while its snapshot is
+     * being written.
+     */
     private CompletionStage<Verification> repeatedIfBusy(Verification result, Deadline end) {
         return result.isWorthRepeating() && !end.hasPassed()
                 ? TimerThread.pause(PAUSE).thenCompose(later -> verify(end))
                 : CompletableFuture.completedFuture(result);
     }
 
-    /** One replica agrees with itself, which says nothing about a cluster that has more. */
+    /**
+     * Returns the result, unless only one of several members was compared. That member agrees with itself, which proves
+     * nothing.
+     */
     private static Verification meaningful(Verification result) {
         if (result.isSound() && result.digests().size() < 2 && !result.omitted().isEmpty()) {
             throw new UnavailableException("nothing was compared: "
@@ -113,7 +122,10 @@ public final class ReplicaAdmin {
                 .thenCompose(accepted -> awaitRefill(id, accepted.index(), end));
     }
 
-    /** A member stops refilling when it has the leader's snapshot on disk. Its machine reads it after that. */
+    /**
+     * Waits until the member has applied the leader's snapshot. The end of its refill is not enough: that comes when
+     * the snapshot is on disk, and the machine reads the snapshot afterwards.
+     */
     private CompletionStage<Long> awaitRefill(String id, long before, Deadline end) {
         Function<Collection<Status>, Optional<Status>> ended = answers -> status(answers, id)
                 .filter(status -> !status.replica().map(Replica::refilling).orElse(true))
@@ -146,7 +158,10 @@ public final class ReplicaAdmin {
                 }));
     }
 
-    /** Blocked members may be missing from the answers, so one member must have passed the command. */
+    /**
+     * Returns why the command cannot count as skipped yet. It is not enough that no answer shows a blocked member,
+     * because the blocked members may not have answered. So one member must have passed the command.
+     */
     private static Optional<String> notSkipped(long index, Collection<Status> answers) {
         List<String> blocked = blockedAt(index, answers);
         if (!blocked.isEmpty()) {
@@ -177,7 +192,8 @@ public final class ReplicaAdmin {
     /**
      * Repeats a request until a node accepts it or refuses it for good.
      *
-     * @param ready until when to go on, even after {@code end}, while the receiver answers
+     * @param ready a second deadline. Until then the request is repeated even after {@code end}, as long as the
+     *     receiver answers
      */
     private CompletionStage<Accepted> send(Receiver receiver, AdminQuestion request, Deadline end, Deadline ready) {
         BiFunction<Boolean, String, CompletionStage<Accepted>> again = (late, reason) -> late
@@ -195,7 +211,8 @@ public final class ReplicaAdmin {
                 }
                 CompletionStage<Accepted> next =
                         again.apply(end.hasPassed() && ready.hasPassed(), passingReason(node, answer));
-                // A node of an earlier release may have passed it on twice, and the leader may have accepted one.
+                // The refusal is not certain: a node of an earlier release may have passed the request on twice, and
+                // the leader may have accepted the other copy.
                 return answer.refusal().get() == Begun.Refusal.NOT_LEADER ? Admin.unknownIfUnavailable(next) : next;
             });
         });
@@ -212,7 +229,7 @@ public final class ReplicaAdmin {
         return Admin.unknownIfUnanswered(members.ask(address, request));
     }
 
-    /** Returns the reason of a refusal that may pass, and throws any other. */
+    /** Returns the reason of a temporary refusal. Throws an exception for a final one. */
     private static String passingReason(Status node, Begun answer) {
         return switch (answer.refusal().orElseThrow()) {
             case REFUSED -> throw Admin.refused(answer.reason());

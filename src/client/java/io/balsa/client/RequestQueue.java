@@ -101,8 +101,9 @@ public final class RequestQueue {
     }
 
     /**
-     * Does the same for a {@link KeptSession}, which has the command in memory anyway. It is taken also when the queue
-     * is full, so that a flood of other commands costs no lock.
+     * Creates a request of a {@link KeptSession}. It is accepted even when the queue is full, so that a flood of other
+     * commands cannot make the session lose its locks. It needs no reservation, because the session holds the command
+     * in memory anyway.
      */
     public <T> Optional<SingleRequest<T>> keptRequest(
             SingleRequest.RequestSpec<T> spec, Consumer<? super Outcome<T>> answer) {
@@ -165,7 +166,7 @@ public final class RequestQueue {
 
     /** Moves all calls to the send queue, in the order in which they were added. */
     public void drainTo(SendQueue sendQueue) {
-        // In one step, because another thread may close the queue at any moment.
+        // The calls are taken in one atomic step, because another thread may close the queue at any moment.
         Call last = newest.get() == null ? null : newest.getAndUpdate(call -> call == CLOSED ? CLOSED : null);
         if (last != CLOSED) {
             moveTo(sendQueue, last);
@@ -180,7 +181,7 @@ public final class RequestQueue {
         }
     }
 
-    /** Sets what requests are told when the client has ended. */
+    /** Sets the reason with which requests fail after the client has ended. */
     public void setClosedReason(String reason) {
         closedReason = reason;
     }
@@ -200,7 +201,9 @@ public final class RequestQueue {
         return closingInOrder;
     }
 
-    /** Rejects all calls in the queue, and all later ones. For a client that has ended without doing so. */
+    /**
+     * Rejects all calls in the queue, and all later ones. It is for a client that has ended without draining the queue.
+     */
     public void close() {
         SendQueue left = new SendQueue();
         closeInto(left);

@@ -7,8 +7,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 
 /**
- * Ends a session in the cluster. It tries for {@code raft.client.timeout}, also while the client is refused, because
- * others would wait a whole time to live for what the session holds.
+ * Ends a session in the cluster. It keeps trying for {@code raft.client.timeout}, even while the nodes refuse this
+ * client, because other programs would otherwise wait a whole time to live for what the session holds.
  */
 final class SessionClosing {
     private static final Backoff PAUSE = Backoff.ofMillis(50, 200);
@@ -24,7 +24,7 @@ final class SessionClosing {
         this.deadline = System.nanoTime() + connection.timeout().toNanos();
     }
 
-    /** The stage completes on one of Balsa's own threads. */
+    /** Begins to close the session. The stage completes on one of Balsa's own threads. */
     static CompletionStage<Long> begin(Connection connection, long session) {
         SessionClosing closing = new SessionClosing(connection, session);
         closing.send(1);

@@ -21,7 +21,7 @@ final class SessionCommands {
 
     private static final Backoff RETRY = Backoff.ofMillis(SHORTEST_MILLIS, 400);
 
-    /** A renewal without an answer is sent again after this part of the lifetime. */
+    /** A renewal without an answer is sent again this many times within the lifetime of the session. */
     private static final int RENEWAL_REPEATS = 6;
 
     private final KeptSession session;
@@ -44,7 +44,7 @@ final class SessionCommands {
     /**
      * A command and the future of its caller.
      *
-     * @param insists whether it is repeated while the client is refused
+     * @param insists whether the command is repeated even while the nodes refuse this client
      */
     private record Sent(byte[] command, CompletableFuture<Applied> future, boolean insists) {}
 
@@ -78,7 +78,10 @@ final class SessionCommands {
         return future;
     }
 
-    /** Returns the client's refusal since the last answer, as an addition to the reason of a loss; usually empty. */
+    /**
+     * Returns why the nodes have refused this client since the last answer, as text to append to the reason for a lost
+     * session. It is usually empty.
+     */
     synchronized String refusal() {
         return refusal;
     }
@@ -98,8 +101,9 @@ final class SessionCommands {
     }
 
     /**
-     * Sends a renewal again and again until it is answered. The client repeats too late for a short session, and after
-     * an outage only the answer to a recent copy gives the session enough time for its next renewal.
+     * Sends a renewal again and again until it is answered. The client's own repetitions would come too late for a
+     * short session. Also, an answer extends the session from the time at which its copy was sent, so after an outage
+     * only a recent copy leaves enough time for the next renewal.
      */
     private void sendRenewal(long sequence) {
         if (send(sequence)) {
@@ -109,7 +113,7 @@ final class SessionCommands {
         }
     }
 
-    /** Returns false if the command has its final answer. */
+    /** Sends a command. Returns false, and sends nothing, if the command already has its final answer. */
     private boolean send(long sequence) {
         long sentAt = timers.nanos();
         Sent sent;
@@ -147,7 +151,10 @@ final class SessionCommands {
         }
     }
 
-    /** A refusal of the client would say that the command was not applied, and now that may be untrue. */
+    /**
+     * Notes that the command may have been applied. It is then repeated even while the nodes refuse this client,
+     * because failing with that refusal would tell the caller that the command was not applied.
+     */
     private synchronized void markDoubtful(long sequence) {
         open.computeIfPresent(sequence, (same, sent) -> new Sent(sent.command(), sent.future(), true));
     }

@@ -6,7 +6,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.Future;
 
-/** The clock of this machine and the timers of one {@link KeptSession}, which end with the session. */
+/** The clock of this host and the timers of one {@link KeptSession}, which end with the session. */
 final class SessionTimers implements KeptSession.Timers {
     private final Map<Object, Future<?>> pending = new HashMap<>();
     private boolean cancelled;

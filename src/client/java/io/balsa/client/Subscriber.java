@@ -7,7 +7,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Who gets the committed entries from an index on, until {@code cancelled} completes.
+ * A subscriber, which gets the committed entries from an index on, until {@code cancelled} completes.
  *
  * @param consumer must not block; its stage completes when these entries and all before them are processed. It gets a
  *     delivery without entries when the generation is first known, and when it changes
@@ -20,7 +20,10 @@ public record Subscriber(
         CompletionStage<?> cancelled,
         Consumer<? super Outcome<Void>> ended) {
 
-    /** Returns the end of a subscription whose position may belong to a lost history. */
+    /**
+     * Returns the outcome that ends a subscription after the generation has changed, because its position may belong to
+     * a lost history.
+     */
     public static Outcome<Void> otherGeneration(Delivered delivered, long next) {
         return new Outcome.Refused<>(
                 Outcome.Refusal.OUT_OF_RANGE,

@@ -16,8 +16,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /**
- * The way of a {@link Connection} to its cluster: the client actor, or one connection to an HTTP port. Ordinary
- * commands and queries reach it through the {@link RequestQueue}; these methods are for all other requests.
+ * How a {@link Connection} reaches its cluster: the client actor, or one connection to an HTTP port. Ordinary commands
+ * and queries reach it through the {@link RequestQueue}; these methods are for all other requests.
  *
  * <p>Any thread may call them, and none blocks. Answers come on a thread of the transport, which they must not block.
  */
@@ -67,13 +67,21 @@ public interface Transport {
     /** Asks the server at a full address. Its answer is of the kind that belongs to the question. */
     void ask(String address, AdminQuestion question, Consumer<? super Outcome<AdminReply>> answer);
 
-    /** Closes the client's session and waits for its threads, for some seconds. Does nothing for a borrowed client. */
+    /**
+     * Closes the client's session, and waits a few seconds for its threads. Does nothing if the client belongs to the
+     * caller that created the connection.
+     */
     default void stop() {}
 
-    /** Begins to end the client without closing its session. Does nothing for a borrowed client. */
+    /**
+     * Begins to end the client without closing its session. Does nothing if the client belongs to the caller that
+     * created the connection.
+     */
     default void abort() {}
 
-    /** Completes when a client of its own has ended, also when it has failed. */
+    /**
+     * Completes when the client has ended or failed, if this transport owns the client. Otherwise it never completes.
+     */
     default CompletionStage<?> ended() {
         return new CompletableFuture<Void>();
     }

@@ -98,7 +98,10 @@ public record Verification(
                 .toList();
     }
 
-    /** Compares the members at the index, from {@code least} on, for which most of them have digests. */
+    /**
+     * Compares the members' digests. Of the indexes from {@code least} on, it chooses the one for which most members
+     * have digests.
+     */
     static Verification of(Collection<Status> answers, long least) {
         SortedMap<String, Replica> replicas = new TreeMap<>();
         List<String> members =

@@ -29,10 +29,10 @@ import java.util.function.Consumer;
  * after a failure, the claim is released, so a late grant never stays.
  */
 final class Acquisition {
-    /** A wait that does not end by itself. */
+    /** A wait that is so long that it never ends. */
     static final Duration FOREVER = Duration.ofDays(25_000);
 
-    /** The time that the cluster has for its answer, however short the wait is. */
+    /** The cluster has at least this time for its answer, however short the caller's wait is. */
     private static final Duration SHORTEST_LIMIT = Duration.ofSeconds(3);
 
     /** The longest time for which one query waits in the cluster. */
@@ -137,7 +137,8 @@ final class Acquisition {
             pause.cancel(false);
             last = attempt;
         }
-        // An earlier attempt may have been granted while its session was being lost.
+        // The claim is kept only if it is the granted one. The grant may belong to an earlier attempt, which got it
+        // while its session was being lost.
         last.ifPresent(own -> own.end(
                 granted.filter(held -> held.session() == own.claim.session()).isPresent()));
     }
@@ -148,7 +149,10 @@ final class Acquisition {
         }
     }
 
-    /** The pause leaves most of the remaining wait for further attempts. */
+    /**
+     * Runs an action after a pause that grows with each failure. The pause takes at most a quarter of the remaining
+     * wait, to leave time for further attempts.
+     */
     private synchronized void afterFailure(Runnable action) {
         failures = Math.min(failures + 1, Short.MAX_VALUE);
         after(min(AFTER_FAILURE.after(failures), max(PAUSE, left().dividedBy(4))), action);
@@ -220,7 +224,10 @@ final class Acquisition {
             });
         }
 
-        /** Releases only after the command has ended, because it could be applied after its release otherwise. */
+        /**
+         * Ends the attempt, and releases its claim unless it was granted. The release waits until the command to
+         * acquire has ended, because that command could otherwise be applied after its release.
+         */
         void end(boolean granted) {
             if (over.compareAndSet(false, true)) {
                 Future<?> unused = claimed.thenAccept(exists -> {
@@ -267,7 +274,10 @@ final class Acquisition {
             }
         }
 
-        /** The leader may answer a little earlier than it was asked to. */
+        /**
+         * Handles the answer that the claim is still queued. An answer near the end of the wait confirms that the
+         * permits are taken. The margin allows for a leader that answers a little earlier than it was asked to.
+         */
         private void onWaiting(long askedAt) {
             taken = left().compareTo(LAST_ANSWER.plus(PAUSE)) <= 0;
             endIfTaken();
@@ -292,7 +302,10 @@ final class Acquisition {
             }
         }
 
-        /** A waiter keeps its place while the client is refused. If that lasts, it loses its session and is told. */
+        /**
+         * Whether a failure is temporary, so that the attempt goes on. A queued claim also keeps its place while the
+         * nodes refuse this client. If that refusal lasts, the session is lost, and the program learns of it that way.
+         */
         private boolean mayPass(RuntimeException failure) {
             return failure instanceof UnavailableException || (queued && Operation.isClientRefused(failure));
         }
@@ -307,8 +320,10 @@ final class Acquisition {
         }
 
         /**
-         * The first query needs no confirmation round. A state that has the claim is as new as the answer which has
-         * just shown it, and a grant is committed on any server. Only a state without the claim may be too old.
+         * Sends the first query for the grant as a lease read, which saves a confirmation round. This is safe even if
+         * the lease is wrong. An answer that shows the claim as waiting is no older than the reply that has just queued
+         * it, and a grant is committed whichever server reports it. Only an answer without the claim may be out of
+         * date, so that one is checked by a linearizable query.
          */
         private void askUnderLease() {
             ask(
@@ -323,7 +338,10 @@ final class Acquisition {
             ask(context.connection().machine(Context.LOCKS)::await, (reply, failure) -> true);
         }
 
-        /** When the answer with a grant is lost, the permits may stay unused until the query is over. */
+        /**
+         * Sends a query that waits for the grant. It waits at most a third of the time to live, because the permits
+         * stay unused until the query ends if the answer with the grant is lost.
+         */
         private void ask(
                 BiFunction<byte[], Duration, CompletionStage<Applied>> await,
                 BiPredicate<LockReply, Throwable> isCertain) {

@@ -10,8 +10,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
 /**
- * The locks under Pekko's leases, which share one session. Their stages complete on Balsa's own threads, and the
- * session is never closed, only abandoned.
+ * The locks on which Pekko's leases are built. They share one session. Their stages complete on Balsa's own threads,
+ * and the session is never closed, only abandoned.
  */
 @InternalApi
 public final class AsyncLocks {

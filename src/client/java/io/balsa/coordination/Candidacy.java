@@ -34,7 +34,7 @@ public final class Candidacy implements AutoCloseable {
     /** How often in a row the cluster was unavailable. */
     private int outages;
 
-    /** Guards the two fields below. The program could block the monitor of this object. */
+    /** Guards the two fields below. The monitor of this object is not used, because the program could hold it. */
     private final Object lock = new Object();
 
     /** The newest leadership; null while the thread waits for one, or pauses. */
@@ -84,7 +84,10 @@ public final class Candidacy implements AutoCloseable {
         }
     }
 
-    /** Returns what the caller can wait for. A callback of this candidacy cannot wait for its own end. */
+    /**
+     * Leaves the election, and returns a stage that completes when the candidacy has ended. For a callback of this
+     * candidacy the stage is complete at once, because the callback cannot wait for its own end.
+     */
     private CompletionStage<?> leave() {
         Leadership present;
         synchronized (lock) {
@@ -135,7 +138,7 @@ public final class Candidacy implements AutoCloseable {
                 .awaitInterruptibly()
                 .orElseThrow()) {
             outages = 0;
-            // After a failure of the program, another candidate follows during the pause.
+            // If the program has failed to begin its work, it pauses, so that another candidate can take over.
             failures = lead(held) ? 0 : Math.min(failures + 1, MOST_DOUBLINGS);
             pause = failures == 0 ? Duration.ZERO : PAUSE.multipliedBy(1L << (failures - 1));
         } catch (UnavailableException later) {

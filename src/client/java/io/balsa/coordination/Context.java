@@ -58,7 +58,10 @@ final class Context {
         return listeners;
     }
 
-    /** Each acquisition has an owner number of its own, so two threads of one process exclude each other too. */
+    /**
+     * Returns a new owner number. Each acquisition has its own, so that two threads of one process exclude each other
+     * too.
+     */
     long nextOwner() {
         return owners.incrementAndGet();
     }

@@ -43,7 +43,10 @@ public final class Coordination implements AutoCloseable {
 
     private static final Duration LISTENERS_TIMEOUT = Duration.ofSeconds(5);
 
-    /** Holders have this time even when the leaders have used up {@link #LISTENERS_TIMEOUT}. */
+    /**
+     * The listeners of lock holders get at least this time, even if ending the elections has used up
+     * {@link #LISTENERS_TIMEOUT}.
+     */
     private static final Duration SHORTEST_WAIT = Duration.ofMillis(200);
 
     private static final Duration CLUSTER_TIMEOUT = Duration.ofSeconds(2);

@@ -72,7 +72,10 @@ final class CurrentSession {
         return session;
     }
 
-    /** A log can block too, so it is written by another thread. */
+    /**
+     * Tells the program's listeners and the log that the session is lost. The log line is written by another thread
+     * too, because an appender can block.
+     */
     private void report(String reason) {
         if (closed) {
             return;

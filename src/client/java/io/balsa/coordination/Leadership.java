@@ -10,13 +10,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 
 /**
- * One term of a {@link Candidacy}: its thread calls {@code elected}, waits for the end of the term, and calls {@code
- * lost}.
+ * One term of a {@link Candidacy}: its thread calls {@code elected}, waits for the end of the term, and calls
+ * {@code lost}.
  *
- * <p>Programs do the leader's work in {@code elected}, and it may ignore the interrupt that the end sends. Then another
- * thread calls {@code lost} at once. The call after {@code elected} follows all the same, because {@code elected} may
- * have started more work in between. The term ends a moment before the session would be lost, so that the time which
- * {@code elected} has to return never makes {@code lost} late.
+ * <p>A program may do the leader's work inside {@code elected}, and may ignore the interrupt that the end of the term
+ * sends. In that case another thread calls {@code lost} while {@code elected} still runs. A second call of {@code lost}
+ * follows when {@code elected} has returned, because {@code elected} may have started more work in between. The term
+ * ends a moment before the session would be lost, so that the time which {@code elected} has to return never makes
+ * {@code lost} late.
  */
 final class Leadership {
     private static final Duration LONGEST_RETURN = Duration.ofMillis(500);
@@ -43,7 +44,10 @@ final class Leadership {
         this.program = program;
     }
 
-    /** Returns when the program has ended its work; false when {@code elected} has thrown an exception. */
+    /**
+     * Leads for one term, and returns when the program has ended its work. Returns false if {@code elected} has thrown
+     * an exception.
+     */
     boolean lead() {
         held.onLost(this::end);
         endBeforeSession();
@@ -68,7 +72,10 @@ final class Leadership {
         return begun;
     }
 
-    /** A call that the end of the term has interrupted is no mistake of the program. */
+    /**
+     * Calls {@code elected}. If the end of the term makes one of its requests fail, that does not count as a failure of
+     * the program.
+     */
     private void callElected() {
         try {
             program.elected().accept(new Election.Term(held.fence()));

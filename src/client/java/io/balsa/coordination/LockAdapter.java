@@ -15,7 +15,10 @@ import java.util.concurrent.locks.Lock;
 final class LockAdapter implements Lock {
     private static final Log LOG = new Log(SharedLock.class);
 
-    /** Changed by each unlock and each grant, so that a thread sees what the holder before it in this JVM wrote. */
+    /**
+     * Each unlock and each grant changes this counter. That gives a thread the memory guarantee of a {@link Lock}: it
+     * sees what the previous holder in this JVM wrote.
+     */
     private static final AtomicLong HAND_OVERS = new AtomicLong();
 
     private final Context context;
@@ -116,7 +119,7 @@ final class LockAdapter implements Lock {
         return Acquisition.within(time, context, wanted, Acquisition.Patience.FOR_CLUSTER);
     }
 
-    /** Returns false when this thread has not locked it yet. */
+    /** Counts one more lock of a thread that already holds it. Returns false if this thread does not hold it. */
     private boolean lockAgain() {
         Hold hold = holds.get(holder());
         if (hold == null) {
@@ -138,7 +141,10 @@ final class LockAdapter implements Lock {
         return granted.isPresent();
     }
 
-    /** A loop around {@code tryLock} must end when no later attempt can succeed. */
+    /**
+     * Returns false for a {@code tryLock} that the cluster did not answer. Throws instead if the client is closed,
+     * because a loop around {@code tryLock} would otherwise never end.
+     */
     private boolean notLocked(UnavailableException failure) {
         if (context.session().isClosed()) {
             throw failure;

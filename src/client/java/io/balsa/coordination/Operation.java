@@ -39,7 +39,7 @@ final class Operation<T> {
         this.begin = begin;
     }
 
-    /** Returns an operation of which nothing stays when the program stops waiting. */
+    /** Returns an operation that leaves no effect behind if the program stops waiting for it. */
     static <T> Operation<T> revocable(Connection connection, Supplier<Begun<T>> begin) {
         return new Operation<>(connection, true, begin);
     }
@@ -49,7 +49,10 @@ final class Operation<T> {
         return new Operation<>(connection, false, () -> new Begun<>(begin.get(), () -> {}));
     }
 
-    /** Returns such an operation, which is taken back as far as possible when the program stops waiting. */
+    /**
+     * Returns an operation that may take effect as soon as it has begun, and is taken back as far as possible if the
+     * program stops waiting for it.
+     */
     static <T> Operation<T> revocableWrite(Connection connection, Supplier<Begun<T>> begin) {
         return new Operation<>(connection, false, begin);
     }
@@ -110,7 +113,9 @@ final class Operation<T> {
         }
     }
 
-    /** The thread keeps an interrupt. */
+    /**
+     * Begins the operation and waits for its result, even if the thread is interrupted. The thread keeps the interrupt.
+     */
     T awaitUninterruptibly() {
         refuseCallback();
         try {
@@ -121,8 +126,9 @@ final class Operation<T> {
     }
 
     /**
-     * Returns a copy of an outcome, whose stack shows the call that has waited for it. The original is from one of
-     * Balsa's threads, and other callers may have it too. Any other exception keeps the stack of its cause.
+     * Returns a copy of a client's exception, so that its stack trace shows the program's call. The original was made
+     * on one of Balsa's threads, and other callers may have it too. An exception of any other kind is returned as it
+     * is.
      */
     private static RuntimeException forCaller(RuntimeException failure) {
         String message = failure.getMessage();
@@ -141,7 +147,10 @@ final class Operation<T> {
         return failure.getClass() == OutcomeUnknownException.class ? new OutcomeUnknownException(message) : failure;
     }
 
-    /** Logs the mistake too, because programs rarely look at the stage that a callback fails. */
+    /**
+     * Throws an exception if the caller is a callback, which must not block. Logs the mistake too, because programs
+     * rarely look at the stage of a callback that has failed.
+     */
     private void refuseCallback() {
         if (connection.runtime().isInCallback()) {
             IllegalStateException mistake = new IllegalStateException("a callback of a stage has called a blocking"

@@ -18,9 +18,9 @@ record OwnClaim(KeptSession session, Wanted wanted, long owner) {
     }
 
     /**
-     * Gives back the permits or the place. The session repeats this until it is confirmed. When the cluster no longer
-     * knows whether it has applied the command, another one follows. If it has, that changes nothing, because no other
-     * claim has this owner.
+     * Gives back the permits or the place. The session repeats this until it is confirmed. If the cluster no longer
+     * knows whether it has applied the release, a second release follows. That one is harmless, because no other claim
+     * has this owner.
      */
     CompletionStage<Applied> release() {
         return session.giveBack(Context.LOCKS, new LockCommand.Release(wanted.name(), owner).encode())

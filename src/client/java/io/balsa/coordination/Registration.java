@@ -42,7 +42,7 @@ public final class Registration implements AutoCloseable {
     private final CompletableFuture<Round> lastRound = new CompletableFuture<>();
     private final CompletionStage<?> removed = lastRound.thenCompose(Round::end).thenCompose(this::removeIn);
 
-    /** Guards the fields below. The program could block the monitor of this object. */
+    /** Guards the fields below. The monitor of this object is not used, because the program could hold it. */
     private final Object lock = new Object();
 
     private Round round = new Round();
@@ -159,7 +159,10 @@ public final class Registration implements AutoCloseable {
         return keys.context().handOver(remove().handle((done, lostMeanwhile) -> null));
     }
 
-    /** Takes the next step of a round after a time. After the loss of its session, that is always another round. */
+    /**
+     * Takes the next step of a round after a time. If the round has lost its session, the next step is always a new
+     * round.
+     */
     private void after(Duration time, Round asking, Runnable step) {
         synchronized (lock) {
             if (!closed && asking == round && !keys.context().session().isClosed()) {
@@ -199,7 +202,7 @@ public final class Registration implements AutoCloseable {
         after(refused ? REFUSAL_PAUSE : pauseAfterFailure(), failed, this::storeAgain);
     }
 
-    /** Stores the value no more. It ends with its session. */
+    /** Stops storing the value again. The stored value stays until its session ends. */
     private CompletionStage<?> stop() {
         keys.context().remove(activity);
         synchronized (lock) {
@@ -209,7 +212,10 @@ public final class Registration implements AutoCloseable {
         return CompletableFuture.completedFuture(null);
     }
 
-    /** Removes the value once, after the last attempt to store it, which could overtake the removal otherwise. */
+    /**
+     * Removes the value, once. The removal waits for the last attempt to store the value, which could otherwise
+     * overtake it.
+     */
     private CompletionStage<?> remove() {
         CompletionStage<?> unused = stop();
         Round last;

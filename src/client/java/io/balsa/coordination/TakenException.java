@@ -1,6 +1,6 @@
 package io.balsa.coordination;
 
-/** Others hold what was asked for, and have not released it in time. This is certain. */
+/** Other owners hold the lock or the permits, and have not released them in time. The cluster has confirmed that. */
 public final class TakenException extends RuntimeException {
     TakenException(String message) {
         super(message);

@@ -10,7 +10,7 @@ final class ThisProcess {
 
     private ThisProcess() {}
 
-    /** Reads the name of the machine without asking a name server, which may take long. */
+    /** Reads the name of the host without asking a name server, which may take long. */
     private static String host() {
         for (String variable : new String[] {"HOSTNAME", "COMPUTERNAME"}) {
             String name = System.getenv(variable);

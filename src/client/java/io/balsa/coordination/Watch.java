@@ -36,19 +36,19 @@ public final class Watch implements AutoCloseable {
     private static final Backoff PAUSE = Backoff.ofMillis(200, 1600);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
-    /** Limited, because one change can wake thousands of watches. */
+    /** The threads that call listeners. Their number is limited, because one change can wake thousands of watches. */
     private static final Executor THREADS = OwnThreads.limited("balsa-watch", 32);
 
     private static final int MOST = 1000;
 
-    /** Gets the present pairs instead of changes. */
+    /** The index that asks for the present pairs instead of the changes after an index. */
     private static final long PRESENT = -1;
 
     private final KeyClient keys;
     private final Range range;
     private final Consumer<SharedMap.Change> listener;
 
-    /** What the listener knows, so that it also learns what was removed while it was not connected. */
+    /** The pairs that the listener knows. After a gap, they show which keys were removed in the meantime. */
     private final Map<String, String> known = new HashMap<>();
 
     /**
@@ -62,7 +62,7 @@ public final class Watch implements AutoCloseable {
 
     private final Context.Activity activity = this::end;
 
-    /** Guards the fields below. The program could block the monitor of this object. */
+    /** Guards the fields below. The monitor of this object is not used, because the program could hold it. */
     private final Object lock = new Object();
 
     /** The call of the listener that runs, or has run last; null before the first. */
@@ -121,7 +121,10 @@ public final class Watch implements AutoCloseable {
         return keys.context().handOver(TimerThread.completeAfter(returned, null, CLOSE_TIMEOUT));
     }
 
-    /** Returns what the caller can wait for. */
+    /**
+     * Ends the watch, and returns a stage that completes when the listener has returned. For the listener itself the
+     * stage is complete at once.
+     */
     private CompletionStage<?> end() {
         keys.context().remove(activity);
         synchronized (lock) {
@@ -159,7 +162,8 @@ public final class Watch implements AutoCloseable {
             keys.context().remove(activity);
             return;
         }
-        // A shared answer could be older than the part of the state that the listener knows.
+        // The present state is never taken from a shared query, whose answer could be older than what the listener
+        // already knows.
         CompletionStage<Applied> asked =
                 after == PRESENT ? keys.await(query(), Duration.ZERO) : keys.awaitTogether(query(), WAIT);
         asked.whenComplete((answer, failure) -> {
@@ -222,7 +226,10 @@ public final class Watch implements AutoCloseable {
         return page.gap() || !page.changes().isEmpty();
     }
 
-    /** Returns whether the listener did not learn a change already, from a part that was read after it. */
+    /**
+     * Returns whether a change is new to the listener. It is not if the listener got the key from a part of the state
+     * that was read after the change.
+     */
     private boolean isNew(KvReply.Change change) {
         Map.Entry<byte[], Long> part = parts.lowerEntry(change.key());
         return part == null || change.index() > part.getValue();

@@ -13,11 +13,14 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * How far each server has applied the log, for the subscriptions that get no entries. To a subscriber, a server that
- * was removed, is cut off or has a full disk looks the same as one of an idle cluster.
+ * How far each server has applied the log, for the subscriptions that get no entries. A subscriber needs this to tell
+ * an idle cluster from a server that gets no new entries because it was removed, is cut off or has a full disk.
  */
 final class AppliedIndexes {
-    /** A little less than the time between two empty deliveries. All subscriptions of a client share the answers. */
+    /**
+     * The time between two rounds of questions, a little less than that between two empty deliveries. All subscriptions
+     * of a client share the answers.
+     */
     private static final long INTERVAL = Duration.ofMillis(800).toNanos();
 
     private static final long TIMEOUT = Duration.ofSeconds(2).toNanos();

@@ -24,7 +24,10 @@ public final class BackupDownload {
     private static final long SHORTEST_PAUSE = Duration.ofMillis(4).toNanos();
     private static final long LONGEST_PAUSE = Duration.ofMillis(200).toNanos();
 
-    /** The leader may commit an entry before its own disk has it. This many empty pieces take at least ten seconds. */
+    /**
+     * The download fails after this many empty pieces in a row, which take at least ten seconds. A few are normal,
+     * because the leader may commit an entry before its own disk has it.
+     */
     private static final int MOST_EMPTY = 50;
 
     private final NodeAdmin nodes;
@@ -85,7 +88,7 @@ public final class BackupDownload {
         if (!answer.last()) {
             return CompletableFuture.completedFuture(answer.bytes());
         }
-        // A comparison of the replicas may have found the source wrong meanwhile.
+        // Check the leader once more: a comparison of the replicas may have found its state wrong during the download.
         return nodes.status(address).thenApply(source -> {
             requireSound(source);
             complete = true;

@@ -206,8 +206,8 @@ final class ClientActor {
     }
 
     /**
-     * Sends waiting requests after all messages that are in the mailbox now: so commands go into one message, and the
-     * open requests are looked through once.
+     * Sends the waiting requests after all messages that are now in the mailbox have been handled. That way several
+     * commands go into one message, and the open requests are searched only once.
      */
     private Behavior<Command> sendSoon() {
         sendSignal.raise();

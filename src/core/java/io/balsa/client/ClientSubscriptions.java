@@ -60,7 +60,10 @@ final class ClientSubscriptions {
     private final AppliedIndexes appliedIndexes;
     private final Map<ActorRef<Deliver>, State> subscriptions = new LinkedHashMap<>();
 
-    /** The last request number. It counts down from 0, and those of other requests count up, so they never collide. */
+    /**
+     * The last request number. These numbers count down from 0 and those of other requests count up, so they never
+     * collide.
+     */
     private long requests;
 
     private int spawned;
@@ -177,7 +180,10 @@ final class ClientSubscriptions {
         }
     }
 
-    /** Tells the consumer of a generation that it does not know yet. */
+    /**
+     * Returns whether the delivery has the generation of the ones before. Tells the consumer the generation if it is
+     * the first one or has changed.
+     */
     private static boolean isInSameGeneration(State state, Delivered delivered) {
         OptionalLong before = state.generation;
         state.generation = OptionalLong.of(delivered.generation());
@@ -225,7 +231,10 @@ final class ClientSubscriptions {
         state.refusals = 0;
     }
 
-    /** Leaves a server that still lacks an entry which another one had at the last empty delivery. */
+    /**
+     * Handles an empty delivery. Changes to another server if that one has said that it has the next entry, which this
+     * one still lacks.
+     */
     private void onIdle(State state) {
         Optional<ActorEndpoint> ahead = appliedIndexes.otherWith(state.next, state.server);
         if (ahead.isPresent()) {
@@ -315,7 +324,7 @@ final class ClientSubscriptions {
         subscribe();
     }
 
-    /** A rejected subscription is tried again at once if other servers have not been asked yet. */
+    /** Handles a rejected subscription. It is tried again at once if there are servers that have not been asked yet. */
     private void onRejected(State state, Reason reason) {
         state.problem =
                 state.server.map(server -> "; " + server + " answers " + reason).orElse("");

@@ -48,7 +48,10 @@ final class ClientSystem implements Transport.Actors {
         return open(endpoints, target, config, false);
     }
 
-    /** The system has no shutdown hook, because the hooks of the program may need the client to the end. */
+    /**
+     * Starts the actor system and its client. The system has no shutdown hook, because the program's own hooks may
+     * still need the client.
+     */
     private static Connection open(List<String> endpoints, Target target, Config given, boolean learnsMembers) {
         Config config = ClassPath.withDefaults(given);
         endpoints.forEach(PeerAddress::checked);
@@ -104,7 +107,7 @@ final class ClientSystem implements Transport.Actors {
         }
     }
 
-    /** The system ends when the client fails, because restarting would not repair the cause. */
+    /** The root actor. It ends the system when the client fails, because a restart would not repair the cause. */
     private static Behavior<RaftClient.Command> guardian(RaftClient.Setup setup, RequestQueue requestQueue) {
         return Behaviors.setup(context -> {
             ActorRef<RaftClient.Command> client = context.spawn(

@@ -15,11 +15,12 @@ import java.util.function.Consumer;
 import java.util.function.LongFunction;
 
 /**
- * Admin requests that change something and are not answered yet. Each is sent once and never repeated, so a refusal is
- * the answer to the only message that there is. Without an answer the outcome is unknown.
+ * Admin requests that change something and are not answered yet. Each is sent once and never repeated, so a refusal
+ * proves that nothing was done. Without an answer the outcome is unknown.
  *
  * <p>The client first asks the server for its status, and sends the request when the connection has thus proved to
- * work. It asks again while it waits, which tells a leader that is at work from one that was restarted.
+ * work. It keeps asking for the status while it waits, to distinguish a leader that is still working on the request
+ * from one that was restarted.
  */
 final class PendingAdminChanges {
     private static final long PROBE_INTERVAL = Duration.ofMillis(500).toNanos();
@@ -121,7 +122,10 @@ final class PendingAdminChanges {
         }
     }
 
-    /** A leader answers these requests before it steps down, and any other server at once. */
+    /**
+     * Whether a later status shows that the request or its answer was lost. A leader answers these requests before it
+     * steps down, and any other server answers them at once. So a server that does not lead owes no answer.
+     */
     private static boolean isLost(AdminRequest sent, AdminReply later) {
         boolean waitsAtLeader = sent instanceof AdminRequest.ChangeMembers || sent instanceof AdminRequest.Transfer;
         return waitsAtLeader && !(later instanceof AdminReply.Status status && Survey.leads(status));

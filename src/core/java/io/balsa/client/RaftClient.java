@@ -103,7 +103,7 @@ public final class RaftClient extends AbstractBehavior<RaftClient.Command> {
      */
     public record Leave(Consumer<? super Outcome<Long>> answer) implements Command {}
 
-    /** Does the same, but the client goes on taking calls. */
+    /** Closes the client's own session like {@link Leave}, but the client goes on taking calls. */
     record ReleaseSession(Consumer<? super Outcome<Long>> answer) implements Command {}
 
     /** Requests the status of one server. */

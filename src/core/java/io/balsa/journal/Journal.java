@@ -103,7 +103,7 @@ public final class Journal extends AbstractBehavior<Journal.Command> {
      * @param neededBytes how many bytes of the log to keep for that member, unless the disk is full
      */
     public record Compact(long index, long keepBytes, long neededFrom, long neededBytes) implements Command {
-        /** Keeps nothing more for a member. */
+        /** Creates a request that keeps no extra entries for a member that lags. */
         public Compact(long index, long keepBytes) {
             this(index, keepBytes, Long.MAX_VALUE, 0);
         }

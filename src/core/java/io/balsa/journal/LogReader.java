@@ -89,7 +89,12 @@ public final class LogReader {
         return Behaviors.same();
     }
 
-    /** @param first where the log begins for this answer; damage that the start has left unread moves it */
+    /**
+     * Answers an operator's request for a page of the log.
+     *
+     * @param first the index at which the log begins for this answer. It moves past damaged entries that a snapshot
+     *     covers, which the start did not read
+     */
     private static Behavior<LogRead> onPage(SegmentedLog log, LogRead.Page page, long first, Logger logger) {
         long from = Math.max(page.request().from(), first);
         long to = Math.min(page.request().to(), page.lastIndex());

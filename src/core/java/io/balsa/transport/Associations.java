@@ -14,7 +14,10 @@ import org.apache.pekko.actor.ExtendedActorSystem;
  * Artery's associations: what it keeps for each other process that it has sent to or heard of.
  */
 final class Associations {
-    /** A stream that is still running may mark the association as used between the two steps of a removal. */
+    /**
+     * How often a removal is tried. It can fail, because a stream that is still running may mark the association as
+     * used between its two steps.
+     */
     private static final int ATTEMPTS = 10;
 
     private static final int LOOKS_AFTER_REMOVAL = 30;
@@ -22,7 +25,10 @@ final class Associations {
     private final Artery artery;
     private final String systemName;
 
-    /** The associations that were removed lately, and how often each is still looked at. */
+    /**
+     * The associations that were removed recently, each with the number of times that {@link #completeRemovals} will
+     * still check it.
+     */
     private final Map<Peer, Integer> removed = new HashMap<>();
 
     Associations(ExtendedActorSystem system) {
@@ -47,8 +53,9 @@ final class Associations {
     }
 
     /**
-     * Returns whether no system messages are exchanged with this process. Only their order needs an association that
-     * lasts, and a quarantine. All members of a Pekko Cluster have actor systems of one name.
+     * Returns whether the association with this process may be removed. It must last, and so must its quarantine, if
+     * the two processes exchange system messages, because those must stay in order. They do if an actor here watches a
+     * remote one, or if both are in one Pekko Cluster, whose actor systems all have the same name.
      */
     boolean mayForget(Address address) {
         return !artery.watchesAnyProcess()
@@ -70,8 +77,9 @@ final class Associations {
     }
 
     /**
-     * Call it once a second. A control stream that another thread was starting during a removal makes the association
-     * look alive again, and references would keep using it.
+     * Marks the recently removed associations as removed again. Call it once a second. A control stream that another
+     * thread was starting during a removal makes the association look alive, and actor references would then keep using
+     * it.
      */
     void completeRemovals() {
         removed.keySet().forEach(Peer::markRemoved);

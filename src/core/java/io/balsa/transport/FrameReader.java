@@ -63,7 +63,10 @@ final class FrameReader {
     private volatile OptionalLong origin = OptionalLong.empty();
     private volatile int requestsInARow;
 
-    /** The position in the envelope of the letter for its class, if it is a message of Artery itself; else -1. */
+    /**
+     * The position in the envelope of the one-letter manifest, if the frame is a message of Artery itself on a control
+     * connection; otherwise -1.
+     */
     private int letterAt;
 
     private int most;

@@ -51,7 +51,10 @@ final class InboundConnection {
         return frames.isControl();
     }
 
-    /** Returns whether the process repeats its handshake request, and sends nothing else: no response reaches it. */
+    /**
+     * Returns whether the process repeats its handshake request and sends nothing else, which shows that no response
+     * reaches it.
+     */
     boolean onlyAsks() {
         return frames.requestsInARow() > 1;
     }

@@ -8,7 +8,8 @@ import java.util.OptionalLong;
  * process answers.
  *
  * <p>It counts ticks and not time, so a pause of this process counts against no other. A link that is unanswered for
- * some ticks is dialled again. When that was needless, or has not helped, the next attempt gets twice as many.
+ * some ticks is dialled again. If that turns out to be needless, or does not help, the number of ticks before the next
+ * attempt doubles. That number is the link's patience.
  */
 final class LinkHealth {
     static final int FIRST_PATIENCE = 3;
@@ -16,7 +17,10 @@ final class LinkHealth {
     static final int PING_EVERY = 40;
     static final int FORGET_AFTER = 150;
 
-    /** Artery itself gives up a handshake after as many seconds. */
+    /**
+     * The ticks after which a link whose handshake never completes is dialled again. Artery itself gives up a handshake
+     * after as many seconds.
+     */
     static final int LONGEST_HANDSHAKE = 20;
 
     /** The patience falls by one in this many ticks. */
@@ -25,7 +29,10 @@ final class LinkHealth {
     /** A process that accepts a new connection within this many ticks was reachable, and only slow. */
     private static final int AT_ONCE = 2;
 
-    /** Artery notes a response some time after its bytes have arrived. That is no new request. */
+    /**
+     * Artery marks an association as used shortly after the bytes of a response have arrived. A use within this time is
+     * therefore no new request that awaits an answer.
+     */
     private static final long READING = Duration.ofMillis(250).toNanos();
 
     private OptionalLong answeredAt = OptionalLong.empty();
@@ -76,7 +83,10 @@ final class LinkHealth {
         return unanswered >= FIRST_PATIENCE;
     }
 
-    /** At most doubles it, because a long wait for an answer may have been an outage. */
+    /**
+     * Raises the patience toward this number of ticks. It at most doubles, because a long wait for an answer may have
+     * been an outage and not slowness.
+     */
     private void growPatience(int wanted) {
         patience = Math.max(patience, Math.min(wanted, Math.min(2 * patience, MOST_PATIENCE)));
     }

@@ -73,7 +73,10 @@ final class LinkWatch extends UntypedAbstractActorWithTimers {
             return InetSocketAddress.createUnresolved(host(), port & 0xffff); // a request may claim any number
         }
 
-        /** A socket knows the name that was dialled only with Pekko's default resolver, so the address counts too. */
+        /**
+         * Whether a socket to this address belongs to the link. The socket knows the dialled host name only with
+         * Pekko's default resolver, so the address from which the process answers counts too.
+         */
         boolean endsAt(InetSocketAddress to) {
             return address.getPort().orElse(0) == to.getPort()
                     && (to.getHostString().equalsIgnoreCase(host())
@@ -146,7 +149,11 @@ final class LinkWatch extends UntypedAbstractActorWithTimers {
         sweptAt = System.nanoTime();
     }
 
-    /** A process that exchanges system messages with this one, or heartbeats of a cluster, also talks unasked. */
+    /**
+     * Checks the host names of the connections that are not known to work. Bytes from a process prove that only if it
+     * has no other reason to send, and it has one if it exchanges system messages or a cluster's heartbeats with this
+     * process.
+     */
     private void checkNames(Map<Long, InboundConnection> controls) {
         Set<NameCheck.Host> confirmed = new HashSet<>();
         Set<InetSocketAddress> answering = new HashSet<>();

@@ -21,8 +21,8 @@ import org.apache.pekko.io.dns.ResourceRecord;
 import org.apache.pekko.pattern.Patterns;
 
 /**
- * Finds connections to an address that their host name no longer has. Another process may have taken that address. It
- * keeps such a connection open, and drops what arrives. Belongs to the {@link LinkWatch}.
+ * Finds connections to an address that their host name no longer has. Another process may have taken that address, and
+ * would keep such a connection open while it drops all messages. Only the {@link LinkWatch} uses this class.
  */
 final class NameCheck {
     private static final Duration LONGEST_LOOK_UP = Duration.ofMinutes(1);
@@ -38,7 +38,7 @@ final class NameCheck {
         }
     }
 
-    /** The result of a look-up, which is sent to the watch: the sockets that lead astray. */
+    /** The result of a look-up, which is sent to the watch. It has the sockets whose address the name no longer has. */
     record LookedUp(String name, List<ActorRef> astray) {}
 
     NameCheck(ActorSystem system, ActorRef watch) {
@@ -49,7 +49,7 @@ final class NameCheck {
     /**
      * Looks up the names that these sockets were opened for, each at most once at a time.
      *
-     * @param confirmed where processes are known to be, whatever a name server says
+     * @param confirmed the addresses from which processes answer, which count as right whatever a name server says
      * @param answering the names and ports of processes that this one is known to reach
      */
     void begin(Map<ActorRef, InetSocketAddress> sockets, Set<Host> confirmed, Set<InetSocketAddress> answering) {
@@ -71,7 +71,10 @@ final class NameCheck {
         });
     }
 
-    /** Returns the names and ports whose connections all lead to one address. If any of them works, it is right. */
+    /**
+     * Returns the names and ports whose connections all lead to one address. If any of those connections works, that
+     * address is right for all of them.
+     */
     private static Set<InetSocketAddress> withOneAddress(Collection<InetSocketAddress> dialled) {
         Map<InetSocketAddress, Long> addresses = dialled.stream()
                 .map(to -> Map.entry(unresolved(to), to.getAddress()))
@@ -85,7 +88,7 @@ final class NameCheck {
         return InetSocketAddress.createUnresolved(to.getHostString(), to.getPort());
     }
 
-    /** Returns the sockets to close. */
+    /** Ends a look-up, and returns the sockets to close. */
     List<ActorRef> end(LookedUp result) {
         underWay.remove(result.name());
         return result.astray();

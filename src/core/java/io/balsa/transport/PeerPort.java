@@ -188,7 +188,7 @@ final class PeerPort implements Extension {
      * notices. They are silent, and their process has a newer one for the same stream, or is unknown.
      *
      * @param known the ids of the processes that Artery has an association with
-     * @param silentSince a connection that was opened or heard after this time stays, ns
+     * @param silentSince a time in nanoseconds; a connection that was opened or heard after it stays
      */
     void closeAbandoned(Set<Long> known, long silentSince) {
         record Source(OptionalLong uid, int stream) {}

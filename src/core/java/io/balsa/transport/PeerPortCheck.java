@@ -107,8 +107,9 @@ public final class PeerPortCheck implements ExtensionIdProvider {
     }
 
     /**
-     * In the tested versions of Pekko, the news that the port is open comes the same way as the bytes of a socket, and
-     * Artery has waited for it.
+     * Tests that the mailbox sees the data of sockets. In the tested versions of Pekko it is enough that the port is
+     * known to be open: that event reaches the mailbox in the same way as the bytes of a socket, and Artery has waited
+     * for it. Other versions get a real byte.
      */
     static void testMailbox(PeerPort port, ActorSystem system) {
         SelfTest.require(
@@ -121,7 +122,9 @@ public final class PeerPortCheck implements ExtensionIdProvider {
         }
     }
 
-    /** Sends one byte to the port, which is too little to be taken for anything. */
+    /**
+     * Sends one byte to the port, and returns whether the mailbox sees it. One byte is too little for Artery to act on.
+     */
     static boolean seesBytesOfSockets(PeerPort port, Duration limit) {
         InetSocketAddress bound = port.address().orElseThrow();
         InetAddress host =

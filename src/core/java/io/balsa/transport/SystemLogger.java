@@ -40,7 +40,10 @@ public final class SystemLogger extends Slf4jLogger {
         }
     }
 
-    /** Pekko may clear the context of a stopped actor, and the lines that still wait need it for their MDC. */
+    /**
+     * Returns the actor's context even after it has stopped. Pekko may clear it then, but the log lines that are still
+     * queued need it for their MDC.
+     */
     @Override
     public ActorContext context() {
         return kept == null ? super.context() : kept;

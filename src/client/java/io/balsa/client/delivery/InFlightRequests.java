@@ -24,7 +24,10 @@ public final class InFlightRequests {
     private final Set<PendingRequest> open = new LinkedHashSet<>();
     private final Map<Long, Attempt> attempts = new HashMap<>();
 
-    /** The servers that may have an open request. Thousands of requests are not searched for the others. */
+    /**
+     * The servers that may have an open request. The set saves a search through thousands of requests for each other
+     * server.
+     */
     private final Set<Endpoint> used = new HashSet<>();
 
     private long requests;
@@ -62,7 +65,10 @@ public final class InFlightRequests {
         endpoint.send(target, request, pending.message(), pending.bytes(), pending.awaitedUntil() - now);
     }
 
-    /** Accepts a request that a node has sent for this client, with the number of one that has ended. */
+    /**
+     * Accepts a request that a node has already sent on this client's behalf. It reuses the number of a request that
+     * has just ended.
+     */
     public void adopt(long request, PendingRequest pending, Endpoint endpoint, long now) {
         accept(pending);
         addAttempt(request, pending, endpoint, now);
@@ -80,7 +86,10 @@ public final class InFlightRequests {
         return requests;
     }
 
-    /** Asks the same so that any server answers at once. The question may overtake queries. */
+    /**
+     * Asks a server which queries of this client it is working on. Any server answers this question at once, so it may
+     * overtake queries. Returns the request number.
+     */
     long askForQueriesAtWork(Endpoint endpoint, Target target) {
         Request question =
                 new Request.Query(Consistency.STALE, Request.Query.ANY_AGE, true, new byte[0][], Optional.of(0L));
@@ -117,7 +126,9 @@ public final class InFlightRequests {
         return sum(pending -> filter.test(pending) ? 1 : 0);
     }
 
-    /** Returns how many commands that count against the budget are with this server. */
+    /**
+     * Returns how many commands are in flight to this server, of those that count against the {@link Throttle#budget}.
+     */
     long commandsWith(Endpoint endpoint) {
         return sum(pending -> pending.lane() == Lane.COMMAND && pending.isWith(endpoint) ? pending.commands() : 0);
     }
@@ -131,9 +142,9 @@ public final class InFlightRequests {
     }
 
     /**
-     * Returns since when this server should have sent a message, because it has open requests.
+     * Returns the time from which this server is overdue with a message; empty if it has no open request.
      *
-     * @param allowed how long it may be silent after a request
+     * @param allowed gives the nanoseconds for which the server may be silent after a request
      */
     OptionalLong silentSince(Endpoint endpoint, ToLongFunction<PendingRequest> allowed) {
         if (!used.contains(endpoint)) {

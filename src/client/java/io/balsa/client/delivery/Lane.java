@@ -3,7 +3,10 @@ package io.balsa.client.delivery;
 import io.balsa.protocol.Request;
 import io.balsa.protocol.Urgency;
 
-/** The kinds of requests that a busy server refuses for different reasons, so that each has a pause of its own. */
+/**
+ * A kind of request. A busy server refuses the kinds for different reasons, so after a refusal each kind pauses by
+ * itself.
+ */
 enum Lane {
     /** Renewals, releases, and the end of a session. */
     URGENT,

@@ -13,11 +13,15 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Finds waiting queries that were lost, or whose answers were. Silence is normal for them, so no timeout can do this.
- * Instead the client asks the server for its {@code WaitingList}, with one message for any number of queries.
+ * Finds queries that wait for a change and were lost, or whose answers were lost. No timeout can find them, because a
+ * long silence is normal for such a query. Instead the client asks the server for its {@code WaitingList}, with one
+ * message for any number of queries.
  */
 final class LostQueryCheck {
-    /** A waiter learns of its grant within this time, so it is half the shortest time to live of a session. */
+    /**
+     * The time between two checks. A program whose grant of a lock was lost learns of the grant within this time, so it
+     * is half the shortest time to live of a session.
+     */
     static final long INTERVAL = Duration.ofMillis(500).toNanos();
 
     /** How many questions may be unanswered. The oldest one is forgotten then. */
@@ -50,8 +54,8 @@ final class LostQueryCheck {
     }
 
     /**
-     * Marks the queries that a list lacks to be sent again, and all queries at a server that no longer leads. Ignores
-     * replies to other requests.
+     * Handles a server's list of waiting queries. Queries that the list lacks are sent again, and so are all queries at
+     * a server that no longer leads. Ignores replies to other requests.
      */
     void onReply(ClientReply reply, long now) {
         for (Question question : open) {
@@ -65,7 +69,10 @@ final class LostQueryCheck {
         }
     }
 
-    /** A server of an earlier release keeps its waiting queries when it steps down. */
+    /**
+     * Moves all waiting queries away from a server that no longer leads. The client must do that itself, because a
+     * server of an earlier release keeps its waiting queries when it steps down.
+     */
     private void leaveIfDeposed(Question question, ClientReply reply, long now) {
         if (reply instanceof ClientReply.Rejected rejected && rejected.reason() == ClientReply.Reason.NOT_LEADER) {
             waitingAt(question.server(), question.sentAt()).forEach(PendingRequest::markUnsent);

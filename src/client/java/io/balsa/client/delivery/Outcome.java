@@ -96,8 +96,8 @@ public sealed interface Outcome<T> {
         NO_READER;
 
         /**
-         * Returns whether the client is refused, and not what it asks for. That may pass by itself, when a proxy gets
-         * other rules or a secret has been rotated at both ends.
+         * Returns whether the nodes refuse the client as such, and not this particular request. Such a refusal may end
+         * without any change in the program, when a proxy gets other rules or a secret has been rotated at both ends.
          */
         @InternalApi
         public boolean isOfClient() {

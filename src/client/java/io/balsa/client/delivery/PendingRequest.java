@@ -33,7 +33,7 @@ public abstract class PendingRequest {
     private int unanswered;
     private long sentAt;
 
-    /** When the latest attempt was sent, or its server has last said that it is at work on it. */
+    /** When the latest attempt was sent, or when its server last said that it is working on it. */
     private long confirmedAt;
 
     PendingRequest(long deadline) {
@@ -53,7 +53,10 @@ public abstract class PendingRequest {
         return 0;
     }
 
-    /** Returns whether a copy does no harm. The cluster applies every copy of a command without a session. */
+    /**
+     * Returns whether sending the request again is harmless. It is not for a command without a session, because the
+     * cluster applies every copy of that.
+     */
     boolean isRepeatable() {
         return true;
     }
@@ -101,7 +104,10 @@ public abstract class PendingRequest {
         return List.of();
     }
 
-    /** Returns whether this lost request is refused as too large, so that the client that has sent it divides it. */
+    /**
+     * Returns whether this request is refused as too large when it is lost. That is so for a relayed request, which
+     * only the client that sent it can divide.
+     */
     boolean isDividedByItsSender() {
         return false;
     }
@@ -115,7 +121,10 @@ public abstract class PendingRequest {
         return deadline;
     }
 
-    /** Returns whether the client gives the request up. */
+    /**
+     * Returns whether the client gives the request up: its time is over, or it can neither be sent again nor be
+     * answered.
+     */
     boolean isOver(long now) {
         return deadline <= now || (!mayBeSent() && unanswered == 0);
     }
@@ -168,17 +177,17 @@ public abstract class PendingRequest {
         return server.orElseThrow();
     }
 
-    /** Records that the server is at work on the request. */
+    /** Records that the server has said that it is working on the request. */
     void confirmed(long now) {
         confirmedAt = now;
     }
 
-    /** Returns whether it is under way, and its server has said nothing about it for so many nanoseconds. */
+    /** Returns whether the request is in flight, and its server has said nothing about it for this many nanoseconds. */
     final boolean isUnconfirmedFor(long nanos, long now) {
         return !waiting && now - confirmedAt >= nanos;
     }
 
-    /** Returns whether its server has just said that it is at work on it. */
+    /** Returns whether the server has recently said that it is working on the request. */
     final boolean isAtWork(long now) {
         return !waiting && confirmedAt != sentAt && now - confirmedAt < 2 * LOST;
     }
@@ -217,12 +226,18 @@ public abstract class PendingRequest {
         doubtful = whole.mayBeApplied();
     }
 
-    /** Returns the {@link Endpoint#allowance} for the latest attempt, as far as it leaves time for another server. */
+    /**
+     * Returns the {@link Endpoint#allowance} for the latest attempt, shortened so that there is time left to try
+     * another server.
+     */
     long allowance() {
         return Math.max(0, Math.min(server.orElseThrow().allowance(), (deadline - sentAt) / 5));
     }
 
-    /** Returns the {@link Endpoint#patience} for the latest attempt, as far as it leaves time for another one. */
+    /**
+     * Returns the {@link Endpoint#patience} for the latest attempt, shortened so that there is time left for another
+     * attempt.
+     */
     final long patience() {
         return Math.max(allowance(), Math.min(server.orElseThrow().patience(), (awaitedUntil() - sentAt) / 2));
     }

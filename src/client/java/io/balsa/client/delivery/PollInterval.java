@@ -25,14 +25,22 @@ public final class PollInterval {
         return longInterval;
     }
 
-    /** Returns the interval while a leader is known. In {@code untilThen} nanoseconds a request may be late. */
+    /**
+     * Returns the interval while a leader is known.
+     *
+     * @param untilThen the nanoseconds until a request may be late
+     */
     Duration withLeader(long untilThen) {
         checksWithoutLeader = 0;
         longInterval = untilThen > SHORTEST.toNanos();
         return longInterval ? Duration.ofNanos(untilThen) : SHORTEST;
     }
 
-    /** Returns the interval while no leader is known. In {@code untilThen} nanoseconds a request must be ended. */
+    /**
+     * Returns the interval while no leader is known.
+     *
+     * @param untilThen the nanoseconds until a request must be ended
+     */
     Duration withoutLeader(long untilThen) {
         checksWithoutLeader++;
         longInterval = false;

@@ -9,7 +9,10 @@ import java.util.function.BooleanSupplier;
 /** A request that a node passes on for a client on HTTP. That client interprets the reply. */
 @InternalApi
 public final class RelayedRequest extends PendingRequest {
-    /** So many commands are divided at their first loss, before their client leaves this node for another one. */
+    /**
+     * A request with at most this many commands is divided when it is first lost. Waiting for a second loss would take
+     * so long that its client would leave this node for another one.
+     */
     private static final int FEW = 64;
 
     /** How long after its own timeout a node waits for the answer to an attempt. */
@@ -22,7 +25,10 @@ public final class RelayedRequest extends PendingRequest {
     private final Answer answer;
     private boolean needsLeader;
 
-    /** Receives what {@link RequestDispatcher#onRelayed} takes. The outcome is never unknown; that is the doubt. */
+    /**
+     * Receives the outcome, which the client on HTTP passes to {@link RequestDispatcher#onRelayed}. The outcome itself
+     * is never unknown; {@code doubt} says whether an attempt may have been applied.
+     */
     @FunctionalInterface
     public interface Answer {
         void accept(Outcome<ClientReply> outcome, boolean doubt);
@@ -62,7 +68,10 @@ public final class RelayedRequest extends PendingRequest {
         answer.atWork();
     }
 
-    /** A slow request outlasts this node's timeout. Its client would send it again, and it would never be answered. */
+    /**
+     * Returns whether this node gives the request up. A request that is still under way may outlast the node's timeout.
+     * Otherwise the client would send a slow request again and again, and never get its answer.
+     */
     @Override
     boolean isOver(long now) {
         boolean underWay = isAtWork(now) || (unanswered() > 0 && now - deadline() < LONGEST_OVERTIME);
@@ -109,13 +118,19 @@ public final class RelayedRequest extends PendingRequest {
         needsLeader = true;
     }
 
-    /** The request may renew a short session, which must find a new leader at once. */
+    /**
+     * Allows no extra time for a single command, because it may renew a short session and so must find a new leader at
+     * once.
+     */
     @Override
     long allowance() {
         return request instanceof Request.Submit submit && submit.commands().length == 1 ? 0 : super.allowance();
     }
 
-    /** The leader does not answer commands whose replies are too large together. */
+    /**
+     * Has the client divide a lost batch of commands. The loss may mean that their replies are too large for one
+     * message, in which case the leader sends no answer.
+     */
     @Override
     boolean isDividedByItsSender() {
         return commands() > 1 && (commands() <= FEW || unanswered() > 1);

@@ -76,8 +76,9 @@ public final class RequestDispatcher {
     }
 
     /**
-     * Returns whether the session may be closed: all requests are answered, except queries that wait for a change.
-     * Those may wait for minutes, and a stashed command of the session would meanwhile be given what no program takes.
+     * Returns whether the session may be closed: all requests are answered, except queries that wait for a change. The
+     * client does not wait for those, because they may take minutes. If the session stayed open that long, a stashed
+     * command of it could be granted something that no program is left to use.
      */
     public boolean mayCloseSession() {
         return sendQueue.isEmpty() && inFlight.count(pending -> pending.lane() != Lane.WAITING_QUERY) == 0;
@@ -128,7 +129,7 @@ public final class RequestDispatcher {
     /**
      * Handles the outcome of a request that a node has passed on for this client.
      *
-     * @param doubt whether an attempt of that node may have been applied, beside the one that the outcome is of
+     * @param doubt whether the node has made another attempt, which may have been applied
      */
     public void onRelayed(long request, Outcome<ClientReply> outcome, boolean doubt, long now) {
         inFlight.takeAttempt(request).ifPresent(attempt -> {
@@ -179,7 +180,10 @@ public final class RequestDispatcher {
         return interval;
     }
 
-    /** A client on HTTP waits only a moment longer than its node, and without the answer the outcome is unknown. */
+    /**
+     * Returns the nanoseconds until the next relayed request must be ended. That must happen on time: a client on HTTP
+     * waits only a moment longer than its node, and without the node's answer it must report an unknown outcome.
+     */
     private long untilRelayedDeadline(long now) {
         return inFlight
                 .select(pending ->

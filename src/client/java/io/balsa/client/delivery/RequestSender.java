@@ -18,13 +18,19 @@ import java.util.function.Predicate;
  * session, and puts the calls that have queued up into messages.
  */
 final class RequestSender implements CommandBatch.Origin {
-    /** A request that waits for its turn is dropped when it has less time left than so many round trips take. */
+    /** A request that has not been sent yet is dropped when it has less time left than this many round trips take. */
     private static final int ROUND_TRIPS_NEEDED = 3;
 
-    /** In a {@link StandingQueue} a call waits for at most this part of its timeout, or one round trip. */
+    /**
+     * While the queue is a {@link StandingQueue}, a call waits at most for its timeout divided by this number, or for
+     * one round trip if that is longer.
+     */
     private static final int PARTS_OF_TIMEOUT = 10;
 
-    /** Artery drops messages when more than 1024 wait for a connection. Urgent requests get the other half. */
+    /**
+     * The most requests that are sent at once. Artery drops messages when more than 1024 wait for a connection, and
+     * urgent requests may use as many again.
+     */
     private static final int MOST_AT_ONCE = 500;
 
     private final InFlightRequests inFlight;
@@ -40,7 +46,7 @@ final class RequestSender implements CommandBatch.Origin {
 
     /**
      * @param release receives the bytes of answered calls
-     * @param reason says why requests are not answered at a time
+     * @param reason says, for a given time, why requests are not being answered
      */
     RequestSender(
             InFlightRequests inFlight,
@@ -146,7 +152,7 @@ final class RequestSender implements CommandBatch.Origin {
         }
     }
 
-    /** Sends each in a message of its own, since only that is urgent for the leader. */
+    /** Sends each release in a message of its own, because the leader treats only a single command as urgent. */
     private void sendReleases(Endpoint leader, Context context) {
         openSessionIfNeeded(leader, context);
         dropEndingBy(context.nanos(), Call.Kind.RELEASE, context.nanos());
@@ -174,7 +180,10 @@ final class RequestSender implements CommandBatch.Origin {
         }
     }
 
-    /** Returns how many of the queued commands may go into the next message. None overtakes a refused one. */
+    /**
+     * Returns how many of the queued commands may go into the next message. It is 0 during the pause after a refusal,
+     * so that no command overtakes a refused one.
+     */
     private long roomForCommands(Context context) {
         if (session.isEmpty()
                 || !sendQueue.has(Call.Kind.COMMAND)
@@ -208,8 +217,8 @@ final class RequestSender implements CommandBatch.Origin {
     }
 
     /**
-     * Ends the calls that have to wait on, and would be answered too late. Otherwise a queue that is always full would
-     * send each call just before its deadline, and the server would work for no caller.
+     * Ends the calls that cannot be sent now and would then be answered too late. Otherwise a queue that is always full
+     * would send each call just before its deadline, and the server would work for no caller.
      */
     private void dropTooLate(Call.Kind kind, long roundTrip, long now) {
         if (sendQueue.has(kind)) {
@@ -246,7 +255,10 @@ final class RequestSender implements CommandBatch.Origin {
         inFlight.send(pending, endpoint, context.target(), context.nanos());
     }
 
-    /** Stores the new session. Unless it is refused, the waiting commands have their own deadlines. */
+    /**
+     * Stores the new session. If the cluster refuses a session, the waiting commands are refused too. After any other
+     * failure they stay queued until their own deadlines.
+     */
     private void onSessionOpened(Outcome<Long> outcome) {
         opening = false;
         if (outcome instanceof Outcome.Done<Long> done) {

@@ -9,8 +9,8 @@ import java.util.OptionalLong;
 
 /**
  * Watches the servers that have open requests. When one is late, the client asks who leads, and follows a new leader at
- * once. It gives the server itself up only when it is silent for much longer than its answers have taken, although it
- * was asked.
+ * once. The client gives the server up only when it ignores probes, and has been silent for much longer than its
+ * answers have taken.
  */
 final class SilenceCheck {
     /**

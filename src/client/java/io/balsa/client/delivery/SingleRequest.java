@@ -102,7 +102,7 @@ public final class SingleRequest<T> extends PendingRequest {
         return message;
     }
 
-    /** This request may renew a short session, which must find a new leader at once. */
+    /** Allows no extra time, because this request may renew a short session and so must find a new leader at once. */
     @Override
     long allowance() {
         return 0;

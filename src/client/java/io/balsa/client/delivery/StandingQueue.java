@@ -18,7 +18,10 @@ final class StandingQueue {
         answeredAt = now;
     }
 
-    /** Calls have waited too long. Without answers that shows an outage, whose end later calls may still see. */
+    /**
+     * Notes that calls have run out of time in the queue. That counts only while others are answered. Without answers
+     * it shows an outage, and later calls should wait, because the outage may end in time for them.
+     */
     void onDropped(long now) {
         if (now < answeredAt + WINDOW) {
             firstDropAt = now < lastDropAt + WINDOW ? firstDropAt : now;

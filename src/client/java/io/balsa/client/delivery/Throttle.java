@@ -22,15 +22,15 @@ final class Throttle {
     private static final double SMALLEST_BUDGET = 8;
     private static final double NO_BUDGET = Integer.MAX_VALUE;
 
-    /** After a refusal the budget grows by this part in a round trip. */
+    /** After a refusal, the budget grows by this fraction of itself in each round trip. */
     private static final double SLOW_GROWTH = 1.0 / 8;
 
-    /** After this time without a refusal it doubles in a round trip. */
+    /** After this time without a refusal, the budget doubles in each round trip. */
     private static final long CALM = Duration.ofSeconds(3).toNanos();
 
     private final Map<Lane, Pause> pauses = new EnumMap<>(Lane.class);
 
-    /** The callers that were refused in the last {@link #CALM}; the latest is the last. */
+    /** The callers that were refused within the last {@link #CALM}, in the order of their latest refusals. */
     private final Map<Caller, Pause> callers = new LinkedHashMap<>();
 
     private long lastPauseEnds = Long.MIN_VALUE;
@@ -78,9 +78,9 @@ final class Throttle {
     }
 
     /**
-     * Records a refusal. Those of requests that were in flight together count once.
+     * Records a refusal. The refusals of requests that were in flight together count as one.
      *
-     * @param commandsInFlight with those of the refused request
+     * @param commandsInFlight gives the number of commands in flight, including those of the refused request
      */
     void onRefused(PendingRequest request, long sentAt, LongSupplier commandsInFlight, long now) {
         boolean again = request.callersSession() != 0 && pauseCaller(new Caller(request), sentAt, now);
@@ -93,7 +93,7 @@ final class Throttle {
         }
     }
 
-    /** Returns whether the caller had been refused before, and answers have not made up for that. */
+    /** Pauses one caller. Returns whether it has been refused more often than answered recently. */
     private boolean pauseCaller(Caller caller, long sentAt, long now) {
         Iterator<Pause> eldest = callers.values().iterator();
         while (eldest.hasNext() && now - eldest.next().began > CALM) {

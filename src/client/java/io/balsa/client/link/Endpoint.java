@@ -33,18 +33,18 @@ public abstract class Endpoint {
     /** After this time without a question the interval is short again. */
     private static final long RESET_AFTER = Duration.ofSeconds(1).toNanos();
 
-    /** When the client has asked without a break for long, the interval is this part of that time. */
+    /** During a long search for the leader, the interval is the duration of the search divided by this number. */
     private static final int PARTS_OF_SEARCH = 8;
 
     private static final long LONGEST_ASK = Duration.ofSeconds(1).toNanos();
 
-    /** A delay beyond the interval that counts as a break. */
+    /** A search counts as interrupted, and begins anew, when a question comes this much later than its interval. */
     private static final long BREAK = Duration.ofMillis(400).toNanos();
 
     /** Pauses between probes of a silent server. */
     private static final Backoff PROBE = Backoff.ofMillis(125, 1000);
 
-    /** Shortest time between two restarts of those pauses. */
+    /** The shortest time between two resets of those pauses to their shortest length. */
     private static final long RESTART_INTERVAL = Duration.ofSeconds(3).toNanos();
 
     private static final long LONGEST_ALLOWANCE = Duration.ofSeconds(1).toNanos();
@@ -109,7 +109,8 @@ public abstract class Endpoint {
     /**
      * Records how long the server has taken to carry out a request.
      *
-     * @param logged whether the request went through the log. The time of a query may be its own work
+     * @param logged whether the request went through the log. Only those lengthen the round trip, because a query may
+     *     be slow through its own work
      */
     public void tookNanos(long nanos, boolean logged, long now) {
         allowance = Math.min(Math.max(2 * nanos, allowance / 2), LONGEST_ALLOWANCE);
@@ -154,7 +155,10 @@ public abstract class Endpoint {
         return foreign;
     }
 
-    /** Returns whether a probe has had no answer for half of {@link #SILENCE}. Only then does silence count. */
+    /**
+     * Returns whether a probe has had no answer for half of {@link #SILENCE}. Only then may the client give up a silent
+     * server.
+     */
     public boolean ignoresProbes(long now) {
         return unanswered > 0 && now - unansweredSince >= SILENCE / 2;
     }
@@ -181,7 +185,7 @@ public abstract class Endpoint {
     /**
      * Sends a request of about {@code bytes} bytes. Call it only for a server that answers.
      *
-     * @param number what the answer repeats
+     * @param number the request number, which the answer repeats
      * @param timeout for how many more nanoseconds the caller waits for the answer, or {@link #NO_TIMEOUT}
      */
     public abstract void send(Target target, long number, Request request, long bytes, long timeout);

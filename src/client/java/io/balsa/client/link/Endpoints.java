@@ -41,7 +41,10 @@ public final class Endpoints<E extends Endpoint> {
         this.dial = dial;
     }
 
-    /** Remembers the servers that the client was given. It never forgets them, as far as they leave room for others. */
+    /**
+     * Remembers the servers that the client was given. The client never forgets them, as long as they take at most half
+     * of the table.
+     */
     public void configure(List<String> addresses) {
         for (String address : addresses) {
             at(address);

@@ -11,11 +11,14 @@ import java.io.IOException;
 import java.util.Arrays;
 import java.util.Optional;
 
-/** An admin reply in a tunnel is the name of its record and JSON, so it may grow as it does between nodes. */
+/**
+ * Encodes an admin reply in a tunnel as the name of its record and JSON. So a reply may get new fields, as it may
+ * between nodes.
+ */
 final class AdminReplyCodec {
     private AdminReplyCodec() {}
 
-    /** A class of its own, so that other requests never wait for Jackson to start. */
+    /** Holds the mapper in a class of its own, so that Jackson is loaded only for the first admin reply. */
     private static final class Json {
         static final ObjectMapper MAPPER = JsonMapper.builder()
                 .addModule(new Jdk8Module())
@@ -33,7 +36,7 @@ final class AdminReplyCodec {
         }
     }
 
-    /** An answer that cannot be read fails its own request, and no other. */
+    /** Reads an admin reply. One that cannot be read fails only its own request, and does not end the tunnel. */
     static Frame read(long id, ByteReader<RuntimeException> in) {
         String name = in.text();
         byte[] json = in.bytes();

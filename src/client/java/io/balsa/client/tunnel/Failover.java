@@ -26,16 +26,22 @@ public final class Failover extends Endpoint {
     /** After this time without the answer to a request, the client pings the node. */
     private static final long PING_AFTER = Duration.ofMillis(100).toNanos();
 
-    /** The same while no answer is due. It also keeps load balancers and routers from dropping the connection. */
+    /**
+     * While no answer is due, the client pings the node at this interval. That also keeps load balancers and routers
+     * from dropping the connection.
+     */
     private static final long PING_IDLE_AFTER = Duration.ofSeconds(5).toNanos();
 
     /** After this time without the answer to a ping, the tunnel is closed even if there is no other. */
     private static final long DEAD_AFTER = Duration.ofSeconds(15).toNanos();
 
-    /** A node that answers pings may still be unable to reach the leader. It gets so many times the usual patience. */
+    /**
+     * A node that answers pings may still be unable to reach the leader. It counts as stuck when a request has waited
+     * this many times the limit for silence.
+     */
     private static final int STUCK_FACTOR = 4;
 
-    /** Failures that are further apart are not those of one request. */
+    /** Two failures that are further apart than this do not count as one run of failures. */
     private static final long LONGEST_RETRY = Duration.ofSeconds(3).toNanos();
 
     private static final int MOST_DOUBLINGS = 4;
@@ -44,7 +50,10 @@ public final class Failover extends Endpoint {
     private final int endpoints;
     private final Runnable onChange;
 
-    /** The requests whose answers are due, oldest first, each with the time at which it was sent or last at work. */
+    /**
+     * The requests whose answers are due, oldest first. Each has the time at which it was sent, or at which a server
+     * last said that it is working on it.
+     */
     private final Map<Long, Long> due = new LinkedHashMap<>();
 
     private volatile Optional<TunnelSocket> current = Optional.empty();
@@ -58,10 +67,13 @@ public final class Failover extends Endpoint {
     private long leaderlessSince;
     private long usableFrom;
 
-    /** Present while the node has answered only with failures that may pass. */
+    /** Present while the node's recent answers have all been temporary failures. */
     private Optional<Failing> failing = Optional.empty();
 
-    /** The changes of node since the last reply. Patience doubles with each, so that a slow line gets its time. */
+    /**
+     * How often the client has changed its node since the last reply. The limit for silence doubles with each change,
+     * so that a slow network gets enough time in the end.
+     */
     private int changes;
 
     private record Failing(long since, long last) {}
@@ -101,7 +113,10 @@ public final class Failover extends Endpoint {
         return !due.isEmpty() || pinged || !reachesLeader(now);
     }
 
-    /** Has the writer of the tunnel call the listener. Returns false if there is no tunnel. */
+    /**
+     * Asks the tunnel's writer thread to call {@link TunnelSocket.Listener#onWorkRequested}. Returns false if there is
+     * no tunnel.
+     */
     public boolean call() {
         Optional<TunnelSocket> socket = current;
         socket.ifPresent(TunnelSocket::call);
@@ -188,7 +203,8 @@ public final class Failover extends Endpoint {
     }
 
     /**
-     * Pings the node when that is due, and searches for another one when it is in doubt.
+     * Pings the node when that is due, and searches for another one when this one is silent, has no leader, or is
+     * stuck.
      *
      * @param needed whether the client has a request or a subscription
      */
@@ -260,7 +276,8 @@ public final class Failover extends Endpoint {
         target = state.target();
         address = state.address();
         hasLeader = state.hasLeader();
-        // A node without a leader may be cut off. The others get a moment before it is asked anything.
+        // A node without a leader may be cut off from the others. So the search goes on at once, and the other nodes
+        // get a moment to greet before this one is sent requests.
         leaderlessSince = now - silenceLimit();
         usableFrom = endpoints > 1 ? now + SILENCE / 2 : now;
         use(Optional.of(socket));
@@ -284,7 +301,10 @@ public final class Failover extends Endpoint {
                 || (hasLeader && stuckFor(now) >= STUCK_FACTOR * silenceLimit() + patience());
     }
 
-    /** A node that gets commands through is not stuck, however long others wait. Another node would be no quicker. */
+    /**
+     * Returns for how long the node has made no progress. Any committed command counts as progress, however long other
+     * requests wait, because another node would be no quicker then.
+     */
     private long stuckFor(long now) {
         return Math.min(Math.max(longestWait(now), failingFor(now)), now - committedAt);
     }

@@ -94,7 +94,7 @@ public sealed interface Frame {
         }
     }
 
-    /** Committed entries, encoded as in the log. None when the node tells the generation. */
+    /** Committed entries, encoded as in the log. The block is empty when the node only announces the generation. */
     record Deliver(long id, long commitIndex, long generation, byte[] block) implements Frame {}
 
     /** A frame of a later version. A node refuses it, and a client ignores it. */

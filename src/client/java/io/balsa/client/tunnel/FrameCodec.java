@@ -66,7 +66,7 @@ final class FrameCodec {
         written.putInt(start, written.position() - start - Integer.BYTES).put(start + Integer.BYTES, (byte) type);
     }
 
-    /** Returns the type. */
+    /** Writes the fields of a frame, and returns the number of its type. */
     private static int writeFields(Frame frame, ByteWriter out) {
         if (frame instanceof Frame.Relay relay) {
             return write(relay.request(), out.number(relay.timeoutMillis()));
@@ -220,7 +220,7 @@ final class FrameCodec {
         return in.flagged(ByteReader::number);
     }
 
-    /** A later version may have more reasons. */
+    /** Returns the refusal of this name. A name that a later version has added counts as {@code UNSUPPORTED}. */
     private static Refusal refusal(String name) {
         return Arrays.stream(Refusal.values())
                 .filter(refusal -> refusal.name().equals(name))

@@ -52,7 +52,10 @@ final class Handshake {
         }
     }
 
-    /** Firewalls refuse requests without {@code User-Agent} or {@code Accept}. */
+    /**
+     * Returns the request. It has {@code User-Agent} and {@code Accept}, because some firewalls refuse requests without
+     * them.
+     */
     private String request(String key, Optional<String> token) {
         return String.join(
                 "\r\n",

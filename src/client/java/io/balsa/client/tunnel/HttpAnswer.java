@@ -76,7 +76,7 @@ final class HttpAnswer {
                 copy(length.isEmpty() ? LONGEST_BODY : Integer.parseUnsignedInt(length), body);
             }
         } catch (IOException | IllegalArgumentException unreadable) {
-            // The status says enough.
+            // The body only adds detail to the status, so a part of it is enough.
         }
         return body.toString(UTF_8);
     }
@@ -98,7 +98,10 @@ final class HttpAnswer {
         body.writeBytes(in.readNBytes(Math.min(bytes, LONGEST_BODY - body.size())));
     }
 
-    /** Fails at the first wrong byte, because another protocol may send no whole line. */
+    /**
+     * Reads the status line. Fails at the first wrong byte, because a server of another protocol may never send a whole
+     * line.
+     */
     private void readStatus() throws IOException {
         for (int i = 0; i < START.length(); i++) {
             if (readByte() != START.charAt(i)) {
@@ -112,7 +115,7 @@ final class HttpAnswer {
         status = Integer.parseInt(words[1]);
     }
 
-    /** A line that begins with a space continues the one before it (§5.2). */
+    /** Reads the headers. A line that begins with a space continues the one before it (§5.2). */
     private void readHeaders() throws IOException {
         headers.clear();
         String name = "";

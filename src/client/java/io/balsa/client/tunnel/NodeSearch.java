@@ -18,11 +18,15 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
 
 /**
- * Opens tunnels to the endpoints in turn. It tries the next one as soon as an attempt has failed, and beside it when an
- * attempt is slow, because a paused node accepts connections and says nothing. After each round it pauses for longer.
+ * Opens tunnels to the endpoints in turn. It tries the next endpoint as soon as an attempt has failed. It also starts
+ * the next attempt in parallel when one is slow, because a paused node accepts connections and says nothing. After each
+ * round it pauses for longer.
  */
 final class NodeSearch {
-    /** How long the first attempt has for itself. The time doubles with each further one under way. */
+    /**
+     * How long the first attempt runs alone before a second one starts. The time doubles with each further attempt
+     * under way.
+     */
     private static final long HEAD_START = Duration.ofMillis(300).toNanos();
 
     private static final long SHORTEST_PAUSE = Duration.ofMillis(10).toNanos();
@@ -31,10 +35,16 @@ final class NodeSearch {
     private static final int MOST_ELECTION_DOUBLINGS = 3;
     private static final int MOST_AT_ONCE = 4;
 
-    /** The head start also doubles with so many attempts that were given up, because the nodes may be slow. */
+    /**
+     * The head start also doubles for each attempt that was given up, at most this often, because the nodes may just be
+     * slow.
+     */
     private static final int MOST_GIVEN_UP = 1;
 
-    /** The pause between two searches doubles with so many that were refused. New requests wait for its end. */
+    /**
+     * The pause between two searches doubles for each search in a row that all nodes refused, at most this often. New
+     * requests wait for the end of the pause.
+     */
     private static final int MOST_REFUSED = 5;
 
     private final HttpClientSettings settings;
@@ -43,7 +53,7 @@ final class NodeSearch {
     private final Set<TunnelSocket> running = ConcurrentHashMap.newKeySet();
     private final Map<HttpEndpoint, ConnectFailure> failures = new HashMap<>();
 
-    /** Clients with the same list begin at different nodes. */
+    /** The endpoint to begin with. It is random, so that clients with the same list spread over the nodes. */
     private final int first = ThreadLocalRandom.current().nextInt(1 << 16);
 
     private int next;
@@ -82,7 +92,9 @@ final class NodeSearch {
         return attempts.contains(socket);
     }
 
-    /** Takes a tunnel out of the search, whose node has greeted or which has failed. The search may go on. */
+    /**
+     * Takes a tunnel out of the search, because its node has greeted or the attempt has failed. The search may go on.
+     */
     void settle(TunnelSocket socket, Optional<ConnectFailure> failure, long now) {
         attempts.remove(socket);
         failures.compute(socket.endpoint(), (endpoint, before) -> failure.orElse(null));
@@ -91,7 +103,10 @@ final class NodeSearch {
         due = now + pause / 2 + ThreadLocalRandom.current().nextLong(pause / 2 + 1);
     }
 
-    /** Pauses because two nodes know no leader. Thousands of clients must not slow down the nodes that elect one. */
+    /**
+     * Pauses the search, because a second node also knows no leader, so an election is probably under way. Thousands of
+     * searching clients would slow that election down.
+     */
     void awaitElection(long now) {
         long pause = ELECTION_PAUSE << Math.min(tried - 1, MOST_ELECTION_DOUBLINGS);
         due = now + pause / 2 + ThreadLocalRandom.current().nextLong(pause / 2);

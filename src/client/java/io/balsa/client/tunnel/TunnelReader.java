@@ -24,7 +24,7 @@ public final class TunnelReader {
     private int mask;
     private ByteBuffer control;
 
-    /** Whether a message has begun whose last fragment has not. */
+    /** Whether a message has begun, and its last fragment has not begun yet. */
     private boolean inMessage;
 
     /** The fields of the current frame; null while its head is incomplete, or if it is skipped. */
@@ -35,10 +35,10 @@ public final class TunnelReader {
     /** Receives what a reader has read. */
     public interface Receiver {
         /**
-         * Returns whether the reader may keep so many bytes of a frame. If not, it skips the frame. It asks again as
-         * more arrive, so that a head alone takes no memory.
+         * Returns whether the reader may keep this many bytes of a frame. If not, the reader skips the frame. It asks
+         * again as more bytes arrive, so that a frame whose head only announces a large size takes no memory.
          *
-         * @param size of all fields of the frame
+         * @param size the size of all fields of the frame
          */
         boolean admits(long id, int size, int kept);
 
@@ -100,7 +100,10 @@ public final class TunnelReader {
         answerPing();
     }
 
-    /** A control frame is never divided, and only such a one may stand between the fragments of a message (§5.4). */
+    /**
+     * Checks the order of fragments (§5.4). A control frame is never divided, and only control frames may stand between
+     * the fragments of a message.
+     */
     private void checkOrder(boolean last) throws ProtocolException {
         boolean isControl = opcode >= WebSocket.CLOSE;
         if (isControl ? !last : inMessage != (opcode == WebSocket.CONTINUATION)) {

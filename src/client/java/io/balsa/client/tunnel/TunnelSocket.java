@@ -62,20 +62,20 @@ public final class TunnelSocket {
     private volatile Thread writer;
     private volatile long heardAt;
 
-    /** Is called on the threads of a socket. */
+    /** Receives the events of a socket, on the socket's own threads. */
     public interface Listener {
         /** Receives the frames of one read. */
         void onFrames(TunnelSocket socket, List<Frame> frames);
 
-        /** Is called once, also after {@link #close}. */
+        /** Reports that the socket has ended. It is called exactly once, also after {@link #close}. */
         void onEnd(TunnelSocket socket, Throwable reason);
 
-        /** Is called after {@link #call}, and may send frames. */
+        /** Runs on the writer thread after {@link #requestWork}. The frames that it sends are written at once. */
         void onCall();
     }
 
     /**
-     * @param turn chooses among the addresses of a host name
+     * @param turn the round of the search, which chooses among the addresses of a host name
      */
     TunnelSocket(HttpEndpoint endpoint, ClientCredentials credentials, Listener listener, int turn) {
         this.endpoint = endpoint;
@@ -108,7 +108,10 @@ public final class TunnelSocket {
         }
     }
 
-    /** Has the writer call its listener. So a request needs no third thread on its way to the socket. */
+    /**
+     * Asks the writer thread to call {@link Listener#onWorkRequested}. The writer then does the client's work itself,
+     * so a request needs no third thread on its way to the socket.
+     */
     void call() {
         called.set(true);
         signal();
@@ -125,7 +128,9 @@ public final class TunnelSocket {
         }
     }
 
-    /** Closes the socket beneath TLS, which could wait for a writer that is stuck. */
+    /**
+     * Closes the TCP socket directly. Closing the TLS socket on top of it could block behind a writer that is stuck.
+     */
     private synchronized void abort() {
         closing = true;
         linger.cancel(false);
@@ -189,13 +194,19 @@ public final class TunnelSocket {
         return in;
     }
 
-    /** A name may stand for several nodes. Each round of attempts takes the next of its addresses. */
+    /**
+     * Connects to one address of the host. A name may stand for several nodes, so each round of the search takes the
+     * next address.
+     */
     private void connectInTurn(InetAddress[] addresses) throws IOException {
         InetAddress address = addresses[Math.floorMod(turn, addresses.length)];
         socket.connect(new InetSocketAddress(address, endpoint.port()), CONNECT_TIMEOUT_MILLIS);
     }
 
-    /** Gateways choose their certificate and route by the name, which the JDK sends only if it has a dot. */
+    /**
+     * Starts TLS. It names the host explicitly, because gateways choose their certificate and route by that name, and
+     * the JDK by itself sends only names that have a dot.
+     */
     private Socket encrypted(SSLSocketFactory sockets) throws IOException {
         String host = HostName.bare(HostName.canonical(endpoint.host()));
         SSLSocket secure = (SSLSocket) sockets.createSocket(socket, host, endpoint.port(), true);
@@ -208,7 +219,10 @@ public final class TunnelSocket {
         return secure;
     }
 
-    /** TLS has no place for an IP address, or for a name with an underscore (RFC 6066 §3). */
+    /**
+     * Returns the host as a server name for TLS. There is none for an IP address, or for a name with an underscore,
+     * because TLS does not allow those (RFC 6066 §3).
+     */
     static List<SNIServerName> serverNames(String host) {
         try {
             return host.matches("[0-9.]+") ? List.of() : List.of(new SNIHostName(host));
@@ -239,7 +253,10 @@ public final class TunnelSocket {
         }
     }
 
-    /** A tunnel keeps its role, so only another one can show a new token or certificate. */
+    /**
+     * Returns whether the token or certificate has changed since this tunnel was opened. A node fixes the client's role
+     * when the tunnel opens, so the client must open another tunnel to use the new credentials.
+     */
     private boolean isOutdated(ClientCredentials.Shown shown) {
         credentials.doubt();
         return !credentials.current().equals(shown);
@@ -287,7 +304,7 @@ public final class TunnelSocket {
         }
     }
 
-    /** Without a signal it waits for one instead. */
+    /** Does one round of the writer's work. If nothing has woken the writer since the last round, it sleeps instead. */
     private void writeQueued(OutputStream out, Optional<IntSupplier> masks) throws IOException {
         if (!signalled.getAndSet(false)) {
             LockSupport.park(this);

@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.function.IntSupplier;
 
 /**
- * What a tunnel sends of RFC 6455; {@link TunnelReader} reads it. The JDK's own client is no choice: in Java 17 its
- * threads cannot be ended, and it takes longer to start than a whole verb should.
+ * Encodes the part of RFC 6455 that a tunnel sends; {@link TunnelReader} decodes it. The JDK's own client does not fit:
+ * in Java 17 its threads cannot be ended, and it takes longer to start than a whole verb should.
  */
 public final class WebSocket {
     /** The path of the tunnel on a node. */
@@ -39,12 +39,12 @@ public final class WebSocket {
     static final int FINAL = 0x80;
     static final int MASKED = 0x80;
 
-    /** Lengths that stand for a longer field. */
+    /** The two values of the length field which say that the real length follows, in two or in eight bytes. */
     static final int TWO_BYTES = 126;
 
     static final int EIGHT_BYTES = 127;
 
-    /** Proxies limit the size of a message, some to 64 KiB. */
+    /** The largest payload of one WebSocket message. Proxies limit the size of a message, some to 64 KiB. */
     private static final int LONGEST_MESSAGE = 32 * 1024 - 8;
 
     private static final int LONGEST_HEAD = 8;

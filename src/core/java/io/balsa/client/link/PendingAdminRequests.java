@@ -19,8 +19,8 @@ import java.util.function.LongFunction;
  */
 public final class PendingAdminRequests {
     /**
-     * The longest pause before a probe is repeated. One late answer, as of a server that was starting, makes the client
-     * more patient than the callers that wait for a leader.
+     * The longest pause before a probe is repeated. Without this limit, a single late answer, as from a server that was
+     * starting, would make the client wait longer than its callers do.
      */
     private static final long LONGEST_PAUSE = Duration.ofMillis(1500).toNanos();
 
@@ -43,13 +43,13 @@ public final class PendingAdminRequests {
     /**
      * A request and the times of its attempts.
      *
-     * @param askedAt the attempt from which the silence of the server counts
-     * @param sentAt the last attempt
+     * @param askedAt the time of the attempt from which the silence of the server counts
+     * @param sentAt the time of the last attempt
      * @param isProbe whether each attempt has a number of its own, so that the client learns how long an answer takes
      */
     private record Open(Inquiry inquiry, long askedAt, long sentAt, boolean isProbe) {}
 
-    /** An attempt of the probe with this first number. */
+    /** One attempt of a probe, which is identified by the number of its first attempt. */
     private record Attempt(long probe, long sentAt) {}
 
     /**
@@ -73,7 +73,10 @@ public final class PendingAdminRequests {
         begin(new Open(inquiry, now, now, false), now);
     }
 
-    /** Does the same for a question that a server answers at once, and may answer many times. */
+    /**
+     * Sends a request like {@link #ask}, and measures how long its answer takes. It is for a question that a server
+     * answers at once and may answer many times.
+     */
     public void probe(Inquiry inquiry, long now) {
         begin(new Open(inquiry, now, now, true), now);
     }

@@ -103,7 +103,10 @@ final class Acceptor extends AbstractActor {
         acceptMore();
     }
 
-    /** A new number replaces the listener's old one, so the old one must be used up. */
+    /**
+     * Allows the listener to accept more connections. It waits until the last allowance is used up, because a new one
+     * would replace it instead of adding to it.
+     */
     private void acceptMore() {
         if (expected == 0 && freeSlots > 0 && !binding.unbound().isDone()) {
             expected = Math.min(freeSlots, AT_ONCE);

@@ -112,12 +112,15 @@ public final class ConnectionStage extends GraphStage<FlowShape<HttpRequest, Htt
         /** The readers of requests without an answer, and of answers that are still being streamed. */
         private final Set<Reader> underWay = new HashSet<>();
 
-        /** Set by the thread that closes, because an answer that is ready at once overtakes that thread's message. */
+        /**
+         * Whether the connection is closing. The closing thread sets this directly, because an answer that is ready at
+         * once would overtake that thread's message to the stage.
+         */
         private volatile boolean closing;
 
         private boolean unanswered;
 
-        /** Whether the newest request is done only once, however often it is sent. */
+        /** Whether the newest request takes effect at most once, however often the client sends it. */
         private boolean repeatable;
 
         Logic(OpenConnection connection) {

@@ -18,9 +18,9 @@ import java.util.function.Consumer;
  * slots. So before the table is full, it closes the connection that has been idle for longest.
  *
  * <p>Thousands of connections fit into the heap only while each is small. One that has received a large request, or
- * whose client does not read its answer, may hold a megabyte. There may be about as many of each of these as ordinary
- * requests. While there is a backlog of unread answers, new work is held back, and clients that have stopped reading
- * lose their connections.
+ * whose client does not read its answer, may hold a megabyte. So each of these two kinds is limited to about the number
+ * of ordinary requests. While there is a backlog of unread answers, new work is held back, and clients that have
+ * stopped reading lose their connections.
  */
 public final class ConnectionTable {
     /**
@@ -40,7 +40,7 @@ public final class ConnectionTable {
     /** The connections that hold an unread answer, with its bytes. */
     private final Map<Connection, Long> blocked = new HashMap<>();
 
-    /** These two have the oldest entry first. */
+    /** The idle and the large connections, each in the order in which they became so. */
     private final Set<Connection> idle = new LinkedHashSet<>();
 
     private final Set<Connection> large = new LinkedHashSet<>();
@@ -73,7 +73,10 @@ public final class ConnectionTable {
         return openLimit + 2 * SPARE;
     }
 
-    /** Returns true if more requests are under way than their limits allow. A backlog takes ordinary slots. */
+    /**
+     * Returns true if more requests are under way than their limits allow. During a backlog, each unread answer counts
+     * as an ordinary request.
+     */
     public synchronized boolean isCrowded() {
         long ordinary = busy.size() + (hasBacklog() ? unread().getCount() : 0);
         return ordinary > limit || busy.size() + waiting.size() > openLimit;
@@ -91,8 +94,8 @@ public final class ConnectionTable {
     }
 
     /**
-     * Returns false if a connection may not get a large answer now. Nothing else holds back the answers that the leader
-     * sends for thousands of waiting requests.
+     * Returns whether a connection may get a large answer now. Only waiting requests are limited here: the leader may
+     * answer thousands of them at once, and nothing else would hold those answers back.
      */
     synchronized boolean hasRoomForAnswer(Connection connection) {
         if (!waiting.contains(connection)) {
@@ -102,7 +105,10 @@ public final class ConnectionTable {
         return unread.getCount() < limit + 2 * SPARE || unread.getSum() <= unreadLimit;
     }
 
-    /** Leaves out busy connections, such as those that stream their answer: they have an ordinary slot. */
+    /**
+     * Returns the number and the sizes of the unread answers. Busy connections, such as those that stream their answer,
+     * are left out, because they already count as ordinary requests.
+     */
     private LongSummaryStatistics unread() {
         return blocked.entrySet().stream()
                 .filter(one -> !busy.contains(one.getKey()))

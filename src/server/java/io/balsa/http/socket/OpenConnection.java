@@ -20,7 +20,10 @@ public final class OpenConnection implements ConnectionTable.Connection, Attribu
     /** A request with more bytes makes its connection large. */
     public static final int SMALL_BYTES = 4096;
 
-    /** The parser of a connection keeps the name of every header that it has seen. */
+    /**
+     * A connection also counts as large when it has seen more than this many header names, because its parser keeps
+     * every name.
+     */
     private static final int SMALL_NAMES = 32;
 
     private final ConnectionTable table;
@@ -34,14 +37,20 @@ public final class OpenConnection implements ConnectionTable.Connection, Attribu
 
     private final Set<String> headerNames = new HashSet<>();
 
-    /** The buffers of the parser grow with the largest head, and never shrink. */
+    /**
+     * Whether any request had a large head. The connection then stays large, because the buffers of its parser never
+     * shrink.
+     */
     private boolean hadLargeHead;
 
     private volatile boolean hadRequest;
     private volatile boolean underWay;
     private volatile long answerBytes;
 
-    /** With a tunnel, the connection stays a waiting one, and the tunnel limits its memory. */
+    /**
+     * Present after the upgrade to a tunnel. The connection then counts as waiting for good, and the tunnel limits its
+     * memory.
+     */
     private volatile Optional<Upgrade> tunnel = Optional.empty();
 
     /**
@@ -52,7 +61,7 @@ public final class OpenConnection implements ConnectionTable.Connection, Attribu
         received.set(-handshakeBytes);
     }
 
-    /** What has the connection after the last answer in HTTP: a tunnel. */
+    /** The protocol that takes the connection over after the last HTTP answer. The only one is the tunnel. */
     public interface Upgrade {
         void close();
     }
@@ -141,7 +150,10 @@ public final class OpenConnection implements ConnectionTable.Connection, Attribu
         return underWay;
     }
 
-    /** The target of a request is among its headers, as {@code Raw-Request-URI}. */
+    /**
+     * Whether the head of a request makes the connection large. The request's target is counted too, because it is
+     * among the headers as {@code Raw-Request-URI}.
+     */
     private boolean isLargeHead(HttpRequest request) {
         long bytes = 0;
         for (HttpHeader header : request.getHeaders()) {

@@ -25,8 +25,8 @@ import scala.runtime.BoxedUnit;
  * arrived, and whether the client reads its answers.
  *
  * <p>The stage writes more only when the kernel has all earlier bytes. It keeps the slot until then, so no socket with
- * an unread answer is left without a time limit. It reads once more than the server has asked for: the server asks for
- * nothing while a request waits, and would not notice that the client has closed the connection.
+ * an unread answer is left without a time limit. It reads one piece ahead of the server, because the server asks for
+ * nothing while a request waits, and would otherwise not notice that the client has closed the connection.
  */
 public final class SocketStage extends GraphStage<FlowShape<ByteString, ByteString>> {
     /** The most bytes that the socket gets at once. Each piece that it takes shows that its client reads. */
@@ -34,7 +34,7 @@ public final class SocketStage extends GraphStage<FlowShape<ByteString, ByteStri
 
     /**
      * After so long without progress, a client counts as stalled, and a closing connection that has had no request is
-     * closed. TLS would wait for ever for the end of a handshake.
+     * closed. Without this limit, TLS would wait for ever for the end of a handshake.
      */
     private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(1);
 

@@ -26,10 +26,13 @@ import java.util.function.Consumer;
  * nothing, however old the answer is that it shares.
  */
 final class SharedQueries {
-    /** How long each query waits. It is less than a watch allows, so an equal query that is open ends in time. */
+    /**
+     * How long each shared query waits. It is less than a watch allows, so a watch that joins an open query gets its
+     * answer in time.
+     */
     static final Duration WAIT = Duration.ofSeconds(25);
 
-    /** The copies of a large answer may have so many bytes together. */
+    /** A large answer is shared only if its copies for all watchers have at most this many bytes together. */
     private static final long COPIED_BYTES = 1024 * 1024;
 
     private final BiConsumer<byte[], Consumer<Outcome<Applied>>> leader;
@@ -43,7 +46,10 @@ final class SharedQueries {
         /** Ends the request. */
         void end(Outcome<Applied> outcome);
 
-        /** Ends the request with the answer to a query of its own, which takes its turn with others of its kind. */
+        /**
+         * Ends the request with the answer to a query that is not shared. The node runs only a few such queries at a
+         * time.
+         */
         void askAlone(byte[] query);
     }
 
@@ -64,7 +70,7 @@ final class SharedQueries {
         }
     }
 
-    /** Returns whether they are the first. */
+    /** Adds watchers to a query. Returns whether they are its first ones, so that the caller must send it. */
     private synchronized boolean add(byte[] query, List<Watcher> watchers) {
         List<Watcher> all = open.computeIfAbsent(ByteBuffer.wrap(query), first -> new ArrayList<>());
         all.addAll(watchers);
@@ -75,7 +81,11 @@ final class SharedQueries {
         return open.remove(ByteBuffer.wrap(query));
     }
 
-    /** The state after a gap is not shared, because it could be older than a part that a watch has read since. */
+    /**
+     * Passes the leader's answer to the watchers. An answer that is too large to copy, or has the whole state after a
+     * gap, goes only to the first of them, and the others ask by themselves. A shared state could be older than a part
+     * of the state that one of those watches has read since.
+     */
     private void onOutcome(byte[] query, List<Watcher> watchers, Outcome<Applied> outcome) {
         if (!(outcome instanceof Outcome.Done<Applied> done)) {
             watchers.forEach(watcher -> watcher.end(outcome));
@@ -126,7 +136,7 @@ final class SharedQueries {
         }
     }
 
-    /** Returns nothing for a refusal. */
+    /** Returns the changes in an answer; empty if the machine has refused the query. */
     private static Optional<KvReply.Changes> pageIn(byte[] answer) {
         try {
             KvReply reply = KvReply.decode(answer);

@@ -17,10 +17,16 @@ import java.util.function.Consumer;
  * it. {@link TunnelStage} calls it from one thread at a time.
  */
 final class Tunnel implements TunnelReader.Receiver, OpenConnection.Upgrade {
-    /** The fields of a frame around its commands. A message with several has fewer bytes than one command may. */
+    /**
+     * By this many bytes a frame may exceed the largest command. That covers the frame's other fields, and also a whole
+     * batch of several commands, which a client keeps below this size.
+     */
     private static final int BATCH = 64 * 1024;
 
-    /** A client pings every five seconds. */
+    /**
+     * A silent tunnel is kept for at least this time, whatever the idle timeout is, because a client pings only every
+     * five seconds.
+     */
     private static final Duration LEAST_IDLE_TIMEOUT = Duration.ofSeconds(15);
 
     private final TunnelRoutes.Shared shared;
@@ -127,7 +133,10 @@ final class Tunnel implements TunnelReader.Receiver, OpenConnection.Upgrade {
         releaseIncomplete();
     }
 
-    /** Without memory for its wait, a query is answered at once, as by a leader with too many of them. */
+    /**
+     * Passes a request on. If there is no memory for another waiting query, the query is answered at once instead of
+     * waiting, as it is by a leader that has too many.
+     */
     private void onRelay(Frame.Relay relay, int bytes) {
         long cost = TunnelMemory.cost(bytes);
         if (relay.request().mayWait() && waiting.tryTake(cost, 0)) {
@@ -160,7 +169,10 @@ final class Tunnel implements TunnelReader.Receiver, OpenConnection.Upgrade {
         outbox.pong(payload);
     }
 
-    /** Takes the memory of a request. Returns what sends its answer and frees that; empty if the node is busy. */
+    /**
+     * Reserves memory for a request. Returns the function that sends its answer and frees the memory. If there is no
+     * memory, answers that the node is busy and returns nothing.
+     */
     private Optional<Consumer<Frame>> admit(Frame frame, int bytes) {
         long cost = TunnelMemory.cost(bytes);
         if (incomplete > 0 || pending.tryTake(cost, 0)) {

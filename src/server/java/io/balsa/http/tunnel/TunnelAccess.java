@@ -79,7 +79,10 @@ final class TunnelAccess {
                 .toList());
     }
 
-    /** An entry of a later version may have secrets anywhere. */
+    /**
+     * Returns the entry without its secrets. An entry of a later version is replaced by a no-op, because this version
+     * cannot know where its secrets are.
+     */
     private static Payload masked(Entries entries, long index) {
         try {
             return masked(entries.entry(index).payload(), index);
@@ -108,7 +111,10 @@ final class TunnelAccess {
         return payload;
     }
 
-    /** One command of the locks names a session. */
+    /**
+     * Masks the session in a {@code ReleaseFor} of the lock machine, the only command that has a session in its
+     * content.
+     */
     private static byte[] withoutSession(byte[] command) {
         if (!MachineAddress.isIn(command) || !MachineAddress.name(command).equals(CoordinationMachines.LOCKS)) {
             return command;

@@ -34,7 +34,10 @@ final class TunnelBacklog {
         outboxes.remove(outbox);
     }
 
-    /** Returns whether there is no room, also without the stalled clients. Call it without the lock of an outbox. */
+    /**
+     * Returns whether there is still no room after the tunnels of stalled clients have been closed. The caller must not
+     * hold the lock of an outbox.
+     */
     boolean isFull() {
         if (!bytes.isFull()) {
             return false;

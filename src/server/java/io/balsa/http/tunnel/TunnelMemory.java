@@ -12,12 +12,18 @@ final class TunnelMemory {
     /** The memory of a request besides its bytes. */
     private static final int OVERHEAD = 512;
 
-    /** A request with at most so many bytes may be admitted beyond the limit, as a renewal must be. */
+    /**
+     * A request with at most this many bytes may be admitted beyond the limit. A renewal, which must get through, is
+     * that small.
+     */
     static final int SMALL = 512;
 
     private static final int ALWAYS_ADMITTED = 4;
 
-    /** Renewals and releases have more slots, which other requests cannot take. */
+    /**
+     * The number of slots beyond the limit for renewals and releases. Other small requests get only the first
+     * {@link #ALWAYS_ADMITTED} of them.
+     */
     private static final int WITH_URGENT = 8;
 
     private static final int SHARES = 4;

@@ -10,14 +10,15 @@ import org.apache.pekko.util.ByteString;
 /**
  * What a node has not yet written to one tunnel. Thread-safe.
  *
- * <p>While it has a quarter of the {@link TunnelBacklog}, or that is full, a large answer is replaced by one that makes
- * the client ask again. A client that meanwhile lets its small answers pile up loses its tunnel.
+ * <p>While this outbox holds a quarter of the {@link TunnelBacklog}'s limit, or the backlog is full, a large answer is
+ * replaced by a failure that makes the client ask again. A client that meanwhile lets its small answers pile up loses
+ * its tunnel.
  */
 final class TunnelOutbox {
     /** An answer with more bytes is large. */
     static final int SMALL = 2048;
 
-    /** How many bytes of small answers an outbox may have beyond its limit: those for a thousand watches. */
+    /** How many bytes of small answers an outbox may hold beyond its limit. That is enough for a thousand watches. */
     private static final int MOST_EXCESS = 128 * 1024;
 
     private static final int SHARES = 4;
@@ -44,7 +45,7 @@ final class TunnelOutbox {
         backlog.add(this);
     }
 
-    /** Returns false if the frame was replaced by a failure. */
+    /** Queues a frame. Returns false if there was no room for it, so that a failure was queued in its place. */
     boolean send(Frame frame) {
         boolean full = isFull();
         byte[] bytes = encode(frame);
@@ -53,7 +54,10 @@ final class TunnelOutbox {
         return fits;
     }
 
-    /** Sends a frame that the client has not asked for, unless it has fallen behind or gone. Returns false then. */
+    /**
+     * Queues a frame that the client has not asked for. Returns false, and queues nothing, if the client has fallen
+     * behind or is gone.
+     */
     boolean offer(Frame frame) {
         boolean room = !backlog.isFull() && isKeepingUp();
         if (room) {
@@ -70,12 +74,12 @@ final class TunnelOutbox {
         add(WebSocket.pong(payload, Optional.empty()), isFull());
     }
 
-    /** Ends the WebSocket after what it has got so far. */
+    /** Closes the WebSocket after the frames that are already queued. */
     void close() {
         close(WebSocket.NORMAL_CLOSURE);
     }
 
-    /** Only the first call counts. */
+    /** Closes the WebSocket with this code. Later calls have no effect. */
     synchronized void close(short code) {
         add(WebSocket.close(code, Optional.empty()), false);
         closing = true;
@@ -91,7 +95,9 @@ final class TunnelOutbox {
     }
 
     /**
-     * @param time by {@link System#nanoTime}
+     * Aborts the tunnel if its client has read nothing since a time.
+     *
+     * @param time a value of {@link System#nanoTime}
      */
     synchronized void abortIfUnreadSince(long time) {
         if (unsent.nonEmpty() && progressAt - time <= 0) {

@@ -19,7 +19,10 @@ import java.util.function.Consumer;
 
 /** Passes the requests of one tunnel to the node's own clients, and turns their outcomes into frames. */
 final class TunnelRequests {
-    /** A node cannot take a waiting query back from the leader. So it asks in parts, while the tunnel is open. */
+    /**
+     * The longest wait that the node asks of the leader. A node cannot take a waiting query back, so it divides a
+     * longer wait into parts, and asks for the next part only while the tunnel is open.
+     */
     private static final Duration LONGEST_PART = Duration.ofSeconds(30);
 
     /** By how much the leader may end a part early, because times are rounded and clocks differ. */
@@ -37,7 +40,9 @@ final class TunnelRequests {
     private final TunnelOutbox outbox;
     private final TunnelWatches watches;
 
-    /** @param outbox takes the frames that end no request */
+    /**
+     * @param outbox takes the frames that are not the final answer to a request
+     */
     TunnelRequests(TunnelRoutes.Shared shared, TunnelAccess access, BooleanSupplier isOpen, TunnelOutbox outbox) {
         this.gateway = shared.gateway();
         this.reads = shared.reads();
@@ -51,7 +56,9 @@ final class TunnelRequests {
     }
 
     /**
-     * @param mayWait false if a query is to be answered at once, whatever it says
+     * Passes a request of the client on to the cluster.
+     *
+     * @param mayWait false if a query must be answered at once, even if it asks to wait
      */
     void relay(Frame.Relay frame, int bytes, boolean mayWait, Consumer<Frame> answer) {
         access.record(frame, "asked");
@@ -77,7 +84,10 @@ final class TunnelRequests {
         }
     }
 
-    /** A watch allows a stale answer; see {@link Frame.Continued}. Its query to the leader is still linearizable. */
+    /**
+     * Passes on a query that waits for a change. A watch marks its query as stale to allow a shared answer; see
+     * {@link Frame.Continued}. The node's query to the leader is linearizable all the same.
+     */
     private void relayWaiting(long id, Request.Query query, Consumer<Frame> answer) {
         byte[] asked = query.queries()[0];
         Duration wait = limited(query.waitMillis().orElseThrow(), Request.Query.LONGEST_WAIT);
@@ -115,7 +125,11 @@ final class TunnelRequests {
                 }));
     }
 
-    /** An answer at the end of a part may have no change. If it has one, the next part is answered at once. */
+    /**
+     * Lets a query wait, in parts of at most {@link #LONGEST_PART}. An answer that comes at the end of a part is
+     * dropped, and the next part begins. If that answer did have a change, nothing is lost, because the leader then
+     * answers the next part at once.
+     */
     private void await(long id, byte[] query, Consistency consistency, Duration wait, Consumer<Frame> answer) {
         long begin = System.nanoTime();
         Duration part = wait.compareTo(LONGEST_PART) < 0 ? wait : LONGEST_PART;
@@ -140,7 +154,10 @@ final class TunnelRequests {
                 id, false, new ClientReply.Queried(id, consistency, done.value().index(), reply));
     }
 
-    /** Asks only members, so that no client can make this node connect to another host. */
+    /**
+     * Passes an admin question on. It goes only to a member, so that no client can make this node connect to another
+     * host.
+     */
     void ask(Frame.Ask frame, Consumer<Frame> answer) {
         if (frame.address().equals(self)) {
             askMember(frame, answer);

@@ -47,8 +47,8 @@ public final class TunnelRoutes {
     /**
      * What the tunnels of a node share.
      *
-     * @param pending for requests without an answer
-     * @param waiting for queries that wait
+     * @param pending the memory for requests without an answer
+     * @param waiting the memory for queries that wait for a change
      * @param reads limits the queries under way, because the answer to each may be large
      * @param watchReads does so for watches that cannot share an answer, so that a crowd of them delays no other read
      */
@@ -115,7 +115,10 @@ public final class TunnelRoutes {
                 .addHeader(RawHeader.create(PROTOCOL, WebSocket.PROTOCOL)));
     }
 
-    /** Browsers let any page open a WebSocket to any host, and always name its origin. */
+    /**
+     * Refuses a request that is no WebSocket handshake, or that comes from a web page. Browsers let any page open a
+     * WebSocket to any host, but they always send the header {@code Origin} then.
+     */
     private static void requireHandshake(RoutedRequest routed) {
         HttpRequest request = routed.request();
         if (request.getHeader("Origin").isPresent()) {
@@ -130,7 +133,7 @@ public final class TunnelRoutes {
         }
     }
 
-    /** The answer names the version of this node (RFC 6455 §4.4). */
+    /** Returns the refusal of another protocol version. It names the version that this node speaks (RFC 6455 §4.4). */
     private static HttpResponse otherVersion() {
         HttpProblem problem = HttpProblem.badRequest(
                 "this node speaks " + WebSocket.PROTOCOL + " in version 13 of WebSocket; upgrade the node or the"

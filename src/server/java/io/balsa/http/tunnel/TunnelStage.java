@@ -155,7 +155,7 @@ public final class TunnelStage
         @Override
         public void onTimer(Object check) {
             if (!tunnel.check(CHECK_INTERVAL)) {
-                // The stage does not wait for a client that reads nothing.
+                // The stage ends without waiting for the Close to be written, because the client may read nothing.
                 tunnel.outbox().close();
                 write();
                 completeStage();

@@ -11,8 +11,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /**
- * The watches of one tunnel in the {@link SharedQueries}. A request gets further answers only while its client reads
- * them, and for a limited number and time, because a client does not say when it closes a watch. Thread-safe.
+ * The watches of one tunnel in the {@link SharedQueries}. The node continues a watch's query by itself only while the
+ * client reads the answers, and only for a limited number of answers and a limited time, because a client does not say
+ * when it closes a watch. Thread-safe.
  */
 final class TunnelWatches {
     /** The answers to one request before its last one. */
