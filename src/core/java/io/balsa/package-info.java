@@ -128,7 +128,7 @@
  *   a full state refuses a write                machine.quota.Quota, with the sizes of each machine.Sized; the
  *                                               default is in config.HeapDefaults
  *   replicas are compared, one is suspended     replica has the overview; machine.replica.Digester,
- *                                               replica.Verification
+ *                                               replica.DigestCheck
  *   a state machine throws an exception         machine.replica.PoisonCommands; replica.Poison
  *   a state machine gets its next version       replica.MachineVersions#raised decides; in machine.version,
  *                                               VersionChanges applies it, SupportedVersions refuses other code

@@ -44,7 +44,7 @@ public final class Admin {
 
     /** Asks all members for their status. Fails only when none of them answers. */
     public CompletionStage<ClusterStatus> status() {
-        return connection.runtime().request(this::survey);
+        return connection.runtime().beginForProgram(this::survey);
     }
 
     /**
@@ -97,7 +97,7 @@ public final class Admin {
      * @return the index of the last entry in its newest snapshot
      */
     public CompletionStage<Long> snapshot(String id) {
-        return connection.runtime().request(() -> survey().thenCompose(status -> {
+        return connection.runtime().beginForProgram(() -> survey().thenCompose(status -> {
                     Member member = status.member(id).orElseThrow(() -> refused(id + " is not a member"));
                     return unknownIfUnanswered(direct.snapshot(member.address()));
                 })
@@ -115,7 +115,7 @@ public final class Admin {
      * @param wait how long the members may take; the result names those that took longer
      */
     public CompletionStage<Verification> verify(Duration wait) {
-        return connection.runtime().request(() -> replicas().verify(wait));
+        return connection.runtime().beginForProgram(() -> replicas().verify(wait));
     }
 
     /**
@@ -126,7 +126,7 @@ public final class Admin {
      * @return the last entry that the member has applied to its new state
      */
     public CompletionStage<Long> refill(String id, Duration wait) {
-        return connection.runtime().request(() -> replicas().refill(id, wait));
+        return connection.runtime().beginForProgram(() -> replicas().refill(id, wait));
     }
 
     /**
@@ -137,7 +137,7 @@ public final class Admin {
      * @return the index of the entry that records the decision
      */
     public CompletionStage<Long> skip(long index, Duration wait) {
-        return connection.runtime().request(() -> replicas().skip(index, wait));
+        return connection.runtime().beginForProgram(() -> replicas().skip(index, wait));
     }
 
     /**
@@ -242,7 +242,8 @@ public final class Admin {
     }
 
     private <T> CompletionStage<T> toLeader(Function<ClusterStatus, CompletionStage<T>> request) {
-        return connection.runtime().request(() -> awaitLeader(0, deadline()).thenCompose(request));
+        return connection.runtime().beginForProgram(() -> awaitLeader(0, deadline())
+                .thenCompose(request));
     }
 
     /** Returns the status as soon as it has a leader in this term or a later one. */

@@ -98,7 +98,7 @@ public final class Connection implements BalsaClient, AutoCloseable {
 
     @Override
     public CompletionStage<Applied> submit(byte[] command) {
-        return runtime.request(() -> runtime.requestQueue().submit(command));
+        return runtime.beginForProgram(() -> runtime.requestQueue().submit(command));
     }
 
     /**
@@ -112,12 +112,12 @@ public final class Connection implements BalsaClient, AutoCloseable {
     @LowLevel
     public CompletionStage<Applied> submit(long session, long sequence, byte[] command) {
         Objects.requireNonNull(command, "command");
-        return runtime.change(answer -> transport.submit(session, sequence, command, answer));
+        return runtime.sendChange(answer -> transport.submit(session, sequence, command, answer));
     }
 
     @Override
     public CompletionStage<Applied> read(byte[] query, Consistency consistency) {
-        return runtime.request(() -> runtime.requestQueue().read(query, consistency));
+        return runtime.beginForProgram(() -> runtime.requestQueue().read(query, consistency));
     }
 
     @Override
@@ -128,14 +128,14 @@ public final class Connection implements BalsaClient, AutoCloseable {
     /** Queries the state machine, with options that {@link Consistency} does not have. */
     @LowLevel
     public CompletionStage<Applied> read(byte[] query, Freshness freshness) {
-        return runtime.request(() -> runtime.requestQueue().read(query, freshness));
+        return runtime.beginForProgram(() -> runtime.requestQueue().read(query, freshness));
     }
 
     @Override
     public CompletionStage<Applied> await(byte[] query, Duration wait) {
         Objects.requireNonNull(query, "query");
         Objects.requireNonNull(wait, "wait");
-        return runtime.inquire(answer -> transport.await(query, Consistency.LINEARIZABLE, wait, answer));
+        return runtime.sendHarmless(answer -> transport.await(query, Consistency.LINEARIZABLE, wait, answer));
     }
 
     @Override
@@ -156,7 +156,7 @@ public final class Connection implements BalsaClient, AutoCloseable {
     /** Opens a session for {@link #submit(long, long, byte[])}. */
     @LowLevel
     public CompletionStage<Long> openSession() {
-        return runtime.inquire(transport::openSession);
+        return runtime.sendHarmless(transport::openSession);
     }
 
     /**
@@ -169,8 +169,8 @@ public final class Connection implements BalsaClient, AutoCloseable {
      */
     @LowLevel
     public CompletionStage<ClientReply.SessionOpened> openSession(Duration timeToLive) {
-        return runtime.request(
-                () -> runtime.<ClientReply.SessionOpened>ask(answer -> transport.openKept(timeToLive, answer))
+        return runtime.beginForProgram(
+                () -> runtime.<ClientReply.SessionOpened>sendDirect(answer -> transport.openKept(timeToLive, answer))
                         .thenApply(opened -> {
                             if (opened.expireAfterMillis().isEmpty()) {
                                 closeSession(opened.session()); // it would live as long as sessions can
@@ -183,7 +183,7 @@ public final class Connection implements BalsaClient, AutoCloseable {
     /** Closes a session. Succeeds also when there is no such session. */
     @LowLevel
     public CompletionStage<Void> closeSession(long session) {
-        return runtime.<Long>change(answer -> transport.closeSession(session, answer))
+        return runtime.<Long>sendChange(answer -> transport.closeSession(session, answer))
                 .thenAccept(closed -> {});
     }
 

@@ -59,8 +59,8 @@ record ConnectionNodeAdmin(Connection connection) implements NodeAdmin {
         Consumer<OutcomeFuture<T>> send =
                 answer -> connection.runtime().transport().ask(node, question, expecting(kind, node, answer));
         return question.isRepeatable()
-                ? connection.runtime().inquire(send)
-                : connection.runtime().change(send);
+                ? connection.runtime().sendHarmless(send)
+                : connection.runtime().sendChange(send);
     }
 
     /** Passes an outcome on, unless the node has answered with another kind of reply. */

@@ -56,29 +56,30 @@ public final class ConnectionRuntime {
         this.shared = shared;
         this.callbacks = callbacks;
         this.connection = new Connection(this);
-        this.direct = callbacks.isEmpty() ? connection : with(shared, Optional.empty());
+        this.direct = callbacks.isEmpty() ? connection : newConnection(shared, Optional.empty());
     }
 
     /** Returns a connection for a program. Its requests fail when the transport ends. */
     static Connection owning(Transport transport, RequestQueue requestQueue) {
-        Connection connection = over(transport, requestQueue).runtime().forProgram();
+        Connection connection = borrowing(transport, requestQueue).runtime().forProgram();
         transport.ended().thenRun(connection.runtime()::endRequests);
         return connection;
     }
 
-    static Connection over(Transport transport, RequestQueue requestQueue) {
+    /** Returns a connection over a client that the caller stops. Its stages complete on the client's thread. */
+    static Connection borrowing(Transport transport, RequestQueue requestQueue) {
         return new ConnectionRuntime(requestQueue, new PendingFutures(), transport, Optional.empty(), Optional.empty())
                 .connection;
     }
 
-    private Connection with(Optional<PendingFutures> lifetime, Optional<CallbackThread> thread) {
+    private Connection newConnection(Optional<PendingFutures> lifetime, Optional<CallbackThread> thread) {
         return new ConnectionRuntime(requestQueue, futures, transport, lifetime, thread).connection;
     }
 
     /** Returns a connection over the same client whose stages complete on a thread for the callbacks of a program. */
     public Connection forProgram() {
         CallbackThread thread = new CallbackThread(requestQueue.settings().maxPendingBytes());
-        return with(shared, Optional.of(thread));
+        return newConnection(shared, Optional.of(thread));
     }
 
     /**
@@ -94,26 +95,26 @@ public final class ConnectionRuntime {
      * subscriptions. Its requests under way go on.
      */
     public Connection share() {
-        return with(Optional.of(new PendingFutures()), callbacks);
+        return newConnection(Optional.of(new PendingFutures()), callbacks);
     }
 
     /**
      * Begins a request that completes on the client's thread, and returns a stage of it for the program. Refuses the
      * request while too many answers wait for the callbacks of the program.
      */
-    public <T> CompletionStage<T> request(Supplier<CompletionStage<T>> request) {
+    public <T> CompletionStage<T> beginForProgram(Supplier<CompletionStage<T>> request) {
         if (callbacks.isPresent() && callbacks.get().isFull()) {
             return CompletableFuture.failedFuture(new UnavailableException("busy: answers of more than"
                     + " raft.client.max-pending wait for their callbacks; submit less, or make the callbacks faster"));
         }
-        return handOver(request.get());
+        return stageForProgram(request.get());
     }
 
     /**
      * Returns a stage that completes like this one, but on the thread for the program's callbacks. A stage that has
      * already failed is returned as it is.
      */
-    public <T> CompletionStage<T> handOver(CompletionStage<T> stage) {
+    public <T> CompletionStage<T> stageForProgram(CompletionStage<T> stage) {
         return callbacks.isEmpty() || stage.toCompletableFuture().isCompletedExceptionally()
                 ? stage
                 : callbacks.get().completing(stage);
@@ -132,7 +133,7 @@ public final class ConnectionRuntime {
                 delivered -> Optional.of(delivered).filter(any -> !isClosed()).ifPresent(subscriber);
         Consumer<Delivered> awaited =
                 callbacks.map(thread -> thread.awaited(whileOpen)).orElse(whileOpen);
-        return inquire(ended -> transport.subscribe(BlockingSubscriber.of(from, awaited, closed, ended)));
+        return sendHarmless(ended -> transport.subscribe(BlockingSubscriber.of(from, awaited, closed, ended)));
     }
 
     /** Implements {@link Connection#close}. */
@@ -170,7 +171,7 @@ public final class ConnectionRuntime {
      * command opens another one.
      */
     public CompletionStage<Long> releaseSession() {
-        return ask(transport::releaseSession);
+        return sendDirect(transport::releaseSession);
     }
 
     boolean isClosed() {
@@ -211,7 +212,7 @@ public final class ConnectionRuntime {
 
     /** Returns the full addresses of some nodes. */
     public CompletionStage<List<String>> servers() {
-        return ask(transport::listServers);
+        return sendDirect(transport::listServers);
     }
 
     /** Asks the nodes that the client knows for their status, and those that their answers name. */
@@ -230,24 +231,24 @@ public final class ConnectionRuntime {
      * Sends a request of the program that is harmless if its answer is lost, such as a query or the opening of a
      * session. If the connection is closed before the answer, the request fails as unavailable.
      */
-    <T> CompletionStage<T> inquire(Consumer<OutcomeFuture<T>> command) {
-        return request(() -> ask(command));
+    <T> CompletionStage<T> sendHarmless(Consumer<OutcomeFuture<T>> command) {
+        return beginForProgram(() -> sendDirect(command));
     }
 
     /**
      * Sends a request of the program that changes something. If the connection is closed before the answer, the outcome
      * is unknown, because the cluster may still carry the request out.
      */
-    <T> CompletionStage<T> change(Consumer<OutcomeFuture<T>> command) {
-        return request(() -> ask(command, Outcome.Unknown::new));
+    <T> CompletionStage<T> sendChange(Consumer<OutcomeFuture<T>> command) {
+        return beginForProgram(() -> send(command, Outcome.Unknown::new));
     }
 
     /** Sends a harmless request of Balsa's own code. Its stage completes on the client's thread. */
-    <T> CompletionStage<T> ask(Consumer<OutcomeFuture<T>> command) {
-        return ask(command, Outcome.Unavailable::new);
+    <T> CompletionStage<T> sendDirect(Consumer<OutcomeFuture<T>> command) {
+        return send(command, Outcome.Unavailable::new);
     }
 
-    private <T> CompletionStage<T> ask(Consumer<OutcomeFuture<T>> command, Function<String, Outcome<T>> cutOff) {
+    private <T> CompletionStage<T> send(Consumer<OutcomeFuture<T>> command, Function<String, Outcome<T>> cutOff) {
         if (isClosed() && shared.isPresent()) {
             return CompletableFuture.failedFuture(new UnavailableException(requestQueue.closedReason()));
         }

@@ -181,7 +181,7 @@ final class HttpTransport implements Transport {
     }
 
     private void wake() {
-        if (!tunnel.call()) {
+        if (!tunnel.requestWork()) {
             wakeTimer();
         }
     }
@@ -274,7 +274,7 @@ final class HttpTransport implements Transport {
         dispatcher.connectionLost();
         adminRequests.connectionLost();
         subscriptions.connectionLost();
-        wakeTimer(); // for a call that has woken the writer of the old tunnel
+        wakeTimer(); // in case work was requested from the writer of the old tunnel
     }
 
     private void onAnswer(Frame frame, long now) {
@@ -331,7 +331,7 @@ final class HttpTransport implements Transport {
         }
 
         @Override
-        public void onCall() {
+        public void onWorkRequested() {
             work(() -> {});
         }
 

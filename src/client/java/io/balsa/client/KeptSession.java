@@ -116,7 +116,7 @@ public final class KeptSession implements AutoCloseable {
         }
         Connection connection = cluster.connection();
         long openedAt = timers.nanos();
-        return connection.runtime().request(() -> connection
+        return connection.runtime().beginForProgram(() -> connection
                 .runtime()
                 .direct()
                 .openSession(timeToLive)
@@ -218,7 +218,7 @@ public final class KeptSession implements AutoCloseable {
      */
     public CompletionStage<Applied> submit(byte[] command) {
         Objects.requireNonNull(command, "command");
-        return connection.runtime().request(() -> commands.submit(command, false));
+        return connection.runtime().beginForProgram(() -> commands.submit(command, false));
     }
 
     /**

@@ -135,7 +135,7 @@ public final class LogSubscription implements AutoCloseable {
      */
     private void giveNothing(CompletableFuture<List<LogEntry>> waiting) {
         CompletableFuture<List<LogEntry>> nothing = new CompletableFuture<>();
-        connection.runtime().handOver(nothing).thenAccept(waiting::complete);
+        connection.runtime().stageForProgram(nothing).thenAccept(waiting::complete);
         nothing.complete(List.of());
     }
 
@@ -168,7 +168,7 @@ public final class LogSubscription implements AutoCloseable {
     }
 
     private void read() {
-        connection.runtime().handOver(take()).whenComplete(this::onTaken);
+        connection.runtime().stageForProgram(take()).whenComplete(this::onTaken);
     }
 
     /**
@@ -211,7 +211,7 @@ public final class LogSubscription implements AutoCloseable {
         cancelled = new CompletableFuture<>();
         connection
                 .runtime()
-                .<Void>ask(ended -> connection
+                .<Void>sendDirect(ended -> connection
                         .runtime()
                         .transport()
                         .subscribe(new Subscriber(next, this::onDelivered, cancelled, ended)))

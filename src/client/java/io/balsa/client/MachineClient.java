@@ -67,14 +67,14 @@ public final class MachineClient implements BalsaClient {
     @InternalApi
     public CompletionStage<Applied> awaitUnderLease(byte[] query, Duration wait) {
         byte[] addressed = MachineAddress.put(name, query);
-        return inquire((transport, answer) -> transport.await(addressed, Consistency.LEASE, wait, answer));
+        return sendWaitingQuery((transport, answer) -> transport.await(addressed, Consistency.LEASE, wait, answer));
     }
 
     /** Does {@link #await} with the weaker promises of {@link Transport#follow}. */
     @InternalApi
     public CompletionStage<Applied> follow(byte[] query, Duration wait) {
         byte[] addressed = MachineAddress.put(name, query);
-        return inquire((transport, answer) -> transport.follow(addressed, wait, answer));
+        return sendWaitingQuery((transport, answer) -> transport.follow(addressed, wait, answer));
     }
 
     @Override
@@ -98,14 +98,14 @@ public final class MachineClient implements BalsaClient {
         return connection;
     }
 
-    private CompletionStage<Applied> inquire(BiConsumer<Transport, OutcomeFuture<Applied>> query) {
+    private CompletionStage<Applied> sendWaitingQuery(BiConsumer<Transport, OutcomeFuture<Applied>> query) {
         ConnectionRuntime runtime = connection.runtime().direct().runtime();
-        return request(direct -> runtime.inquire(answer -> query.accept(runtime.transport(), answer)));
+        return request(direct -> runtime.sendHarmless(answer -> query.accept(runtime.transport(), answer)));
     }
 
     private CompletionStage<Applied> request(Function<Connection, CompletionStage<Applied>> request) {
         Connection direct = connection.runtime().direct();
-        return connection.runtime().request(() -> direct.runtime()
+        return connection.runtime().beginForProgram(() -> direct.runtime()
                 .requireNamedMachines()
                 .thenCompose(supported -> request.apply(direct))
                 .thenApply(this::known));

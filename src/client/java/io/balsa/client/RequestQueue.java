@@ -272,7 +272,7 @@ public final class RequestQueue {
             if (before == CLOSED) {
                 return before;
             }
-            call.before(before);
+            call.setBefore(before);
             if (newest.compareAndSet(before, call)) {
                 return before;
             }
@@ -288,13 +288,13 @@ public final class RequestQueue {
         Call call = last;
         while (call != null) {
             Call before = call.before();
-            call.before(oldest);
+            call.setBefore(oldest);
             oldest = call;
             call = before;
         }
         while (oldest != null) {
             Call after = oldest.before();
-            oldest.before(null);
+            oldest.setBefore(null);
             sendQueue.add(oldest);
             oldest = after;
         }

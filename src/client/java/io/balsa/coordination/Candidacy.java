@@ -73,7 +73,7 @@ public final class Candidacy implements AutoCloseable {
     /** Does {@link #close} without blocking. */
     public CompletionStage<Void> closeAsync() {
         CompletionStage<?> unused = leave();
-        return context.handOver(TimerThread.completeAfter(ended.copy(), null, CLOSE_TIMEOUT));
+        return context.stageForProgram(TimerThread.completeAfter(ended.copy(), null, CLOSE_TIMEOUT));
     }
 
     /** Returns whether a term has begun and not ended. It may have ended before {@code lost} is called. */

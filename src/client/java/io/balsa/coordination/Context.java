@@ -46,8 +46,8 @@ final class Context {
     }
 
     /** Returns a stage for the program. */
-    <T> CompletionStage<T> handOver(CompletionStage<T> stage) {
-        return ofProgram.runtime().handOver(stage);
+    <T> CompletionStage<T> stageForProgram(CompletionStage<T> stage) {
+        return ofProgram.runtime().stageForProgram(stage);
     }
 
     CurrentSession session() {

@@ -163,6 +163,6 @@ public final class Coordination implements AutoCloseable {
 
     /** Does {@link #close} without blocking. */
     public CompletionStage<Void> closeAsync() {
-        return context.handOver(CompletableFuture.runAsync(this::close, OwnThreads.CALLBACKS));
+        return context.stageForProgram(CompletableFuture.runAsync(this::close, OwnThreads.CALLBACKS));
     }
 }

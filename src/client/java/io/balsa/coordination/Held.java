@@ -80,7 +80,7 @@ public final class Held implements AutoCloseable {
 
     /** Releases it. The stage completes when the cluster has confirmed that or the session is lost, and never fails. */
     public CompletionStage<Void> closeAsync() {
-        return context.handOver(release().handle((confirmed, lostMeanwhile) -> null));
+        return context.stageForProgram(release().handle((confirmed, lostMeanwhile) -> null));
     }
 
     /**

@@ -67,7 +67,7 @@ final class Operation<T> {
     /** Begins it, and returns a stage for the program. Revokes it when the program cancels or completes that stage. */
     CompletionStage<T> start() {
         CompletableFuture<Begun<T>> begun = new CompletableFuture<>();
-        CompletionStage<T> stage = connection.runtime().request(() -> {
+        CompletionStage<T> stage = connection.runtime().beginForProgram(() -> {
             begun.complete(begin.get());
             return begun.join().result();
         });

@@ -156,7 +156,7 @@ public final class Registration implements AutoCloseable {
 
     /** Does {@link #close} without blocking. The stage never fails. */
     public CompletionStage<Void> closeAsync() {
-        return keys.context().handOver(remove().handle((done, lostMeanwhile) -> null));
+        return keys.context().stageForProgram(remove().handle((done, lostMeanwhile) -> null));
     }
 
     /**

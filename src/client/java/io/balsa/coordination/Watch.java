@@ -118,7 +118,7 @@ public final class Watch implements AutoCloseable {
     /** Does {@link #close} without blocking. */
     public CompletionStage<Void> closeAsync() {
         CompletableFuture<Void> returned = end().toCompletableFuture().thenRun(() -> {});
-        return keys.context().handOver(TimerThread.completeAfter(returned, null, CLOSE_TIMEOUT));
+        return keys.context().stageForProgram(TimerThread.completeAfter(returned, null, CLOSE_TIMEOUT));
     }
 
     /**

@@ -20,7 +20,7 @@ final class Polling {
     /** Runs the next query on the thread for callbacks, when the pause since the last one is over. */
     static void again(BalsaClient client, long askedAt, Runnable ask) {
         Duration rest = PAUSE.minusNanos(System.nanoTime() - askedAt);
-        client.connection().runtime().handOver(TimerThread.pause(rest)).thenRun(ask);
+        client.connection().runtime().stageForProgram(TimerThread.pause(rest)).thenRun(ask);
     }
 
     /** Returns whether a request that may be repeated has failed for an outage. The failure may be null. */

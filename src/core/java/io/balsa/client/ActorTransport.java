@@ -28,7 +28,7 @@ public class ActorTransport implements Transport {
      * connection. Its stages complete on the client's thread, so their callbacks must not block.
      */
     public static Connection connection(ActorRef<RaftClient.Command> client, RequestQueue requestQueue) {
-        return ConnectionRuntime.over(new ActorTransport(client), requestQueue);
+        return ConnectionRuntime.borrowing(new ActorTransport(client), requestQueue);
     }
 
     /** Returns the transport of a connection from {@link #connection}. */

@@ -166,10 +166,10 @@ final class AdminRequests implements RequestDispatcher.Context {
     private void onWhoLeads(Endpoint endpoint, Optional<AdminReply> reply) {
         asked.remove(endpoint);
         if (reply.isPresent() && reply.get() instanceof AdminReply.Status status) {
-            endpoint.foreign(false);
+            endpoint.setForeign(false);
             onStatus(endpoint, status);
         } else if (reply.isPresent() && reply.get() instanceof AdminReply.Foreign) {
-            endpoint.foreign(true);
+            endpoint.setForeign(true);
             endpoints.forgetLeader(endpoint);
         }
     }

@@ -329,7 +329,7 @@ final class ClientSubscriptions {
         state.problem =
                 state.server.map(server -> "; " + server + " answers " + reason).orElse("");
         if (reason == Reason.FOREIGN) {
-            state.server.ifPresent(server -> server.foreign(true));
+            state.server.ifPresent(server -> server.setForeign(true));
             state.needsServer = true;
         } else if (reason == Reason.OUT_OF_RANGE) {
             int servers = endpoints.all().size();

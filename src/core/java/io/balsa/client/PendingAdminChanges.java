@@ -80,7 +80,7 @@ final class PendingAdminChanges {
     void answered(AdminReply reply, long now) {
         Open asked = open.get(reply.request());
         if (asked != null) {
-            asked.change.endpoint().heard(now);
+            asked.change.endpoint().onHeard(now);
             end(asked, new Outcome.Done<>(reply));
         }
     }

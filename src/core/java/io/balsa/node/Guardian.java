@@ -122,7 +122,7 @@ public final class Guardian extends AbstractBehavior<Guardian.Command> {
         UnwrittenAudit.replay(setup.config().settings().dataDir());
         owner.recovered(recovered.reply());
         getContext()
-                .spawn(AdmissionCheck.create(setup.config().settings(), server, setup.view()::refused), "admission");
+                .spawn(AdmissionCheck.create(setup.config().settings(), server, setup.view()::setRefusal), "admission");
         getContext()
                 .spawn(
                         ProcessorCheck.create(
@@ -144,7 +144,7 @@ public final class Guardian extends AbstractBehavior<Guardian.Command> {
                     config.settings().nodeId(),
                     CredentialFiles.of(getContext().getSystem().classicSystem()),
                     setup.view().measures(),
-                    setup.view()::credentialAlarms,
+                    setup.view()::setCredentialAlarms,
                     InstantSource.system());
             getContext().spawn(check.behavior(), "credentials", DispatcherSelector.blocking());
         }

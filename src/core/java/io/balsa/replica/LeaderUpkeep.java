@@ -31,7 +31,7 @@ final class LeaderUpkeep implements Replica.Upkeep {
         this.own = own;
         this.applied = applied;
         this.leader = leader;
-        this.schedule = new VerificationSchedule(node, own.verification, this::propose);
+        this.schedule = new VerificationSchedule(node, own.digestCheck, this::propose);
         this.electedAt = node.clock().now();
     }
 
@@ -41,7 +41,7 @@ final class LeaderUpkeep implements Replica.Upkeep {
     }
 
     @Override
-    public Optional<Configuration> opening(Configuration newest) {
+    public Optional<Configuration> firstConfiguration(Configuration newest) {
         return node.log().holdsConfiguration()
                 ? NextGeneration.begin(node, newest)
                 : Optional.of(own.quotas.agreed(own.versions.first(newest)));
@@ -51,9 +51,9 @@ final class LeaderUpkeep implements Replica.Upkeep {
     public void proceed() {
         Configuration now = node.configuration();
         if (own.levels.isAheadOf(now)) {
-            leader.reconfigure(own.quotas.agreed(now.atFormatLevel(own.levels.agreed())));
+            leader.appendConfiguration(own.quotas.agreed(now.atFormatLevel(own.levels.agreed())));
         } else {
-            own.versions.raised(now).ifPresent(leader::reconfigure);
+            own.versions.raised(now).ifPresent(leader::appendConfiguration);
         }
     }
 
@@ -95,7 +95,7 @@ final class LeaderUpkeep implements Replica.Upkeep {
      */
     private void keepReplicas() {
         SortedMap<NodeId, Hello.Replica> others = own.others.ofMembers();
-        leader.sendSnapshotsAfter(
+        leader.setSnapshotsWantedAfter(
                 follower -> others.containsKey(follower) ? others.get(follower).refillAfter() : -1);
         others.keySet().removeIf(node.peers()::isQuiet);
         long wanted = others.values().stream()
@@ -133,7 +133,7 @@ final class LeaderUpkeep implements Replica.Upkeep {
      * level 3, and a new cluster has a leader before its last node has said which formats it reads.
      */
     @Override
-    public boolean postpones(ClientRequest.OpenSession request) {
+    public boolean mustPostpone(ClientRequest.OpenSession request) {
         return request.expireAfterMillis().isPresent()
                 && node.clock().isWithin(node.clock().timing().firstWord(), electedAt)
                 && own.levels.mayRiseTo(FormatLevel.THIRD);
@@ -145,7 +145,7 @@ final class LeaderUpkeep implements Replica.Upkeep {
     }
 
     @Override
-    public AdminReply answer(AdminRequest request) {
+    public AdminReply handle(AdminRequest request) {
         if (request instanceof AdminRequest.Skip skip) {
             return skip(skip);
         } else if (request instanceof AdminRequest.Verify) {
@@ -172,7 +172,7 @@ final class LeaderUpkeep implements Replica.Upkeep {
             return Answers.refused(request, objection.get());
         }
         node.recorder().adminRequested(request, "skip " + request.index());
-        leader.reconfigure(now.with(now.decisions().skipping(request.index())));
+        leader.appendConfiguration(now.with(now.decisions().skipping(request.index())));
         return Answers.begun(request, node.log().configurationIndex());
     }
 }

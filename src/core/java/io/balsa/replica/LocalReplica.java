@@ -33,7 +33,7 @@ public final class LocalReplica implements Replica {
             " runs a version that cannot read what this cluster writes; start it with the version of the others";
 
     final PeerReplicas others;
-    final Verification verification;
+    final DigestCheck digestCheck;
     final Refill refill;
     final Poison poison;
     final StoreHealth store;
@@ -78,7 +78,7 @@ public final class LocalReplica implements Replica {
         this.greet = greet;
         this.others = new PeerReplicas(node);
         this.suspension = new Suspension(node, files);
-        this.verification = new Verification(node, others, suspension);
+        this.digestCheck = new DigestCheck(node, others, suspension);
         this.refill = new Refill(node, others);
         this.poison = new Poison(node, others);
         this.store = new StoreHealth(node);
@@ -178,7 +178,7 @@ public final class LocalReplica implements Replica {
     public Hello.Replica greeting() {
         return new Hello.Replica(
                 quotas.ownBytes(),
-                verification.digested().digests(),
+                digestCheck.digested().digests(),
                 isSuspended(),
                 applied.get(),
                 poison.index(),
@@ -197,8 +197,8 @@ public final class LocalReplica implements Replica {
                 usage.usedBytes(),
                 usage.quotaBytes(),
                 usage.sessions(),
-                verification.digested().digests(),
-                verification.differences().agreedIndex(),
+                digestCheck.digested().digests(),
+                digestCheck.differences().agreedIndex(),
                 poison.index(),
                 refill.isUnderWay(),
                 alarms(),
@@ -220,7 +220,7 @@ public final class LocalReplica implements Replica {
 
     private List<Alarm> alarms() {
         List<Alarm> alarms = new ArrayList<>(applied.usage().alarms());
-        verification.alarm().ifPresent(alarms::add);
+        digestCheck.alarm().ifPresent(alarms::add);
         refill.alarm(suspension.reason()).ifPresent(alarms::add);
         alarms.addAll(ofProcess.get());
         store.folderAlarm().ifPresent(alarms::add);
@@ -234,7 +234,7 @@ public final class LocalReplica implements Replica {
     }
 
     @Override
-    public AdminReply answer(AdminRequest request, Optional<NodeId> leader) {
+    public AdminReply handle(AdminRequest request, Optional<NodeId> leader) {
         if (!(request instanceof AdminRequest.Refill)) {
             return Answers.notLeader(request);
         }
@@ -253,7 +253,7 @@ public final class LocalReplica implements Replica {
             return; // no refill can help, and a suspended server would send no backup
         }
         if (finding instanceof Local.Digested newest && newest.digests().index() > replacedAt) {
-            verification.onDigested(newest);
+            digestCheck.onDigested(newest);
         } else if (finding instanceof Local.Blocked blocked) {
             poison.onFinding(blocked);
         } else if (finding instanceof Local.SkippedCommandApplied found && found.foundAt() > replacedAt) {
@@ -273,7 +273,7 @@ public final class LocalReplica implements Replica {
     }
 
     @Override
-    public void onLeader(NodeId leader) {
+    public void onLeaderFound(NodeId leader) {
         poison.follow(leader);
     }
 
@@ -290,9 +290,9 @@ public final class LocalReplica implements Replica {
     @Override
     public void onInstalled(long index) {
         replacedAt = index;
-        verification.forgetDigests();
+        digestCheck.forgetDigests();
         if (refill.isUnderWay()) {
-            verification.differences().clear();
+            digestCheck.differences().clear();
             refill.complete(index);
             suspension.end();
         } else {
@@ -304,14 +304,14 @@ public final class LocalReplica implements Replica {
     public void tick() {
         refill.requireSource();
         suspension.tick();
-        verification.compare();
+        digestCheck.compare();
         versions.saveSchemas();
         machines.compare();
         alarmLog.update(alarms());
     }
 
     @Override
-    public Upkeep lead(Proposer leader) {
+    public Upkeep beginUpkeep(Proposer leader) {
         return new LeaderUpkeep(node, this, applied, leader);
     }
 }

@@ -50,7 +50,7 @@ final class StoreHealth {
      */
     void onRoom(Local.StoreFull room) {
         full = room.full();
-        node.stateFull(full);
+        node.setStateFull(full);
         if (full) {
             node.logCompaction().compact();
             node.workers().applier().tell(new Applier.TakeSnapshot());

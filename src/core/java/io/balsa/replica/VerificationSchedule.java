@@ -19,7 +19,7 @@ final class VerificationSchedule {
     private static final long BLOCKING_BYTES_PER_SECOND = 100_000;
 
     private final Node node;
-    private final Verification verification;
+    private final DigestCheck digestCheck;
     private final Predicate<Payload> propose;
 
     /** The last entry of this term that asked for digests; 0 before the first. */
@@ -33,9 +33,9 @@ final class VerificationSchedule {
      *
      * @param propose appends an entry, and returns false when the leader accepts none now
      */
-    VerificationSchedule(Node node, Verification verification, Predicate<Payload> propose) {
+    VerificationSchedule(Node node, DigestCheck digestCheck, Predicate<Payload> propose) {
         this.node = node;
-        this.verification = verification;
+        this.digestCheck = digestCheck;
         this.propose = propose;
         this.verifiedAt =
                 node.clock().now() - node.settings().replica().verifyInterval().toNanos() / 2;
@@ -71,7 +71,7 @@ final class VerificationSchedule {
      */
     private boolean isComparisonDue(Map<NodeId, Hello.Replica> others) {
         Duration interval = node.settings().replica().verifyInterval();
-        Duration pause = interval.plusSeconds(verification.digested().blockingBytes() / BLOCKING_BYTES_PER_SECOND);
+        Duration pause = interval.plusSeconds(digestCheck.digested().blockingBytes() / BLOCKING_BYTES_PER_SECOND);
         if (others.isEmpty()
                 || interval.isZero()
                 || (!anyRefilled && node.clock().isWithin(pause, verifiedAt))) {
@@ -85,7 +85,7 @@ final class VerificationSchedule {
 
     private boolean mayCompare() {
         return node.committedConfiguration().formatLevel() >= FormatLevel.FOURTH
-                && verification.digested().digests().index() >= verifyIndex;
+                && digestCheck.digested().digests().index() >= verifyIndex;
     }
 
     private boolean compare() {

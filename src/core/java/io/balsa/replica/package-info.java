@@ -3,8 +3,8 @@
  * fit on their servers, and that every member's code can apply the log.
  *
  * <p>The roles see it only through {@link io.balsa.role.state.Replica}, which {@link io.balsa.replica.LocalReplica}
- * implements. It changes no term, vote, entry or commit index. It can only withhold things: an answer, a candidacy, a peer's
- * admission, the entries for the applier. And it asks a leader for entries, through {@code Replica.Proposer}.
+ * implements. It changes no term, vote, entry or commit index. It can only withhold things: an answer, a candidacy, a
+ * peer's admission, the entries for the applier. And it asks a leader for entries, through {@code Replica.Proposer}.
  *
  * <p>Every subject follows one pattern. A member says what it knows in its greetings, where the others read it ({@code
  * PeerReplicas}). What all must do alike, the leader writes into the log ({@code LeaderUpkeep}), so that every replica
@@ -12,7 +12,7 @@
  *
  * <pre>
  * subject                      on every server                         only on the leader
- * states differ                Verification, Comparison, Differences   VerificationSchedule
+ * states differ                DigestCheck, Comparison, Differences    VerificationSchedule
  * a state is wrong             Suspension
  * a state is replaced          Refill                                  LeaderUpkeep#keepReplicas
  * a command fails              Poison                                  LeaderUpkeep#skip

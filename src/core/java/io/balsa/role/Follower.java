@@ -16,7 +16,7 @@ import io.balsa.protocol.RequestVote;
 import io.balsa.protocol.Rpc;
 import io.balsa.protocol.TimeoutNow;
 import io.balsa.role.admin.StatusReport;
-import io.balsa.role.election.Candidacy;
+import io.balsa.role.election.CampaignTimer;
 import io.balsa.role.read.FollowerReads;
 import io.balsa.role.read.QueryAwaitingIndex;
 import io.balsa.role.replication.ReceivedEntries;
@@ -44,14 +44,14 @@ final class Follower extends Role {
     private long seenRound;
     private long verifiedIndex;
     private long acknowledgedIndex;
-    private final Candidacy candidacy;
+    private final CampaignTimer campaignTimer;
     private final FollowerReads reads;
     private final List<Local.Resign> resignRequests = new ArrayList<>();
 
     private Follower(Server server) {
         super(server);
         this.term = node.currentTerm();
-        this.candidacy = new Candidacy(node);
+        this.campaignTimer = new CampaignTimer(node);
         this.reads = new FollowerReads(node, server::randomNumber);
     }
 
@@ -92,7 +92,7 @@ final class Follower extends Role {
     @Override
     ReceiveBuilder<RaftMessage> rules(ReceiveBuilder<RaftMessage> table) {
         return table.onMessage(Rpc.Request.class, this::isFromSecondHistory, this::changeHistory)
-                .onMessage(Rpc.Request.class, this::contradictsCommitted, stay(this::refuseLeader)) // §5.4.3
+                .onMessage(Rpc.Request.class, this::contradictsCommitted, stay(this::reportContradiction)) // §5.4.3
                 .onMessage(AppendEntries.Request.class, this::onAppendEntries) // §5.3
                 .onMessage(InstallSnapshot.Request.class, this::onInstallSnapshot) // Figure 13
                 .onMessage(Local.ChunkTaken.class, this::onChunkTaken) // Figure 13
@@ -112,7 +112,7 @@ final class Follower extends Role {
 
     @Override
     boolean hearsLeader() {
-        return leader.isPresent() && candidacy.hears(leader.get());
+        return leader.isPresent() && campaignTimer.hears(leader.get());
     }
 
     @Override
@@ -175,7 +175,7 @@ final class Follower extends Role {
         return namedEntry(request).filter(node.history()::contradicts).isPresent();
     }
 
-    private void refuseLeader(Rpc.Request request) {
+    private void reportContradiction(Rpc.Request request) {
         server.admission()
                 .reportContradiction(
                         request.from(), namedEntry(request).orElseThrow().index());
@@ -198,10 +198,10 @@ final class Follower extends Role {
         reads.proceed(leader);
         seenRound = Math.max(seenRound, request.round());
         if (!node.log().contains(request.previous())) {
-            answer(request, false, 0);
+            answerAppend(request, false, 0);
             return this;
         }
-        accept(request);
+        acceptEntries(request);
         if (!resignRequests.isEmpty() && !node.configuration().isJoint()) {
             allowStop();
         }
@@ -214,23 +214,23 @@ final class Follower extends Role {
         if (leader.isEmpty()) {
             leader = Optional.of(from);
             server.reportLeader(from);
-            node.replica().onLeader(from);
+            node.replica().onLeaderFound(from);
             node.clock().endElections();
             node.clock().setDelay(delay());
         } else {
-            candidacy.reportIfLate(from);
+            campaignTimer.reportIfLate(from);
         }
         Invariant.check(leader.get().equals(from), "two leaders in one term: %s and %s", leader.get(), from);
         node.history().follow(request.sender().history());
         node.renewVoterLease();
-        candidacy.onLeaderHeard(from);
+        campaignTimer.onLeaderHeard(from);
     }
 
     /**
      * Stores the new entries of a request whose {@code previous} entry is in this log, advances the commit index and
      * answers.
      */
-    private void accept(AppendEntries.Request request) {
+    private void acceptEntries(AppendEntries.Request request) {
         Optional<Entries> entries = ReceivedEntries.of(request, node);
         if (entries.isEmpty() || refusesToReplace(entries.get(), request.from())) {
             return;
@@ -242,7 +242,7 @@ final class Follower extends Role {
         reads.committed();
         boolean alreadyDurable = stored && node.log().durable().index() >= end;
         if (alreadyDurable || entries.get().isEmpty() || request.round() > answeredRound) {
-            answer(request, true, matchIndex());
+            answerAppend(request, true, matchIndex());
         }
     }
 
@@ -291,11 +291,11 @@ final class Follower extends Role {
         return Math.min(node.log().durable().index(), verifiedIndex);
     }
 
-    private void answer(AppendEntries.Request request, boolean success, long match) {
+    private void answerAppend(AppendEntries.Request request, boolean success, long match) {
         EntryId hint = success ? EntryId.NONE : node.log().lastNotAbove(request.previous());
         answeredRound = seenRound;
         acknowledgedIndex = Math.max(acknowledgedIndex, match);
-        tell(
+        tellPeer(
                 request.from(),
                 self -> new AppendEntries.Response(self, term, seenRound, success, request.previous(), match, hint));
     }
@@ -303,12 +303,12 @@ final class Follower extends Role {
     /** The journal has synced more entries: acknowledges to the leader those that agree with its log. */
     @Override
     Behavior<RaftMessage> onPersisted(Local.Persisted persisted) {
-        node.persisted(persisted);
+        node.onPersisted(persisted);
         long match = matchIndex();
         if (leader.isPresent() && match > acknowledgedIndex) {
             acknowledgedIndex = match;
             EntryId previous = node.log().idAt(match);
-            tell(
+            tellPeer(
                     leader.get(),
                     self -> new AppendEntries.Response(self, term, seenRound, true, previous, match, EntryId.NONE));
         }
@@ -339,7 +339,7 @@ final class Follower extends Role {
         if (chunk.whole().isPresent()) {
             answerInstalled(chunk.chunk(), chunk.offset());
         } else {
-            answer(chunk.chunk(), chunk.offset(), chunk.taken() ? State.TAKEN : State.MISSED);
+            answerChunk(chunk.chunk(), chunk.offset(), chunk.taken() ? State.TAKEN : State.MISSED);
         }
         return this;
     }
@@ -347,11 +347,11 @@ final class Follower extends Role {
     private void answerInstalled(InstallSnapshot.Request request, long offset) {
         verifiedIndex = Math.max(verifiedIndex, request.snapshot().index());
         acknowledgedIndex = Math.max(acknowledgedIndex, request.snapshot().index());
-        answer(request, offset, State.INSTALLED);
+        answerChunk(request, offset, State.INSTALLED);
     }
 
-    private void answer(InstallSnapshot.Request request, long offset, State state) {
-        tell(request.from(), self -> new InstallSnapshot.Response(self, term, request.snapshot(), offset, state));
+    private void answerChunk(InstallSnapshot.Request request, long offset, State state) {
+        tellPeer(request.from(), self -> new InstallSnapshot.Response(self, term, request.snapshot(), offset, state));
     }
 
     @Override
@@ -360,7 +360,7 @@ final class Follower extends Role {
         if (granted) {
             node.clock().armElection();
         }
-        reply(request, granted);
+        answerVote(request, granted);
         return this;
     }
 
@@ -389,7 +389,7 @@ final class Follower extends Role {
     }
 
     private Behavior<RaftMessage> onQuery(ClientRequest.Query query) {
-        return take(query, read -> reads.add(read, leader));
+        return acceptQuery(query, read -> reads.add(read, leader));
     }
 
     private Behavior<RaftMessage> onReadIndex(Rpc.ReadIndex.Response response) {
@@ -404,16 +404,16 @@ final class Follower extends Role {
                 && node.settings().membership().priority() != 0
                 && server.mayCampaign()
                 && !node.hasLostFolder()
-                && candidacy.isEligible();
+                && campaignTimer.isEligible();
         if (!mayCampaign) {
             finishPendingWork();
             node.clock().armElection();
             return this;
         }
-        if (candidacy.waitsOnceMore(leader)) {
+        if (campaignTimer.waitsOnceMore(leader)) {
             return this;
         }
-        String reason = leader.map(candidacy::silenceOf).orElse("no leader heard");
+        String reason = leader.map(campaignTimer::silenceOf).orElse("no leader heard");
         finishPendingWork();
         return PreCandidate.ask(server, reason);
     }

@@ -66,7 +66,7 @@ final class Leader extends Role implements Replica.Proposer {
         this.proposals = new Proposals(node, log);
         this.reads = new LeaderReads(node, replication, log);
         this.leadershipTransfer = new LeadershipTransfer(node, followers, replication.lease(), server.stallDetector());
-        this.upkeep = node.replica().lead(this);
+        this.upkeep = node.replica().beginUpkeep(this);
         this.reconfiguration = new Reconfiguration(node, followers, log, upkeep::objectionToJoining);
         this.joinRequests = new JoinRequests(node, server.joining(), followers, reconfiguration, upkeep);
     }
@@ -104,7 +104,8 @@ final class Leader extends Role implements Replica.Proposer {
                 .onMessage(Rpc.ReadIndex.Request.class, stay(reads::onReadIndex)) // thesis §6.4
                 .onMessage(AdminRequest.Transfer.class, stay(leadershipTransfer::request)) // thesis §3.10
                 .onMessage(AdminRequest.ChangeMembers.class, this::onChangeMembers) // §6
-                .onMessage(AdminRequest.class, Replica::isFor, request -> answer(request, upkeep.answer(request)))
+                .onMessage(
+                        AdminRequest.class, Replica::handles, request -> answerAdmin(request, upkeep.handle(request)))
                 .onMessage(AdminRequest.GetBackup.class, request -> request.piece() == 0, stay(reads::onBackup))
                 .onMessageEquals(Local.Tick.HEARTBEAT, this::onHeartbeat) // §5.2, thesis §6.2
                 .onMessage(Local.Fetched.class, stay(replication::onFetched))
@@ -149,25 +150,25 @@ final class Leader extends Role implements Replica.Proposer {
         // While a cluster is being founded, the configuration comes before the no-op, because founding relies on every
         // log that is not empty having a configuration.
         int position = server.founding().isPending() ? 0 : 1;
-        upkeep.opening(newest).ifPresent(opening -> first.add(position, new Payload.Reconfigure(opening)));
+        upkeep.firstConfiguration(newest).ifPresent(opening -> first.add(position, new Payload.Reconfigure(opening)));
         log.append(first);
     }
 
     private Behavior<RaftMessage> onSubmit(ClientRequest.Submit request) {
         return ClientPayloads.isAnyTooLarge(request.commands(), node.settings())
-                ? reject(request, Reason.TOO_LARGE)
+                ? refuseClient(request, Reason.TOO_LARGE)
                 : propose(request, ClientPayloads.of(request));
     }
 
     private Behavior<RaftMessage> onBundle(ClientRequest.Bundle request) {
         return ClientPayloads.isAnyTooLarge(request.commands(), node.settings())
-                ? reject(request, Reason.TOO_LARGE)
+                ? refuseClient(request, Reason.TOO_LARGE)
                 : propose(request, ClientPayloads.of(request));
     }
 
     private Behavior<RaftMessage> onOpenSession(ClientRequest.OpenSession request) {
-        if (upkeep.postpones(request)) {
-            return reject(request, Reason.BUSY);
+        if (upkeep.mustPostpone(request)) {
+            return refuseClient(request, Reason.BUSY);
         }
         return propose(
                 request, List.of(ClientPayloads.of(request, node.settings().sessions(), server.randomNumber())));
@@ -180,10 +181,10 @@ final class Leader extends Role implements Replica.Proposer {
     private Behavior<RaftMessage> propose(ClientRequest request, List<Payload> payloads) {
         Optional<Reason> refusal = refusal();
         if (refusal.isPresent() || payloads.isEmpty()) {
-            return reject(request, refusal.orElse(Reason.UNSUPPORTED));
+            return refuseClient(request, refusal.orElse(Reason.UNSUPPORTED));
         }
         if (!proposals.append(request, payloads)) {
-            return reject(request, Reason.BUSY);
+            return refuseClient(request, Reason.BUSY);
         }
         advanceCommit();
         return this;
@@ -209,9 +210,9 @@ final class Leader extends Role implements Replica.Proposer {
     private Behavior<RaftMessage> onQuery(ClientRequest.Query query) {
         Timing timing = node.clock().timing();
         if (query.consistency() == Consistency.LEASE && timing.lease().compareTo(timing.heartbeat()) <= 0) {
-            return reject(query, Reason.UNSUPPORTED);
+            return refuseClient(query, Reason.UNSUPPORTED);
         }
-        return take(query, reads::onQuery);
+        return acceptQuery(query, reads::onQuery);
     }
 
     private Behavior<RaftMessage> onAppended(AppendEntries.Response response) {
@@ -232,7 +233,7 @@ final class Leader extends Role implements Replica.Proposer {
 
     @Override
     Behavior<RaftMessage> onPersisted(Local.Persisted persisted) {
-        if (node.persisted(persisted)) {
+        if (node.onPersisted(persisted)) {
             server.stallDetector().synced(node.clock().now());
             advanceCommit();
             reads.proceed();
@@ -338,7 +339,7 @@ final class Leader extends Role implements Replica.Proposer {
     }
 
     @Override
-    public void reconfigure(Configuration next) {
+    public void appendConfiguration(Configuration next) {
         Configuration now = node.configuration();
         Invariant.check(
                 next.members().equals(now.members()) && next.voters().equals(now.voters()) && !next.isJoint(),
@@ -355,7 +356,7 @@ final class Leader extends Role implements Replica.Proposer {
     }
 
     @Override
-    public void sendSnapshotsAfter(ToLongFunction<NodeId> index) {
+    public void setSnapshotsWantedAfter(ToLongFunction<NodeId> index) {
         followers.ids().forEach(id -> followers.get(id).setSnapshotWantedAfter(index.applyAsLong(id)));
     }
 }

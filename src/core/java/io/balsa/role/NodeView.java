@@ -55,13 +55,13 @@ public final class NodeView {
 
     /** Sets or clears the {@link #refusal}. It is for Balsa's own admission check, not for programs. */
     @InternalApi
-    public void refused(Optional<String> reason) {
+    public void setRefusal(Optional<String> reason) {
         refusal = reason;
     }
 
     /** Sets the alarms about certificates and tokens. It is for Balsa's own check of those files, not for programs. */
     @InternalApi
-    public void credentialAlarms(List<Alarm> raised) {
+    public void setCredentialAlarms(List<Alarm> raised) {
         credentialAlarms = raised;
     }
 

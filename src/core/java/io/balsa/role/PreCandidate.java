@@ -100,7 +100,7 @@ final class PreCandidate extends Role {
     @Override
     Behavior<RaftMessage> onRequestVote(RequestVote.Request request) {
         boolean granted = grantsVote(request);
-        reply(request, granted);
+        answerVote(request, granted);
         return granted ? Follower.inSameTerm(server, "vote given to " + request.from()) : this;
     }
 

@@ -89,11 +89,11 @@ abstract class Role extends AbstractBehavior<RaftMessage> {
                 .onMessage(RequestVote.Request.class, this::disturbs, this::ignore) // §6, disruptive servers
                 .onMessage(Rpc.class, server::forbids, this::ignore) // one cluster, never two
                 .onMessage(Rpc.class, this::speaksOfNewerTerm, this::adoptTerm) // §5.1
-                .onMessage(Rpc.Request.class, this::isOutdated, this::refuse) // §5.1
+                .onMessage(Rpc.Request.class, this::isOutdated, this::refusePeer) // §5.1
                 .onMessage(Rpc.Response.class, this::isOutdated, this::ignore) // §5.1
-                .onMessage(ClientRequest.class, this::isForeign, any -> reject(any, Reason.FOREIGN))
+                .onMessage(ClientRequest.class, this::isForeign, any -> refuseClient(any, Reason.FOREIGN))
                 .onMessage(AdminRequest.class, any -> isForeign(any.target()), stay(admin::refuseForeign))
-                .onMessage(ClientRequest.class, any -> !mayAnswer(any), this::putOff);
+                .onMessage(ClientRequest.class, any -> !mayAnswer(any), this::refuseClientForNow);
         return operatorRules(workerRules(commonRules(rules(table))), admin).build();
     }
 
@@ -101,10 +101,10 @@ abstract class Role extends AbstractBehavior<RaftMessage> {
     private ReceiveBuilder<RaftMessage> commonRules(ReceiveBuilder<RaftMessage> table) {
         return table.onMessage(RequestVote.Request.class, this::onRequestVote) // §5.2, §5.4.1
                 .onMessage(PreVote.Request.class, this::onPreVote) // thesis §9.6
-                .onMessage(Rpc.ReadIndex.Request.class, this::refuse) // thesis §6.4: this is no leader
+                .onMessage(Rpc.ReadIndex.Request.class, this::refusePeer) // thesis §6.4: this is no leader
                 .onMessage(ClientRequest.Query.class, query -> query.consistency() == Consistency.STALE, this::onStale)
                 .onMessage(ClientRequest.Subscribe.class, stay(this::onSubscribe))
-                .onMessage(ClientRequest.class, request -> reject(request, Reason.NOT_LEADER)) // §8
+                .onMessage(ClientRequest.class, request -> refuseClient(request, Reason.NOT_LEADER)) // §8
                 .onMessage(Local.Resign.class, this::onResign)
                 .onMessage(Hello.class, this::onHello)
                 .onMessageEquals(Local.Tick.HELLO, this::onHelloTick)
@@ -116,13 +116,14 @@ abstract class Role extends AbstractBehavior<RaftMessage> {
     private ReceiveBuilder<RaftMessage> workerRules(ReceiveBuilder<RaftMessage> table) {
         LogCompaction compaction = node.logCompaction(); // §7
         return table.onMessage(Local.Persisted.class, this::onPersisted)
-                .onMessage(Local.Applied.class, stay(applied -> node.applied(applied.index())))
-                .onMessage(Local.StorageFull.class, stay(storage -> node.storageFull(storage.full())))
-                .onMessage(Local.SnapshotWritten.class, stay(written -> compaction.written(written.snapshot())))
-                .onMessage(Local.SnapshotSaved.class, stay(compaction::saved))
-                .onMessage(Local.SnapshotFailed.class, stay(failed -> compaction.failed(failed.reason())))
-                .onMessage(Local.SnapshotRefused.class, stay(refused -> compaction.refused(refused)))
-                .onMessage(Local.Compacted.class, stay(compacted -> node.log().compacted(compacted.base())))
+                .onMessage(Local.Applied.class, stay(applied -> node.onApplied(applied.index())))
+                .onMessage(Local.StorageFull.class, stay(storage -> node.setStorageFull(storage.full())))
+                .onMessage(
+                        Local.SnapshotWritten.class, stay(written -> compaction.onSnapshotWritten(written.snapshot())))
+                .onMessage(Local.SnapshotSaved.class, stay(compaction::onSnapshotSaved))
+                .onMessage(Local.SnapshotFailed.class, stay(failed -> compaction.onSnapshotFailed(failed.reason())))
+                .onMessage(Local.SnapshotRefused.class, stay(refused -> compaction.onSnapshotRefused(refused)))
+                .onMessage(Local.Compacted.class, stay(compacted -> node.log().onCompacted(compacted.base())))
                 .onMessage(Local.ChunkTaken.class, this::ignore) // the snapshot is on disk and is used after a restart
                 .onMessage(Local.ChunkRead.class, this::ignore)
                 .onMessage(Local.Finding.class, stay(node.replica()::onFinding));
@@ -130,7 +131,8 @@ abstract class Role extends AbstractBehavior<RaftMessage> {
 
     private ReceiveBuilder<RaftMessage> operatorRules(ReceiveBuilder<RaftMessage> table, AdminAnswers admin) {
         return table.onMessage(
-                        AdminRequest.GetStatus.class, request -> answer(request, report().status(request.request())))
+                        AdminRequest.GetStatus.class,
+                        request -> answerAdmin(request, report().status(request.request())))
                 .onMessage(AdminRequest.GetCondition.class, stay(admin::onGetCondition))
                 .onMessage(AdminRequest.GetLog.class, stay(admin::onGetLog))
                 .onMessage(AdminRequest.Transfer.class, stay(admin::onTransfer))
@@ -140,8 +142,8 @@ abstract class Role extends AbstractBehavior<RaftMessage> {
                 .onMessage(AdminRequest.ChangeMembers.class, stay(admin::onChangeMembers))
                 .onMessage(
                         AdminRequest.class,
-                        Replica::isFor,
-                        request -> answer(request, node.replica().answer(request, leader())));
+                        Replica::handles,
+                        request -> answerAdmin(request, node.replica().handle(request, leader())));
     }
 
     /** Returns a rule that handles the message and keeps the role. */
@@ -152,7 +154,7 @@ abstract class Role extends AbstractBehavior<RaftMessage> {
         };
     }
 
-    final Behavior<RaftMessage> answer(AdminRequest request, AdminReply reply) {
+    final Behavior<RaftMessage> answerAdmin(AdminRequest request, AdminReply reply) {
         request.replyTo().tell(reply);
         return this;
     }
@@ -187,20 +189,22 @@ abstract class Role extends AbstractBehavior<RaftMessage> {
      * it (§5.1). The round in the answer is 0, because rounds are counted anew in every term: if the same sender leads
      * the newer term by now, the answer must confirm no round of it.
      */
-    private Behavior<RaftMessage> refuse(Rpc.Request request) {
+    private Behavior<RaftMessage> refusePeer(Rpc.Request request) {
         long term = node.currentTerm();
         if (request instanceof AppendEntries.Request append) {
-            tell(
+            tellPeer(
                     request.from(),
                     self -> new AppendEntries.Response(self, term, 0, false, append.previous(), 0, EntryId.NONE));
         } else if (request instanceof RequestVote.Request) {
-            tell(request.from(), self -> new RequestVote.Response(self, term, false));
+            tellPeer(request.from(), self -> new RequestVote.Response(self, term, false));
         } else if (request instanceof InstallSnapshot.Request chunk) {
-            tell(request.from(), self -> new InstallSnapshot.Response(self, term, chunk.snapshot(), 0, State.MISSED));
+            tellPeer(
+                    request.from(),
+                    self -> new InstallSnapshot.Response(self, term, chunk.snapshot(), 0, State.MISSED));
         } else if (request instanceof PreVote.Request) {
-            tell(request.from(), self -> new PreVote.Response(self, term, false));
+            tellPeer(request.from(), self -> new PreVote.Response(self, term, false));
         } else if (request instanceof Rpc.ReadIndex.Request question) {
-            tell(request.from(), self -> new Rpc.ReadIndex.Response(self, term, question.number(), false, 0));
+            tellPeer(request.from(), self -> new Rpc.ReadIndex.Response(self, term, question.number(), false, 0));
         }
         return this;
     }
@@ -216,7 +220,7 @@ abstract class Role extends AbstractBehavior<RaftMessage> {
     /** Answers a vote request. Roles override this when granting a vote changes their own state. */
     Behavior<RaftMessage> onRequestVote(RequestVote.Request request) {
         boolean granted = grantsVote(request);
-        reply(request, granted);
+        answerVote(request, granted);
         return this;
     }
 
@@ -249,13 +253,13 @@ abstract class Role extends AbstractBehavior<RaftMessage> {
         node.logger().info("{} refuses {} its vote in term {}: {}", node.id(), request.from(), request.term(), reason);
     }
 
-    final void reply(RequestVote.Request request, boolean granted) {
+    final void answerVote(RequestVote.Request request, boolean granted) {
         long term = node.currentTerm();
-        tell(request.from(), self -> new RequestVote.Response(self, term, granted));
+        tellPeer(request.from(), self -> new RequestVote.Response(self, term, granted));
     }
 
     /** Sends a small message to a known peer. */
-    final void tell(NodeId to, Function<Sender, RaftMessage> message) {
+    final void tellPeer(NodeId to, Function<Sender, RaftMessage> message) {
         node.peers().tell(to, message);
     }
 
@@ -265,7 +269,7 @@ abstract class Role extends AbstractBehavior<RaftMessage> {
                 && node.mayVote(false)
                 && request.last().isAtLeastAsUpToDateAs(node.log().last());
         long term = granted ? request.term() : node.currentTerm();
-        tell(request.from(), self -> new PreVote.Response(self, term, granted));
+        tellPeer(request.from(), self -> new PreVote.Response(self, term, granted));
         return granted ? afterPreVoteFor(request.from()) : this;
     }
 
@@ -282,9 +286,9 @@ abstract class Role extends AbstractBehavior<RaftMessage> {
     }
 
     /** Counts the query as open and passes it to {@code reads}. Rejects it as busy if too many queries are open. */
-    final Behavior<RaftMessage> take(ClientRequest.Query query, Consumer<QueryAwaitingIndex> reads) {
+    final Behavior<RaftMessage> acceptQuery(ClientRequest.Query query, Consumer<QueryAwaitingIndex> reads) {
         if (node.workers().queries().isFull()) {
-            return reject(query, Reason.BUSY);
+            return refuseClient(query, Reason.BUSY);
         }
         node.workers().queries().take(query);
         reads.accept(new QueryAwaitingIndex(node, query));
@@ -292,7 +296,7 @@ abstract class Role extends AbstractBehavior<RaftMessage> {
     }
 
     private Behavior<RaftMessage> onStale(ClientRequest.Query query) {
-        return take(query, QueryAwaitingIndex::readStale);
+        return acceptQuery(query, QueryAwaitingIndex::readStale);
     }
 
     private void onSubscribe(ClientRequest.Subscribe request) {
@@ -318,12 +322,12 @@ abstract class Role extends AbstractBehavior<RaftMessage> {
      * again later, because there is no better server to name. A subscriber is told the same, because it needs no
      * leader. Any other client is sent to the leader.
      */
-    private Behavior<RaftMessage> putOff(ClientRequest request) {
+    private Behavior<RaftMessage> refuseClientForNow(ClientRequest request) {
         boolean waits = leader().equals(Optional.of(node.id())) || request instanceof ClientRequest.Subscribe;
-        return reject(request, waits ? Reason.BUSY : Reason.NOT_LEADER);
+        return refuseClient(request, waits ? Reason.BUSY : Reason.NOT_LEADER);
     }
 
-    final Behavior<RaftMessage> reject(ClientRequest request, Reason reason) {
+    final Behavior<RaftMessage> refuseClient(ClientRequest request, Reason reason) {
         node.measures().refused().count(reason.name());
         Optional<String> address =
                 leader().map(id -> node.configuration().members().get(id));
@@ -333,7 +337,7 @@ abstract class Role extends AbstractBehavior<RaftMessage> {
 
     /** The journal has synced more entries. Followers and leaders override this to act on it. */
     Behavior<RaftMessage> onPersisted(Local.Persisted persisted) {
-        node.persisted(persisted);
+        node.onPersisted(persisted);
         return this;
     }
 

@@ -53,8 +53,8 @@ final class FrameReader {
 
     private static final byte HANDSHAKE_REQUEST = 'd';
 
-    private final int ordinary;
-    private final int large;
+    private final int maxOrdinaryBytes;
+    private final int maxLargeBytes;
     private final ByteBuffer head =
             ByteBuffer.allocate(LENGTH + HEADER).order(ByteOrder.LITTLE_ENDIAN).limit(GREETING);
 
@@ -67,21 +67,21 @@ final class FrameReader {
      * The position in the envelope of the one-letter manifest, if the frame is a message of Artery itself on a control
      * connection; otherwise -1.
      */
-    private int letterAt;
+    private int manifestLetterAt;
 
-    private int most;
-    private int length;
-    private int missing;
-    private int unfinished;
+    private int maxFrameBytes;
+    private int frameBytes;
+    private int bytesToSkip;
+    private int incompleteBytes;
     private Optional<String> fault = Optional.empty();
 
     /**
-     * @param ordinary the largest frame of an ordinary message, in bytes
-     * @param large the largest frame of a large message, in bytes
+     * @param maxOrdinaryBytes the largest frame of an ordinary message, in bytes
+     * @param maxLargeBytes the largest frame of a large message, in bytes
      */
-    FrameReader(int ordinary, int large) {
-        this.ordinary = ordinary;
-        this.large = large;
+    FrameReader(int maxOrdinaryBytes, int maxLargeBytes) {
+        this.maxOrdinaryBytes = maxOrdinaryBytes;
+        this.maxLargeBytes = maxLargeBytes;
     }
 
     /** Refuses a Pekko whose envelopes have another layout, because they could have fields that are not checked. */
@@ -98,15 +98,15 @@ final class FrameReader {
     Optional<String> read(ByteBuffer bytes) {
         while (bytes.hasRemaining() && fault.isEmpty()) {
             int before = bytes.remaining();
-            boolean complete = missing > 0 ? skip(bytes) : readHead(bytes);
-            unfinished = complete ? 0 : unfinished + before - bytes.remaining();
+            boolean complete = bytesToSkip > 0 ? skip(bytes) : readHead(bytes);
+            incompleteBytes = complete ? 0 : incompleteBytes + before - bytes.remaining();
         }
         return fault;
     }
 
     /** Returns how many bytes of an incomplete frame have arrived. Pekko keeps them until the frame is complete. */
-    int unfinished() {
-        return unfinished;
+    int incompleteBytes() {
+        return incompleteBytes;
     }
 
     /** Returns the id of the sending process, as the first frame says. Any thread may call it. */
@@ -131,14 +131,14 @@ final class FrameReader {
 
     /** Skips bytes of a frame. Returns whether the frame is complete. */
     private boolean skip(ByteBuffer bytes) {
-        int step = Math.min(missing, bytes.remaining());
-        int ahead = letterAt - (length - missing);
+        int step = Math.min(bytesToSkip, bytes.remaining());
+        int ahead = manifestLetterAt - (frameBytes - bytesToSkip);
         if (ahead >= 0 && ahead < step) {
             countRequest(bytes.get(bytes.position() + ahead) == HANDSHAKE_REQUEST);
         }
         bytes.position(bytes.position() + step);
-        missing -= step;
-        return missing == 0;
+        bytesToSkip -= step;
+        return bytesToSkip == 0;
     }
 
     /** Reads bytes of a header. Returns whether a frame or the greeting is complete. */
@@ -161,16 +161,16 @@ final class FrameReader {
         if (origin.isEmpty()) {
             origin = OptionalLong.of(head.getLong(LENGTH + UID));
         }
-        findLetter();
-        missing = length - HEADER;
+        findManifestLetter();
+        bytesToSkip = frameBytes - HEADER;
         head.clear().limit(LENGTH);
-        return missing == 0;
+        return bytesToSkip == 0;
     }
 
-    private void findLetter() {
+    private void findManifestLetter() {
         int tag = head.getInt(LENGTH + MANIFEST);
         boolean own = isControl() && head.getInt(LENGTH + SERIALIZER) == OF_ARTERY && tag >= HEADER;
-        letterAt = own ? tag + Short.BYTES : -1;
+        manifestLetterAt = own ? tag + Short.BYTES : -1;
         if (isControl() && !own) {
             countRequest(false);
         }
@@ -184,7 +184,7 @@ final class FrameReader {
     private void greet(int announced) {
         greeted = true;
         stream = announced;
-        most = stream <= LAST_ORDINARY ? ordinary : large;
+        maxFrameBytes = stream <= LAST_ORDINARY ? maxOrdinaryBytes : maxLargeBytes;
         if (stream == 0 || stream > LAST_ORDINARY + 1) {
             fault = Optional.of("stream " + stream + ", which Artery does not have");
         }
@@ -192,10 +192,10 @@ final class FrameReader {
     }
 
     private void begin(int announced) {
-        length = announced;
-        if (announced < HEADER || announced > most) {
+        frameBytes = announced;
+        if (announced < HEADER || announced > maxFrameBytes) {
             fault = Optional.of("a frame of " + Integer.toUnsignedString(announced) + " bytes, where " + HEADER + " to "
-                    + most + " are possible");
+                    + maxFrameBytes + " are possible");
         }
         head.limit(LENGTH + HEADER);
     }
@@ -213,6 +213,6 @@ final class FrameReader {
     /** Returns whether a tag is valid: an index in a table, or a position in the envelope after its header. */
     private boolean isTag(int offset) {
         int tag = head.getInt(LENGTH + offset);
-        return tag >>> Short.SIZE == FROM_TABLE || (tag >= HEADER && tag < length);
+        return tag >>> Short.SIZE == FROM_TABLE || (tag >= HEADER && tag < frameBytes);
     }
 }

@@ -14,8 +14,8 @@ final class InboundConnection {
     private final InetSocketAddress from;
     private final FrameReader frames;
     private final PeerPort port;
-    private volatile long heard = System.nanoTime();
-    private volatile long begun = heard;
+    private volatile long heardAt = System.nanoTime();
+    private volatile long frameBegunAt = heardAt;
     private int kept;
     private boolean ended;
 
@@ -60,13 +60,13 @@ final class InboundConnection {
     }
 
     /** Returns when the last bytes arrived, in nanoseconds. */
-    long heard() {
-        return heard;
+    long heardAt() {
+        return heardAt;
     }
 
     /** Returns when the current incomplete frame began, in nanoseconds. */
-    long begun() {
-        return begun;
+    long frameBegunAt() {
+        return frameBegunAt;
     }
 
     /** Returns how many bytes of an incomplete frame Pekko keeps for it. */
@@ -76,7 +76,7 @@ final class InboundConnection {
 
     /** Records that encrypted bytes have arrived. */
     void hear() {
-        heard = System.nanoTime();
+        heardAt = System.nanoTime();
     }
 
     /** Returns whether Artery may receive these decrypted or plain bytes. If not, the connection is closed. */
@@ -87,9 +87,9 @@ final class InboundConnection {
             port.refuse(this, fault.get());
             return false;
         }
-        int unfinished = frames.unfinished();
+        int unfinished = frames.incompleteBytes();
         if (unfinished <= bytes.length()) {
-            begun = heard;
+            frameBegunAt = heardAt;
         }
         port.keep(keep(unfinished));
         return !hasEnded();

@@ -171,7 +171,7 @@ final class LinkWatch extends UntypedAbstractActorWithTimers {
     private void judge(Peer association, Link link, Optional<InboundConnection> control) {
         control.ifPresent(open -> link.answersFrom = Optional.of(open.source()));
         OptionalLong answered =
-                control.map(open -> OptionalLong.of(open.heard())).orElse(OptionalLong.empty());
+                control.map(open -> OptionalLong.of(open.heardAt())).orElse(OptionalLong.empty());
         boolean onlyAsks = control.filter(InboundConnection::onlyAsks).isPresent();
         LinkHealth.Verdict verdict = link.health.tick(association.usedAt(), answered, onlyAsks);
         if (verdict == LinkHealth.Verdict.REDIAL) {

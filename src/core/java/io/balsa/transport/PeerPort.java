@@ -146,7 +146,7 @@ final class PeerPort implements Extension {
         FrameReader frames = new FrameReader(largestFrame, largestLargeFrame);
         connections.put(socket, new InboundConnection(socket, from, frames, this));
         if (isTooMany(connections.size())) {
-            oldest(connections.values().stream(), InboundConnection::heard)
+            oldest(connections.values().stream(), InboundConnection::heardAt)
                     .ifPresent(silent -> refuse(
                             silent,
                             "too many connections, by raft.link.max-connections or half of the files that this"
@@ -202,12 +202,12 @@ final class PeerPort implements Extension {
         }
         Set<InboundConnection> current = Set.copyOf(latest.values());
         open.stream()
-                .filter(connection -> !current.contains(connection) && connection.heard() - silentSince < 0)
+                .filter(connection -> !current.contains(connection) && connection.heardAt() - silentSince < 0)
                 .forEach(this::close);
     }
 
     private static InboundConnection heardLast(InboundConnection one, InboundConnection other) {
-        return one.heard() - other.heard() > 0 ? one : other;
+        return one.heardAt() - other.heardAt() > 0 ? one : other;
     }
 
     /** Names the {@link LinkWatch} of the actor system. */
@@ -253,7 +253,7 @@ final class PeerPort implements Extension {
         while (kept.get() > maxKept) {
             Stream<InboundConnection> waiting =
                     connections.values().stream().filter(connection -> connection.kept() > 0);
-            Optional<InboundConnection> oldest = oldest(waiting, InboundConnection::begun);
+            Optional<InboundConnection> oldest = oldest(waiting, InboundConnection::frameBegunAt);
             if (oldest.isEmpty()) {
                 return;
             }

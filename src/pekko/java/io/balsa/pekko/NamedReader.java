@@ -111,7 +111,7 @@ final class NamedReader<E> {
             logged = failure.getClass();
             LOG.warn("the reader \"{}\" waits for {}: {}", name, what, failure.getMessage());
         }
-        connection.runtime().handOver(TimerThread.pause(PAUSE)).thenRun(() -> read(result, true));
+        connection.runtime().stageForProgram(TimerThread.pause(PAUSE)).thenRun(() -> read(result, true));
     }
 
     void confirm(long position) {

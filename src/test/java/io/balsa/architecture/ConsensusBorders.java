@@ -25,7 +25,7 @@ final class ConsensusBorders {
 
     /** The methods by which a server changes the state of Figure 2. */
     private static final Pattern CHANGES =
-            Pattern.compile("adoptTerm|vote|append|truncateFrom|commit|install|persisted|compacted|saveStorageId");
+            Pattern.compile("adoptTerm|vote|append|truncateFrom|commit|install|onPersisted|onCompacted|saveStorageId");
 
     @ArchTest
     static final ArchRule theRolesNameNothingOfQuotasDigestsOrVersions = noClasses()

@@ -37,7 +37,7 @@ final class KeptSessionTest {
     private static final long SHORT = 300;
 
     private final TestProbe<RaftClient.Command> client = KIT.createTestProbe();
-    private final Connection connection = ConnectionRuntime.over(
+    private final Connection connection = ConnectionRuntime.borrowing(
             new ActorTransport(client.getRef()),
             new RequestQueue(
                     new ClientSettings(Duration.ofSeconds(5), 8, 1 << 20, 1 << 20, 100, false), System::nanoTime));

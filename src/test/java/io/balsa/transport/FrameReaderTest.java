@@ -38,7 +38,9 @@ final class FrameReaderTest {
                     .as("at %d", at)
                     .isEmpty();
         }
-        assertThat(reader.unfinished()).as("of the last one, and its length").isEqualTo(54);
+        assertThat(reader.incompleteBytes())
+                .as("of the last one, and its length")
+                .isEqualTo(54);
     }
 
     @ParameterizedTest
@@ -74,11 +76,11 @@ final class FrameReaderTest {
     @Test
     void nothingIsUnfinishedBetweenTwoFrames() {
         read(greeting(LARGE));
-        assertThat(reader.unfinished()).isZero();
+        assertThat(reader.incompleteBytes()).isZero();
         read(frame(MOST_LARGE, envelope(MOST_LARGE)));
-        assertThat(reader.unfinished()).isZero();
+        assertThat(reader.incompleteBytes()).isZero();
         read(new byte[] {1, 0});
-        assertThat(reader.unfinished()).isEqualTo(2);
+        assertThat(reader.incompleteBytes()).isEqualTo(2);
     }
 
     /** Pekko adds the length to a position, and keeps all bytes until that many have arrived. */

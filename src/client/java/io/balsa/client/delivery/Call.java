@@ -98,7 +98,7 @@ public final class Call {
         return before;
     }
 
-    public void before(Call call) {
+    public void setBefore(Call call) {
         before = call;
     }
 }

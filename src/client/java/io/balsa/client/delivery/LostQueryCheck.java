@@ -61,7 +61,7 @@ final class LostQueryCheck {
         for (Question question : open) {
             if (question.request() == reply.request()) {
                 open.remove(question);
-                question.server().heard(now);
+                question.server().onHeard(now);
                 WaitingListReply.in(reply).ifPresent(waiting -> repeatMissing(question, waiting));
                 leaveIfDeposed(question, reply, now);
                 return;
@@ -82,7 +82,8 @@ final class LostQueryCheck {
 
     private void repeatMissing(Question question, Set<Long> waiting) {
         for (PendingRequest pending : waitingAt(question.server(), question.sentAt())) {
-            ((QueryAwaitingChange) pending).checked(pending.requests().stream().anyMatch(waiting::contains));
+            ((QueryAwaitingChange) pending)
+                    .onChecked(pending.requests().stream().anyMatch(waiting::contains));
         }
     }
 

@@ -178,7 +178,7 @@ public abstract class PendingRequest {
     }
 
     /** Records that the server has said that it is working on the request. */
-    void confirmed(long now) {
+    void onAtWork(long now) {
         confirmedAt = now;
     }
 

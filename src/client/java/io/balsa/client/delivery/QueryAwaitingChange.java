@@ -43,7 +43,7 @@ public final class QueryAwaitingChange extends PendingRequest {
     }
 
     /** Records whether the server has listed this query. If not, it is sent again. */
-    void checked(boolean listed) {
+    void onChecked(boolean listed) {
         missesInARow = listed ? 0 : missesInARow + 1;
         if (!listed) {
             markUnsent();

@@ -63,8 +63,8 @@ public final class RelayedRequest extends PendingRequest {
     }
 
     @Override
-    void confirmed(long now) {
-        super.confirmed(now);
+    void onAtWork(long now) {
+        super.onAtWork(now);
         answer.atWork();
     }
 

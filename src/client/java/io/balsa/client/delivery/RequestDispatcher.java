@@ -115,7 +115,7 @@ public final class RequestDispatcher {
         lostQueryCheck.onReply(reply, now);
         slowQueryCheck.onReply(reply, now);
         inFlight.takeAttempt(reply.request()).ifPresent(attempt -> {
-            attempt.endpoint().heard(now);
+            attempt.endpoint().onHeard(now);
             if (reply instanceof ClientReply.Rejected rejected) {
                 onRejected(attempt, rejected, now);
             } else if (reply instanceof ClientReply.TooOld old) {
@@ -257,7 +257,7 @@ public final class RequestDispatcher {
                 pause(attempt, now);
             }
             case FOREIGN -> {
-                endpoint.foreign(true);
+                endpoint.setForeign(true);
                 endpoints.forgetLeader(endpoint);
             }
             case TOO_LARGE -> refuseInParts(pending, Outcome.Refusal.TOO_LARGE, pending.tooLarge());

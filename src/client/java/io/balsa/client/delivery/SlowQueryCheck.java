@@ -59,7 +59,7 @@ final class SlowQueryCheck {
         for (Question question : open) {
             if (question.request() == reply.request()) {
                 open.remove(question);
-                question.server().heard(now);
+                question.server().onHeard(now);
                 WaitingListReply.in(reply).ifPresent(listed -> confirm(question.server(), listed, now));
                 return;
             }
@@ -70,6 +70,6 @@ final class SlowQueryCheck {
         inFlight.select(pending -> pending.isQuery()
                         && pending.isWith(server)
                         && pending.requests().stream().anyMatch(listed::contains))
-                .forEach(pending -> pending.confirmed(now));
+                .forEach(pending -> pending.onAtWork(now));
     }
 }

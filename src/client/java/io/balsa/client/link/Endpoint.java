@@ -100,7 +100,7 @@ public abstract class Endpoint {
         return heardAt;
     }
 
-    public void heard(long now) {
+    public void onHeard(long now) {
         answering = true;
         heardAt = now;
         unanswered = 0;
@@ -147,7 +147,7 @@ public abstract class Endpoint {
     }
 
     /** Records whether the server belongs to another cluster. It then gets no requests. */
-    public void foreign(boolean other) {
+    public void setForeign(boolean other) {
         foreign = other;
     }
 
@@ -173,7 +173,7 @@ public abstract class Endpoint {
      * the client probes it at short intervals again. This happens only once in a while, because the client may be
      * the only one that cannot reach it.
      */
-    void named(long now) {
+    void onNamedAsLeader(long now) {
         if (!answers(now) && (!named || now - namedAt >= RESTART_INTERVAL)) {
             named = true;
             namedAt = now;

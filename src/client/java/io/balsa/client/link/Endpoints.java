@@ -134,7 +134,7 @@ public final class Endpoints<E extends Endpoint> {
         Optional<Endpoint> other = named.<Endpoint>map(this::at).filter(candidate -> candidate != endpoint);
         if (leader(now).isEmpty() && other.isPresent() && redirects < MOST_REDIRECTS) {
             redirects += other.get().answers(now) ? 1 : 0;
-            other.get().named(now);
+            other.get().onNamedAsLeader(now);
             leader = other;
         }
     }

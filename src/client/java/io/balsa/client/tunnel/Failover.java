@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
  * one. It keeps the old tunnel until a node with a leader has greeted it, and ends the search if the old one recovers.
  * So an election or a slow moment costs no connection.
  *
- * <p>Only {@link #call} is thread-safe.
+ * <p>Only {@link #requestWork} is thread-safe.
  */
 public final class Failover extends Endpoint {
     /** After this time without the answer to a request, the client pings the node. */
@@ -117,9 +117,9 @@ public final class Failover extends Endpoint {
      * Asks the tunnel's writer thread to call {@link TunnelSocket.Listener#onWorkRequested}. Returns false if there is
      * no tunnel.
      */
-    public boolean call() {
+    public boolean requestWork() {
         Optional<TunnelSocket> socket = current;
-        socket.ifPresent(TunnelSocket::call);
+        socket.ifPresent(TunnelSocket::requestWork);
         return socket.isPresent();
     }
 

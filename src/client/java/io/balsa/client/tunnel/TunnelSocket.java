@@ -52,8 +52,8 @@ public final class TunnelSocket {
     private final Socket socket = new Socket(Proxy.NO_PROXY);
     private final Queue<Frame> outbox = new ConcurrentLinkedQueue<>();
     private final AtomicReference<byte[]> ping = new AtomicReference<>();
-    private final AtomicBoolean signalled = new AtomicBoolean();
-    private final AtomicBoolean called = new AtomicBoolean();
+    private final AtomicBoolean writerWoken = new AtomicBoolean();
+    private final AtomicBoolean workRequested = new AtomicBoolean();
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private final CompletableFuture<Void> allRead = new CompletableFuture<>();
     private Future<?> linger = CompletableFuture.completedFuture(null);
@@ -71,7 +71,7 @@ public final class TunnelSocket {
         void onEnd(TunnelSocket socket, Throwable reason);
 
         /** Runs on the writer thread after {@link #requestWork}. The frames that it sends are written at once. */
-        void onCall();
+        void onWorkRequested();
     }
 
     /**
@@ -104,7 +104,7 @@ public final class TunnelSocket {
 
     void flush() {
         if (!outbox.isEmpty() && !Thread.currentThread().equals(writer)) {
-            signal();
+            wakeWriter();
         }
     }
 
@@ -112,9 +112,9 @@ public final class TunnelSocket {
      * Asks the writer thread to call {@link Listener#onWorkRequested}. The writer then does the client's work itself,
      * so a request needs no third thread on its way to the socket.
      */
-    void call() {
-        called.set(true);
-        signal();
+    void requestWork() {
+        workRequested.set(true);
+        wakeWriter();
     }
 
     /** Drops the queued frames and sends Close. The socket is closed when the other end has answered, or is late. */
@@ -124,7 +124,7 @@ public final class TunnelSocket {
         } else if (!closing) {
             closing = true;
             linger = TimerThread.after(LINGER, this::abort);
-            signal();
+            wakeWriter();
         }
     }
 
@@ -139,7 +139,7 @@ public final class TunnelSocket {
         } catch (IOException unused) {
             // The socket is closed all the same.
         }
-        signal();
+        wakeWriter();
     }
 
     /** Completes when both threads are about to end. */
@@ -147,8 +147,8 @@ public final class TunnelSocket {
         return ended;
     }
 
-    private void signal() {
-        if (!signalled.getAndSet(true)) {
+    private void wakeWriter() {
+        if (!writerWoken.getAndSet(true)) {
             LockSupport.unpark(writer);
         }
     }
@@ -282,7 +282,7 @@ public final class TunnelSocket {
         @Override
         public void onPing(byte[] payload) {
             ping.set(payload);
-            signal();
+            wakeWriter();
         }
     }
 
@@ -306,12 +306,12 @@ public final class TunnelSocket {
 
     /** Does one round of the writer's work. If nothing has woken the writer since the last round, it sleeps instead. */
     private void writeQueued(OutputStream out, Optional<IntSupplier> masks) throws IOException {
-        if (!signalled.getAndSet(false)) {
+        if (!writerWoken.getAndSet(false)) {
             LockSupport.park(this);
             return;
         }
-        if (called.getAndSet(false)) {
-            listener.onCall();
+        if (workRequested.getAndSet(false)) {
+            listener.onWorkRequested();
         }
         byte[] payload = ping.getAndSet(null);
         if (payload != null) {

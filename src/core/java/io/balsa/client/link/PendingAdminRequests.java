@@ -105,7 +105,7 @@ public final class PendingAdminRequests {
             if (attempt != null) {
                 asked.inquiry().endpoint().probeTookNanos(now - attempt.sentAt());
             }
-            asked.inquiry().endpoint().heard(now);
+            asked.inquiry().endpoint().onHeard(now);
             asked.inquiry().answer().accept(Optional.of(reply));
         }
     }

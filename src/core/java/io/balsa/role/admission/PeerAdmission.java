@@ -120,10 +120,10 @@ public final class PeerAdmission {
      */
     private boolean noteHeard(Sender sender) {
         NodeId peer = sender.from();
-        node.peers().link(peer).showed(sender.history());
+        node.peers().link(peer).onTag(sender.history());
         Optional<String> objection = node.replica().objectionTo(peer);
         if (objection.isEmpty()) {
-            node.peers().link(peer).heard();
+            node.peers().link(peer).onHeard();
         } else {
             report(peer, objection.get());
         }

@@ -113,7 +113,7 @@ public final class CommitQueue {
     }
 
     /** The applier has applied everything up to {@code index}. */
-    public void applied(long index) {
+    public void onApplied(long index) {
         Invariant.check(index >= applied && index <= commitIndex, "applied %s, commit index %s", index, commitIndex);
         applied = index;
         inFlight--;

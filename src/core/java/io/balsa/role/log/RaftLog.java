@@ -160,7 +160,7 @@ public final class RaftLog {
         return unsyncedBytes >= limits.maxUnsyncedBytes();
     }
 
-    /** Appends entries that follow the last one. They are durable once {@link #persisted} says so. */
+    /** Appends entries that follow the last one. They are durable once {@link #onPersisted} says so. */
     public void append(Entries entries) {
         terms.append(entries);
         tail.append(entries);
@@ -185,7 +185,7 @@ public final class RaftLog {
     }
 
     /** The entries up to {@code newBase} were deleted from disk; a durable snapshot includes them (§7). */
-    public void compacted(EntryId newBase) {
+    public void onCompacted(EntryId newBase) {
         if (newBase.index() > base().index()) {
             terms.compact(newBase);
             drop(configurations.headMap(configurations.floorKey(newBase.index()), false));
@@ -229,7 +229,7 @@ public final class RaftLog {
      *
      * @return whether the durable part of the log grew
      */
-    public boolean persisted(Local.Persisted persisted) {
+    public boolean onPersisted(Local.Persisted persisted) {
         if (persisted.epoch() != epoch || persisted.last().index() <= durable.index()) {
             return false;
         }

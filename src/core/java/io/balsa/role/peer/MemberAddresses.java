@@ -21,11 +21,12 @@ import java.util.stream.Stream;
  *
  * <ul>
  *   <li>This server's settings name the new address. But the settings may be outdated.
- *   <li>The member greets from there with its known data folder, and no longer from the old address. But the sender may run on a copy of that folder.
+ *   <li>The member greets from there with its known data folder, and no longer from the old address. But the sender may
+ *       run on a copy of that folder.
  * </ul>
  *
- * <p>The leader then records the new address in the configuration. A voter accepts only the move of another voter, because the folder of a
- * learner is not known: an earlier member of that name could take its place.
+ * <p>The leader then records the new address in the configuration. A voter accepts only the move of another voter,
+ * because the folder of a learner is not known: an earlier member of that name could take its place.
  */
 public final class MemberAddresses {
     private final Settings settings;

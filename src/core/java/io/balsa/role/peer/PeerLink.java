@@ -84,14 +84,14 @@ public final class PeerLink {
         alternatives = others;
     }
 
-    public void heard() {
+    public void onHeard() {
         lastHeard = clock.now();
         probes = 0;
         replaced = false;
     }
 
     /** Notes the tag of a message that was accepted; a version below format level 5 sends none. */
-    public void showed(Optional<HistoryTag> tag) {
+    public void onTag(Optional<HistoryTag> tag) {
         untagged = tag.isEmpty();
         fingerprint = untagged ? 0 : tag.get().fingerprint();
     }

@@ -232,7 +232,7 @@ public final class Peers {
     private void replace(PeerLink link) {
         PeerLink before = links.put(link.peer(), link);
         if (before != null && !before.isQuiet()) {
-            link.heard();
+            link.onHeard();
         }
     }
 

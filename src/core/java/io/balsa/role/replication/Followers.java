@@ -59,7 +59,7 @@ public final class Followers {
             followers.put(follower, progress);
         }
         if (setBack && node.log().configuration().isVoter(follower)) {
-            progress.setBack(true);
+            progress.markSetBack(true);
             anySetBack = true;
             reportSetBack.accept(follower);
         }
@@ -79,7 +79,7 @@ public final class Followers {
         long now = node.clock().now();
         followers.forEach((follower, progress) -> {
             progress.setRemoved(configuration.isMember(follower) ? Optional.empty() : Optional.of(now));
-            progress.setBack(progress.isSetBack() && configuration.isVoter(follower));
+            progress.markSetBack(progress.isSetBack() && configuration.isVoter(follower));
         });
         if (node.log().configurationIndex() <= node.commitIndex()) {
             Duration keptFor = node.clock().electionTimeout().max();

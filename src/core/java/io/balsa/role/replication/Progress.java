@@ -353,7 +353,7 @@ public final class Progress {
         return setBack;
     }
 
-    void setBack(boolean found) {
+    void markSetBack(boolean found) {
         setBack = found;
     }
 

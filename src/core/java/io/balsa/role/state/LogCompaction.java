@@ -60,16 +60,16 @@ public final class LogCompaction {
     }
 
     /** A snapshot file is written. It is published when the log is on disk up to the snapshot's last entry. */
-    public void written(Snapshot snapshot) {
+    public void onSnapshotWritten(Snapshot snapshot) {
         written = Optional.of(snapshot);
-        persisted();
+        onPersisted();
     }
 
     /**
      * The journal has synced more of the log. Publishes the snapshot that waited for it, or discards it when a newer
      * one is valid already.
      */
-    public void persisted() {
+    public void onPersisted() {
         boolean isDue = written.isPresent()
                 && written.get().last().index() <= node.log().durable().index();
         if (isDue) {
@@ -82,7 +82,7 @@ public final class LogCompaction {
     }
 
     /** A snapshot of this server's own state is valid and durable. */
-    public void saved(Local.SnapshotSaved saved) {
+    public void onSnapshotSaved(Local.SnapshotSaved saved) {
         workers.applier().tell(new Applier.SnapshotEnded(OptionalLong.of(saved.bytes())));
         becameDurable(saved.snapshot());
         answerAll(Optional.empty());
@@ -90,14 +90,14 @@ public final class LogCompaction {
     }
 
     /** A snapshot of this server's own state could not be written. */
-    public void failed(String reason) {
+    public void onSnapshotFailed(String reason) {
         node.logger().warn("{}: no snapshot this time: {}", node.id(), reason);
         workers.applier().tell(new Applier.SnapshotEnded(OptionalLong.empty()));
         answerAll(Optional.of(reason));
     }
 
     /** No snapshot was started, for instance because it would include nothing new. */
-    public void refused(Local.SnapshotRefused refusal) {
+    public void onSnapshotRefused(Local.SnapshotRefused refusal) {
         boolean usable = node.replica().eligibility(node.id()) != Replica.Eligibility.ONLY_TO_HAND_OVER;
         boolean isCurrent = newest.isPresent() && usable && !refusal.lacksMachine();
         answerAll(isCurrent ? Optional.empty() : Optional.of(refusal.reason()));

@@ -272,11 +272,11 @@ public final class Node {
     }
 
     /** Notes whether the state machine lacks room. The server then takes no entries, as with a full log. */
-    public void stateFull(boolean full) {
+    public void setStateFull(boolean full) {
         stateFull = full;
     }
 
-    public void storageFull(boolean full) {
+    public void setStorageFull(boolean full) {
         if (hasLostFolder()) {
             return; // a lost folder refuses files like a full disk, and has an alarm of its own
         }
@@ -314,11 +314,11 @@ public final class Node {
      *
      * @return whether the durable part of the log grew
      */
-    public boolean persisted(Local.Persisted persisted) {
-        boolean grew = !hasLostFolder() && log.persisted(persisted);
+    public boolean onPersisted(Local.Persisted persisted) {
+        boolean grew = !hasLostFolder() && log.onPersisted(persisted);
         if (grew) {
             recorder.persisted();
-            logCompaction.persisted();
+            logCompaction.onPersisted();
         }
         return grew;
     }
@@ -339,9 +339,9 @@ public final class Node {
     }
 
     /** The state machine has applied everything up to {@code index}. */
-    public void applied(long index) {
+    public void onApplied(long index) {
         recorder.applied(index);
-        commitQueue.applied(index);
+        commitQueue.onApplied(index);
     }
 
     /**

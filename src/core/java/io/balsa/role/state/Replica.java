@@ -44,21 +44,21 @@ public interface Replica {
     /** The part of the status that describes this replica. The roles pass it on to operators without reading it. */
     AdminReply.Replica status();
 
-    /** Whether the request is for {@link #answer}, or for {@link Upkeep#answer} on a leader. */
-    static boolean isFor(AdminRequest request) {
+    /** Whether the request is for {@link #handle}, or for {@link Upkeep#handle} on a leader. */
+    static boolean handles(AdminRequest request) {
         return request instanceof AdminRequest.Verify
                 || request instanceof AdminRequest.Skip
                 || request instanceof AdminRequest.Refill;
     }
 
     /** Answers an operator while this server does not lead. */
-    AdminReply answer(AdminRequest request, Optional<NodeId> leader);
+    AdminReply handle(AdminRequest request, Optional<NodeId> leader);
 
     /** The host of the state machine reports a finding, such as a digest, a failing command or a damaged file. */
     void onFinding(Local.Finding finding);
 
     /** This follower has found its leader. */
-    void onLeader(NodeId leader);
+    void onLeaderFound(NodeId leader);
 
     /** The election timer of this follower has fired. */
     void onLeaderLost();
@@ -73,7 +73,7 @@ public interface Replica {
     void tick();
 
     /** Notes that this server has been elected, and returns the upkeep for the duration of that leadership. */
-    Upkeep lead(Proposer leader);
+    Upkeep beginUpkeep(Proposer leader);
 
     /** Whether a member may lead. */
     enum Eligibility {
@@ -101,7 +101,7 @@ public interface Replica {
     /** The work that a leader does for the replicas of all members, mostly by appending entries. */
     interface Upkeep {
         /** The configuration that the term must begin with, given the newest one; empty if that one may stay. */
-        Optional<Configuration> opening(Configuration newest);
+        Optional<Configuration> firstConfiguration(Configuration newest);
 
         /**
          * Appends a configuration with a newer format level or newer machine versions, if all members are ready for
@@ -113,12 +113,12 @@ public interface Replica {
         void tick();
 
         /** Whether the client should ask again, because the leader expects to serve it better in a moment. */
-        boolean postpones(ClientRequest.OpenSession request);
+        boolean mustPostpone(ClientRequest.OpenSession request);
 
         /** Returns why the peer must not become a member or a voter; empty if it may. */
         Optional<String> objectionToJoining(NodeId peer);
 
-        AdminReply answer(AdminRequest request);
+        AdminReply handle(AdminRequest request);
     }
 
     /** What the upkeep may ask of its leader. */
@@ -130,7 +130,7 @@ public interface Replica {
         boolean mayReconfigure();
 
         /** Appends a configuration with the same members, however busy the leader is. */
-        void reconfigure(Configuration next);
+        void appendConfiguration(Configuration next);
 
         /**
          * Whether the leader should append an empty entry now. That is so when the time of this expiry has come, or
@@ -142,6 +142,6 @@ public interface Replica {
          * Tells the leader which followers want a snapshot in addition to their entries. For each follower, the
          * function returns the index that the snapshot must exceed, or -1 if the follower wants none.
          */
-        void sendSnapshotsAfter(ToLongFunction<NodeId> index);
+        void setSnapshotsWantedAfter(ToLongFunction<NodeId> index);
     }
 }

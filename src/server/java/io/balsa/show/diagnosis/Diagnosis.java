@@ -46,7 +46,7 @@ public record Diagnosis(Optional<ClusterView> view, List<Finding> findings) {
             RaisedAlarm.in(seen).forEach(alarm -> findings.add(Finding.of(alarm)));
             view = Optional.of(seen);
         }
-        findings.addAll(new MachineChecks(probeResults.values(), thresholds).check());
+        findings.addAll(new HostChecks(probeResults.values(), thresholds).check());
         return new Diagnosis(view, List.of()).with(findings);
     }
 

@@ -80,7 +80,7 @@ final class DispatcherHarness implements RequestDispatcher.Context {
 
     /** Answers for a server that it leads. */
     DispatcherHarness leads(String address) {
-        endpoints.at(address).heard(nanos);
+        endpoints.at(address).onHeard(nanos);
         endpoints.leadershipClaimed(endpoints.at(address), 1, true);
         dispatcher.sendPending(this);
         return this;
@@ -88,7 +88,7 @@ final class DispatcherHarness implements RequestDispatcher.Context {
 
     /** Answers for a server, which does not name a leader. */
     DispatcherHarness answers(String address) {
-        endpoints.at(address).heard(nanos);
+        endpoints.at(address).onHeard(nanos);
         return this;
     }
 

@@ -48,7 +48,7 @@ final class EndpointTest {
 
         now += Duration.ofMillis(200).toNanos();
         assertThat(endpoint.mayBeProbed(now)).isFalse();
-        endpoint.named(now);
+        endpoint.onNamedAsLeader(now);
         assertThat(endpoint.mayBeProbed(now)).isTrue();
     }
 
@@ -60,7 +60,7 @@ final class EndpointTest {
         for (long end = now + Duration.ofSeconds(20).toNanos();
                 now < end;
                 now += Duration.ofMillis(1).toNanos()) {
-            endpoint.named(now);
+            endpoint.onNamedAsLeader(now);
             if (endpoint.mayBeProbed(now)) {
                 pauses.add(Duration.ofNanos(now - last).toMillis());
                 last = now;
@@ -104,9 +104,9 @@ final class EndpointTest {
     }
 
     private void ask() {
-        endpoint.heard(now);
+        endpoint.onHeard(now);
         probe();
-        endpoint.heard(now);
+        endpoint.onHeard(now);
     }
 
     private void probe() {

@@ -232,5 +232,5 @@ final class TunnelSocketTest implements TunnelSocket.Listener {
     public void onEnd(TunnelSocket socket, Throwable reason) {}
 
     @Override
-    public void onCall() {}
+    public void onWorkRequested() {}
 }

@@ -72,7 +72,7 @@ final class CommitQueueTest {
         assertThat(first.commitIndex()).isEqualTo(8);
         assertThat(storage.log().read(6, 9, 1 << 20).last()).isEqualTo(new EntryId(8, 1));
 
-        commitQueue.applied(8);
+        commitQueue.onApplied(8);
         Applier.Committed second = applier.expectMessageClass(Applier.Committed.class);
         assertThat(second.blocks()).singleElement().matches(block -> block.first()
                 .equals(new EntryId(9, 2)));
@@ -86,7 +86,7 @@ final class CommitQueueTest {
         log.truncateFrom(11, 0);
         log.append(entries(11, 11, 2));
 
-        assertThat(log.persisted(late)).isFalse();
+        assertThat(log.onPersisted(late)).isFalse();
         assertThat(log.durable()).isEqualTo(new EntryId(10, 1));
     }
 
@@ -97,7 +97,7 @@ final class CommitQueueTest {
     @Test
     void theSubscriberIsSentToTheDiskOnlyForWhatIsThere() {
         log.append(large(11, 30));
-        log.persisted(new Local.Persisted(log.epoch(), new EntryId(30, 1)));
+        log.onPersisted(new Local.Persisted(log.epoch(), new EntryId(30, 1)));
         log.append(entries(31, 31, 1));
         commitQueue.commit(31, List.of());
 
@@ -112,7 +112,7 @@ final class CommitQueueTest {
         log.append(large(11, 30));
         assertThat(log.blocks(11, 30, 1 << 20)).isNotEmpty();
 
-        log.persisted(new Local.Persisted(log.epoch(), new EntryId(30, 1)));
+        log.onPersisted(new Local.Persisted(log.epoch(), new EntryId(30, 1)));
 
         assertThat(log.blocks(11, 30, 1 << 20)).isEmpty();
     }

@@ -12,7 +12,7 @@ import java.util.Optional;
  * Watches the leader on behalf of a follower, and chooses the moment at which the follower begins to campaign. Safety
  * does not depend on this class. It makes elections early and rare, and lets the preferred server win them.
  */
-public final class Candidacy {
+public final class CampaignTimer {
     private static final int TIMEOUTS_BEFORE_LAST_RESORT = 4;
 
     private final Node node;
@@ -21,7 +21,7 @@ public final class Candidacy {
     private int timeoutsInARow;
     private long leaderHeard;
 
-    public Candidacy(Node node) {
+    public CampaignTimer(Node node) {
         this.node = node;
     }
 

@@ -11,8 +11,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Checks the machines of the members: processors, disks, clocks, versions, and peers that a node refuses. */
-final class MachineChecks {
+/** Checks the hosts of the members: processors, disks, clocks, versions, and peers that a node refuses. */
+final class HostChecks {
     /** Older refusals are ignored, because their reason may have been corrected since. */
     private static final long RECENT_MS = 10_000;
 
@@ -22,7 +22,7 @@ final class MachineChecks {
     private final Thresholds thresholds;
     private final List<Finding> findings = new ArrayList<>();
 
-    MachineChecks(Collection<ProbeResult> probeResults, Thresholds thresholds) {
+    HostChecks(Collection<ProbeResult> probeResults, Thresholds thresholds) {
         this.answering = probeResults.stream().filter(ProbeResult::answers).toList();
         this.thresholds = thresholds;
     }
@@ -107,7 +107,7 @@ final class MachineChecks {
         SortedMap<String, List<String>> versions = new TreeMap<>(answering.stream()
                 .filter(one -> one.condition().isPresent())
                 .collect(Collectors.groupingBy(
-                        MachineChecks::version, Collectors.mapping(ProbeResult::id, Collectors.toList()))));
+                        HostChecks::version, Collectors.mapping(ProbeResult::id, Collectors.toList()))));
         if (versions.size() > 1) {
             String mix = versions.entrySet().stream()
                     .map(entry -> String.join(", ", entry.getValue()) + ": " + entry.getKey())

@@ -10,7 +10,7 @@ import java.util.Optional;
  * Compares this server's newest digests with those of the other members, and suspends the server when a majority of the
  * voters has another state. {@link VerificationSchedule} is the leader's side.
  */
-final class Verification {
+final class DigestCheck {
     private static final Local.Digested NONE = new Local.Digested(Digests.NONE, 0);
 
     private final Node node;
@@ -19,7 +19,7 @@ final class Verification {
     private final Differences differences = new Differences();
     private Local.Digested digested = NONE;
 
-    Verification(Node node, PeerReplicas others, Suspension suspension) {
+    DigestCheck(Node node, PeerReplicas others, Suspension suspension) {
         this.node = node;
         this.others = others;
         this.suspension = suspension;
