@@ -93,8 +93,6 @@ final class ClusterVerbs {
             description = "Finds problems and says what to do next: one line for each problem, the worst first.",
             footer = {"", "Exit code 0 if there is no problem, 9 if there is one, even when no member answers."})
     static final class Diagnose extends Verb {
-        private static final Duration TIMEOUT = Duration.ofSeconds(2);
-
         @Option(names = "--json", description = "The same as -o json.")
         private boolean json;
 
@@ -102,7 +100,7 @@ final class ClusterVerbs {
                 names = "--lag",
                 paramLabel = "N",
                 description = "How many entries a node may be behind; default: ${DEFAULT-VALUE}.")
-        private long lag = 10_000;
+        private long lag = Thresholds.DEFAULT.lag();
 
         @Option(
                 names = "--slow-sync",
@@ -110,14 +108,14 @@ final class ClusterVerbs {
                 converter = Durations.class,
                 description =
                         "Longest average time of a sync; a single one may take ten times as long. Default: 100ms.")
-        private Duration sync = Duration.ofMillis(100);
+        private Duration sync = Thresholds.DEFAULT.sync();
 
         @Option(
                 names = "--drift",
                 paramLabel = "TIME",
                 converter = Durations.class,
                 description = "How much a clock may differ from those of the other nodes; default: 1s.")
-        private Duration drift = Duration.ofSeconds(1);
+        private Duration drift = Thresholds.DEFAULT.drift();
 
         @Option(
                 names = "--except",
@@ -146,7 +144,8 @@ final class ClusterVerbs {
                         address -> CompletableFuture.failedFuture(reason),
                         questions.listens());
             }
-            DiagnosisCollector collector = new DiagnosisCollector(questions, TIMEOUT, ProgramInfo::wallClockMillis);
+            DiagnosisCollector collector =
+                    new DiagnosisCollector(questions, DiagnosisCollector.TIMEOUT, ProgramInfo::wallClockMillis);
             return await(collector.examine(new TreeMap<>(members), new Thresholds(lag, sync, drift)));
         }
 

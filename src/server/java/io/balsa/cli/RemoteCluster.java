@@ -21,12 +21,10 @@ import io.balsa.kv.MalformedException;
 import io.balsa.model.HostName;
 import io.balsa.model.PeerAddress;
 import io.balsa.show.ClusterView;
+import io.balsa.show.diagnosis.PortCheck;
 import io.balsa.threads.TimerThread;
 import io.balsa.tls.TlsProbe;
 import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.net.Proxy;
-import java.net.Socket;
 import java.net.URI;
 import java.net.URL;
 import java.time.Duration;
@@ -174,24 +172,17 @@ final class RemoteCluster implements Cluster {
     /** Over HTTP the address of a member may mean another machine here, so only the endpoints are tried. */
     @Override
     public boolean isListening(String address) {
-        if (clusterAddresses.areHttp() && !clusterAddresses.addresses().containsValue(address)) {
+        if (!clusterAddresses.areHttp()) {
+            return PortCheck.accepts(address);
+        } else if (!clusterAddresses.addresses().containsValue(address)) {
             return false;
         }
-        try (Socket socket = new Socket(Proxy.NO_PROXY)) {
-            socket.connect(portOf(address), Math.toIntExact(STEP_TIMEOUT.toMillis()));
-            return true;
-        } catch (IOException | IllegalArgumentException closed) {
-            return false;
-        }
-    }
-
-    private InetSocketAddress portOf(String address) throws IOException {
-        if (clusterAddresses.areHttp()) {
+        try {
             URL url = URI.create(address).toURL();
-            return new InetSocketAddress(url.getHost(), url.getPort() < 0 ? url.getDefaultPort() : url.getPort());
+            return PortCheck.accepts(url.getHost(), url.getPort() < 0 ? url.getDefaultPort() : url.getPort());
+        } catch (IOException | IllegalArgumentException malformed) {
+            return false;
         }
-        PeerAddress peer = PeerAddress.parse(address);
-        return new InetSocketAddress(peer.bareHost(), peer.port());
     }
 
     private boolean anyMemberAnswers() {

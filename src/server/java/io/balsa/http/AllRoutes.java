@@ -17,6 +17,7 @@ import io.balsa.http.api.ReaderRoutes;
 import io.balsa.http.handler.Gateway;
 import io.balsa.http.handler.Route;
 import io.balsa.http.monitoring.DashboardRoutes;
+import io.balsa.http.monitoring.DiagnosisRoutes;
 import io.balsa.http.monitoring.EventListener;
 import io.balsa.http.monitoring.EventRoutes;
 import io.balsa.http.monitoring.HealthRoutes;
@@ -57,11 +58,10 @@ final class AllRoutes {
                         new MachineRoutes(gateway, waiting).routes(),
                         new ReaderRoutes(gateway, waiting).routes(),
                         new LockRoutes(gateway, waiting).routes(),
-                        config.http().courtesy()
-                                ? new AliasRoutes(gateway, setup.keyValues()).routes()
-                                : List.<Route>of(),
+                        aliases(setup, gateway),
                         new ClusterRoutes(gateway, config.actorSystemConfig()).routes(),
                         new DashboardRoutes(config.settings(), httpAddresses).routes(),
+                        new DiagnosisRoutes(gateway).routes(),
                         new AdminRoutes(gateway, config.client().timeout()).routes(),
                         new BackupRoutes(gateway).routes(),
                         tunnels.routes(),
@@ -70,6 +70,10 @@ final class AllRoutes {
                 .map(new BodyLimit(2 * config.client().maxPendingBytes())::around)
                 .map(route -> route.unless(connections::isCrowded));
         return Stream.concat(ordinary, probes(setup, gateway, connections)).toList();
+    }
+
+    private static List<Route> aliases(Setup setup, Gateway gateway) {
+        return setup.config().http().courtesy() ? new AliasRoutes(gateway, setup.keyValues()).routes() : List.of();
     }
 
     private static List<Route> events(Setup setup) {

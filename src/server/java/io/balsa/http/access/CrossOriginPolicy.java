@@ -22,7 +22,10 @@ public record CrossOriginPolicy(HttpAddresses httpAddresses) {
     private static final Set<String> SHARED_WITH_MEMBERS = Set.of(
             "/api/v1/status",
             "/api/v1/log",
+            "/api/v1/diagnosis",
+            "/api/v1/kv",
             "/api/v1/locks",
+            "/api/v1/sessions",
             "/api/v1/events",
             "/api/v1/history",
             "/api/v1/directory",

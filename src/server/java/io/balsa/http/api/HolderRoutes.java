@@ -28,7 +28,7 @@ record HolderRoutes(Gateway gateway) {
     List<Route> routes() {
         return List.of(
                 Route.get("/api/v1/sessions", this::list)
-                        .withParameters(PageToken.NEXT)
+                        .withParameters("limit", PageToken.NEXT)
                         .forAdministrators(),
                 Route.delete("/api/v1/locks/{name}/holders", this::breakLock)
                         .withParameters("fence")
@@ -38,7 +38,11 @@ record HolderRoutes(Gateway gateway) {
     private CompletionStage<HttpResponse> list(RoutedRequest routed) {
         SessionList.Query query =
                 new SessionList.Query(routed.number(PageToken.NEXT, 1).orElse(0), new byte[0]);
-        return page(query).thenApply(page -> {
+        int limit = routed.integer("limit", Integer.MAX_VALUE);
+        return page(query).thenApply(whole -> {
+            SessionList page = whole.sessions().size() > limit
+                    ? new SessionList(whole.sessions().subList(0, limit), true)
+                    : whole;
             Map<String, Object> json =
                     Json.fields(SessionTable.of(page.sessions()).json());
             json.put(

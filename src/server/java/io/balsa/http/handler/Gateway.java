@@ -167,11 +167,16 @@ public final class Gateway {
                 : status.peers().stream().collect(Collectors.toMap(Peer::node, Peer::address)));
     }
 
-    /** Asks all members for their status, and combines the answers. */
-    public CompletionStage<ClusterView> view() {
+    /** Does {@link #members}, and returns those of the configuration if this node is slow to answer. */
+    public CompletionStage<Map<String, String>> membersSoon() {
         CompletableFuture<Map<String, String>> known =
                 members().exceptionally(silent -> members).toCompletableFuture();
-        return TimerThread.completeAfter(known, members, TIMEOUTS.all())
+        return TimerThread.completeAfter(known, members, TIMEOUTS.all());
+    }
+
+    /** Asks all members for their status, and combines the answers. */
+    public CompletionStage<ClusterView> view() {
+        return membersSoon()
                 .thenCompose(now -> ask(nodes -> Survey.take(nodes::status, new TreeMap<>(now).values(), TIMEOUTS))
                         .thenApply(answers -> ClusterView.of(new TreeMap<>(now), answers)));
     }

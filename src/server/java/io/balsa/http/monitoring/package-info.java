@@ -1,5 +1,5 @@
 /**
- * The routes that show how a node is doing: health checks, metrics, the event stream and the dashboard.
+ * The routes that show how a node is doing: health checks, metrics, findings, the event stream and the dashboard.
  * {@code EventListener} passes the events of the node to {@code EventRing} (the event stream), {@code monitor.Health}
  * (readiness) and {@code NodeMeters} (metrics).
  */

@@ -21,8 +21,9 @@ import java.util.stream.Stream;
  *
  * @param view of the members that answered; empty when none did
  * @param findings the worst first
+ * @param versions of Balsa, by the id of each node that has named its own
  */
-public record Diagnosis(Optional<ClusterView> view, List<Finding> findings) {
+public record Diagnosis(Optional<ClusterView> view, List<Finding> findings, Map<String, String> versions) {
     /**
      * Runs all checks on the answers.
      *
@@ -47,7 +48,16 @@ public record Diagnosis(Optional<ClusterView> view, List<Finding> findings) {
             view = Optional.of(seen);
         }
         findings.addAll(new HostChecks(probeResults.values(), thresholds).check());
-        return new Diagnosis(view, List.of()).with(findings);
+        return new Diagnosis(view, List.of(), versionsIn(probeResults.values())).with(findings);
+    }
+
+    private static Map<String, String> versionsIn(Collection<ProbeResult> probeResults) {
+        Map<String, String> versions = new TreeMap<>();
+        probeResults.stream()
+                .flatMap(one -> one.condition().stream())
+                .map(ProbeResult.Timed::condition)
+                .forEach(condition -> versions.put(condition.node(), condition.version()));
+        return versions;
     }
 
     /** Returns the same diagnosis with more findings. */
@@ -56,7 +66,8 @@ public record Diagnosis(Optional<ClusterView> view, List<Finding> findings) {
                 view,
                 Stream.concat(findings.stream(), more.stream())
                         .sorted(Comparator.comparing(Finding::kind).thenComparing(Finding::where))
-                        .toList());
+                        .toList(),
+                versions);
     }
 
     private static List<Finding> silence(
@@ -81,13 +92,20 @@ public record Diagnosis(Optional<ClusterView> view, List<Finding> findings) {
                 view,
                 findings.stream()
                         .filter(finding -> !kinds.contains(finding.kind()))
-                        .toList());
+                        .toList(),
+                versions);
     }
 
     public Answer toAnswer() {
-        record Report(Optional<String> clusterId, Optional<String> group, boolean ok, List<Finding.Fields> findings) {}
+        record Report(
+                Optional<String> clusterId,
+                Optional<String> group,
+                boolean ok,
+                List<Finding.Fields> findings,
+                Map<String, String> versions) {}
         List<Finding.Fields> all = findings.stream().map(Finding::fields).toList();
-        Report json = new Report(view.map(ClusterView::cluster), view.map(ClusterView::group), all.isEmpty(), all);
+        Report json =
+                new Report(view.map(ClusterView::cluster), view.map(ClusterView::group), all.isEmpty(), all, versions);
         if (findings.isEmpty()) {
             return Answer.of(json, "ok", "nothing looks wrong: " + summary());
         }

@@ -18,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -30,11 +31,15 @@ import java.util.function.Predicate;
  * <p>A member that stays silent is down only if no other one has heard it meanwhile, and its port is closed.
  */
 public final class DiagnosisCollector {
+    /** How long a member may usually take to answer after another one has answered. */
+    public static final Duration TIMEOUT = Duration.ofSeconds(2);
+
     private static final int MORE_IF_HEARD = 4;
 
     private final Questions questions;
     private final Duration timeout;
     private final LongSupplier clock;
+    private final Executor blocking;
     private final Set<String> heard = ConcurrentHashMap.newKeySet();
     private final CompletableFuture<Void> answered = new CompletableFuture<>();
 
@@ -52,14 +57,21 @@ public final class DiagnosisCollector {
         static final Reply NONE = new Reply(Optional.empty(), Optional.empty());
     }
 
+    /** Creates a collector for a process in which any thread may block, such as the command line. */
+    public DiagnosisCollector(Questions questions, Duration timeout, LongSupplier clock) {
+        this(questions, timeout, clock, Runnable::run);
+    }
+
     /**
      * @param timeout how long a server may take to answer after another one has answered
      * @param clock the wall clock of this machine, ms
+     * @param blocking runs the checks of ports
      */
-    public DiagnosisCollector(Questions questions, Duration timeout, LongSupplier clock) {
+    public DiagnosisCollector(Questions questions, Duration timeout, LongSupplier clock, Executor blocking) {
         this.questions = questions;
         this.timeout = timeout;
         this.clock = clock;
+        this.blocking = blocking;
     }
 
     /**
@@ -97,14 +109,16 @@ public final class DiagnosisCollector {
                         .exceptionally(silence -> null)
                         .toCompletableFuture())
                 .toArray(CompletableFuture<?>[]::new);
-        return CompletableFuture.allOf(askedAgain).thenApply(done -> {
-            living.keySet().retainAll(silent);
-            silent.stream()
-                    .filter(address ->
-                            !living.containsKey(address) && questions.listens().test(address))
-                    .forEach(address -> living.put(address, SignOfLife.LISTENING));
-            return living;
-        });
+        return CompletableFuture.allOf(askedAgain).thenApplyAsync(done -> withListening(silent, living), blocking);
+    }
+
+    private Map<String, SignOfLife> withListening(List<String> silent, Map<String, SignOfLife> living) {
+        living.keySet().retainAll(silent);
+        silent.stream()
+                .filter(address ->
+                        !living.containsKey(address) && questions.listens().test(address))
+                .forEach(address -> living.put(address, SignOfLife.LISTENING));
+        return living;
     }
 
     private static void noteHeardWithin(long millis, Status status, Map<String, SignOfLife> living) {

@@ -2,6 +2,8 @@ package io.balsa.it.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.balsa.it.fixture.HttpNodes;
 import io.balsa.it.fixture.HttpNodes.Answer;
 import java.io.IOException;
@@ -11,13 +13,14 @@ import java.net.Socket;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The headers that browsers get with the dashboard, and those that decide which pages may read an answer. */
+/** What browsers get with the dashboard: its answers, and the headers that decide which pages may read them. */
 final class HttpPageIT {
     private static final String MEMBER = "http://127.0.0.1:18052";
     private static final String ALLOWED = "access-control-allow-origin";
@@ -56,6 +59,33 @@ final class HttpPageIT {
         HttpIT.assertProblem(nodes.get(1, "/page/..%2Fopenapi.json"), 404, "no-such-resource");
     }
 
+    /** The findings themselves depend on the load of the machine; {@code DiagnosisTest} has them. */
+    @Test
+    void theDiagnosisIsThatOfTheVerb() throws Exception {
+        JsonNode ofRoute = nodes.get(1, "/api/v1/diagnosis").json();
+        JsonNode ofVerb =
+                new ObjectMapper().readTree(nodes.verb("diagnose", "--json").out());
+
+        assertThat(ofRoute.fieldNames()).toIterable().containsExactlyElementsOf(ofVerb::fieldNames);
+        assertThat(ofRoute.get("versions")).isEqualTo(ofVerb.get("versions"));
+        assertThat(ofRoute.at("/versions/node-1").asText()).isNotEmpty();
+    }
+
+    @Test
+    void sessionsAreListedInPagesOfTheWantedSize() throws Exception {
+        nodes.post(1, "/api/v1/sessions", "");
+        nodes.post(1, "/api/v1/sessions", "");
+        JsonNode all = nodes.get(1, "/api/v1/sessions").json();
+
+        JsonNode first = nodes.get(1, "/api/v1/sessions?limit=1").json();
+        JsonNode second = nodes.get(
+                        1, "/api/v1/sessions?limit=1&next=" + first.get("next").asText())
+                .json();
+
+        assertThat(first.findValues("session")).containsExactly(all.at("/sessions/0/session"));
+        assertThat(second.findValues("session")).containsExactly(all.at("/sessions/1/session"));
+    }
+
     @Test
     void noOtherAnswerIsRendered() throws Exception {
         nodes.put(1, "/api/v1/kv/k", "<script>alert(1)</script>");
@@ -73,8 +103,11 @@ final class HttpPageIT {
         assertThat(status.header("access-control-allow-credentials")).isEmpty();
         assertThat(nodes.get(1, "/metrics", "Origin", "http://localhost:18052").header(ALLOWED))
                 .isEqualTo("http://localhost:18052");
-        assertThat(nodes.get(1, "/api/v1/locks", "Origin", MEMBER).header(ALLOWED))
-                .isEqualTo(MEMBER);
+        for (String shown : List.of("locks", "kv", "sessions", "diagnosis")) {
+            assertThat(nodes.get(1, "/api/v1/" + shown, "Origin", MEMBER).header(ALLOWED))
+                    .as(shown)
+                    .isEqualTo(MEMBER);
+        }
         assertThat(nodes.get(1, "/api/v1/directory", "Origin", MEMBER)
                         .json()
                         .get("http")

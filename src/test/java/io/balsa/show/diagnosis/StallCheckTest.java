@@ -43,7 +43,7 @@ final class StallCheckTest {
                 address -> CompletableFuture.completedFuture(looks.incrementAndGet() < 5 ? first : later),
                 Duration.ZERO);
         ClusterView view = ClusterView.of(Map.of("n1", "a1"), Map.of("a1", first));
-        return check.addTo(new Diagnosis(Optional.of(view), List.of()))
+        return check.addTo(new Diagnosis(Optional.of(view), List.of(), Map.of()))
                 .toCompletableFuture()
                 .get(30, TimeUnit.SECONDS)
                 .findings();
