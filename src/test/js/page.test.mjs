@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { raised } from '../../server/resources/io/balsa/http/browser/alarms.mjs';
+import { raised } from '../../server/resources/io/balsa/http/browser/findings.mjs';
 import { Clock, Stream, requests, translated } from '../../server/resources/io/balsa/http/browser/live.mjs';
 import { texts } from '../../server/resources/io/balsa/http/browser/locks.mjs';
 import { cut, termAt } from '../../server/resources/io/balsa/http/browser/log.mjs';

@@ -1,6 +1,7 @@
 // Watches a running cluster: asks one node for the state of all, and reads the events of every node within reach.
 
 import { termAt } from './log.mjs';
+import { isDenied } from './nodes.mjs';
 
 const STATUS_MS = 400;
 const LOG_MS = 800;
@@ -101,36 +102,31 @@ const pause = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
 export class Live {
   /**
    * @param tape stores the events
-   * @param home HOST:PORT of the node that served the page
+   * @param nodes sends the requests
    * @param told is called when there is something new to draw
    */
-  constructor(tape, home, told) {
-    Object.assign(this, { tape, home, told, token: '', cluster: '', group: '', timeout: 1000, trouble: '' });
+  constructor(tape, nodes, told) {
+    Object.assign(this, { tape, nodes, told, cluster: '', group: '', timeout: 1000, trouble: '' });
     Object.assign(this, { remembers: false, refused: false, answered: Date.now(), formatLevel: 0 });
     Object.assign(this, { hasLocks: true, locksSeen: '[]' });
-    this.addresses = new Map();
     this.direct = new Map();
     this.places = new Map();
     this.clocks = new Map();
     this.read = new Map();
     this.loads = new Map();
-    this.asking = home;
   }
 
-  async start() {
+  /**
+   * @param isShown returns true while the overview can be seen, which alone shows logs, locks and rates
+   */
+  async start(isShown) {
     await this.look();
     this.every(STATUS_MS, () => this.status());
-    this.every(LOG_MS, () => this.logs());
-    this.every(LOAD_MS, () => this.load());
     this.every(DIRECTORY_MS, () => this.look());
     this.every(LOAD_MS, () => this.admissions());
-    this.every(LOAD_MS, () => this.locks());
-  }
-
-  /** Uses this token for all further requests. */
-  identify(token) {
-    this.token = token;
-    this.look();
+    this.every(LOG_MS, () => isShown() && this.logs());
+    this.every(LOAD_MS, () => (isShown() ? this.load() : this.loads.clear()));
+    this.every(LOAD_MS, () => isShown() && this.locks());
   }
 
   /** Returns for how many seconds no node has answered; 0 if one answers. */
@@ -151,52 +147,16 @@ export class Live {
     }
   }
 
-  headers() {
-    return this.token ? { Authorization: `Bearer ${this.token}` } : {};
-  }
-
-  async fetch(address, path, timeout = TIMEOUT_MS) {
-    const signal = AbortSignal.timeout(timeout);
-    const url = `${location.protocol}//${address}${path}`;
-    const answer = await fetch(url, { signal, headers: this.headers(), credentials: 'omit', cache: 'no-store' });
-    if (!answer.ok) {
-      throw Object.assign(new Error(`${address} answers ${answer.status} to ${path}`), { status: answer.status });
-    }
-    return answer;
-  }
-
-  candidates() {
-    const all = [...new Set([this.home, ...this.addresses.values()])];
-    const first = all.indexOf(this.asking);
-    return all.slice(first).concat(all.slice(0, first));
-  }
-
-  /** Sends a request to one node after the other until one answers, beginning with the one that answered last. */
-  async ask(path) {
-    let last = new Error('no node is known');
-    for (const address of this.candidates()) {
-      try {
-        const answer = await (await this.fetch(address, path)).json();
-        Object.assign(this, { asking: address, trouble: '', refused: false, answered: Date.now() });
-        return answer;
-      } catch (failure) {
-        last = failure;
-      }
-    }
-    this.refused = last.status === 401;
-    throw last.status ? last : new Error('No node answers.');
-  }
-
   /** Reads the HTTP addresses of the members. */
   async look() {
-    const directory = await this.ask('/api/v1/directory').catch((failure) => { this.trouble = failure.message; });
+    const directory = await this.nodes.ask('/api/v1/directory').catch(() => null);
     if (directory) {
       Object.assign(this, {
         cluster: directory.clusterId, group: directory.group, timeout: directory.electionTimeoutMax,
       });
-      this.addresses = new Map(Object.entries(directory.http).filter(([, address]) => address));
-      if (!this.addresses.has(directory.node) || this.asking === this.home) {
-        this.addresses.set(directory.node, this.asking);
+      this.nodes.addresses = new Map(Object.entries(directory.http).filter(([, address]) => address));
+      if (!this.nodes.addresses.has(directory.node) || this.nodes.asking === this.nodes.home) {
+        this.nodes.addresses.set(directory.node, this.nodes.asking);
       }
       if (!this.remembers) {
         this.remembers = true;
@@ -208,9 +168,9 @@ export class Live {
 
   /** Reads the events that the nodes have stored before the page was opened, in the order of their clocks. */
   async remember() {
-    const kept = await Promise.all([...this.addresses.values()].map(async (address) => {
+    const kept = await Promise.all([...this.nodes.addresses.values()].map(async (address) => {
       try {
-        const { events } = await (await this.fetch(address, '/api/v1/history', 1000)).json();
+        const { events } = JSON.parse(await this.nodes.text(address, '/api/v1/history', { timeout: 1000 }));
         this.places.set(address, events.length ? events[events.length - 1].id : NEVER);
         return events;
       } catch {
@@ -229,7 +189,7 @@ export class Live {
   }
 
   listenToAll() {
-    for (const address of new Set(this.addresses.values())) {
+    for (const address of new Set(this.nodes.addresses.values())) {
       if (this.remembers && !this.direct.has(address)) {
         this.direct.set(address, false);
         this.listen(address);
@@ -238,7 +198,7 @@ export class Live {
   }
 
   async listen(address) {
-    while ([...this.addresses.values()].includes(address)) {
+    while ([...this.nodes.addresses.values()].includes(address)) {
       await this.stream(address).catch(() => {});
       if (this.direct.get(address)) {
         this.status().catch(() => {}); // the node may have failed: ask the others at once
@@ -253,9 +213,7 @@ export class Live {
     // Without a place the stream begins with new events. Stored ones would look as if they happened now.
     const place = this.places.get(address);
     const path = `/api/v1/events${place ? `?lastEventId=${encodeURIComponent(place)}` : ''}`;
-    const url = `${location.protocol}//${address}${path}`;
-    const options = { headers: this.headers(), credentials: 'omit', cache: 'no-store' };
-    const answer = await fetch(url, options);
+    const answer = await this.nodes.send(address, path);
     if (!answer.ok) {
       return;
     }
@@ -278,9 +236,12 @@ export class Live {
 
   async status() {
     const asked = Date.now();
-    const status = await this.ask('/api/v1/status');
+    const status = await this.nodes.ask('/api/v1/status').catch((failure) => {
+      this.refused = isDenied(failure);
+      throw failure;
+    });
     const t = Date.now();
-    this.formatLevel = status.formatLevel;
+    Object.assign(this, { formatLevel: status.formatLevel, trouble: '', refused: false, answered: t });
     for (const node of status.nodes) {
       const before = this.tape.head.nodes.get(node.id);
       if (before && before.up !== null && before.up !== node.reachable) {
@@ -293,14 +254,8 @@ export class Live {
     }
     this.tape.push({ event: 'status', status, asked, t });
     if (status.quorum !== 'ok') {
-      this.turn();
+      this.nodes.turn(); // a node that hears no majority may be cut off, and others may know more
     }
-  }
-
-  /** Asks another node next time: a node that hears no majority may be cut off, and others may know more. */
-  turn() {
-    const others = this.candidates();
-    this.asking = others[1 % others.length];
   }
 
   dropped(node, from, t) {
@@ -320,7 +275,7 @@ export class Live {
     let from = Math.max(1, last - WINDOW + 1);
     for (let page = 0; page < PAGES && from <= last; page++) {
       const path = `/api/v1/log?node=${encodeURIComponent(id)}&from=${from}&limit=${last - from + 1}`;
-      const part = (await this.ask(path)).entries;
+      const part = (await this.nodes.ask(path)).entries;
       entries.push(...part);
       from = part.length ? part[part.length - 1].index + 1 : last + 1;
     }
@@ -337,10 +292,9 @@ export class Live {
 
   /** Reads from each node's health why other members refuse it, if they do. */
   async admissions() {
-    await Promise.all([...this.addresses].map(async ([of, address]) => {
-      const url = `${location.protocol}//${address}/health`;
-      const options = { signal: AbortSignal.timeout(TIMEOUT_MS), headers: this.headers(), credentials: 'omit' };
-      const health = await fetch(url, options).then((answer) => answer.json()).catch(() => null);
+    await Promise.all([...this.nodes.addresses].map(async ([of, address]) => {
+      const health = await this.nodes.send(address, '/health', AbortSignal.timeout(TIMEOUT_MS))
+        .then((answer) => answer.json()).catch(() => null);
       const refusal = health?.checks?.find(({ name, ok }) => name === 'admitted' && !ok)?.detail ?? null;
       if (health && this.tape.head.server(of).refusal !== refusal) {
         this.tape.push({ event: 'admission', of, refusal, t: Date.now() });
@@ -350,11 +304,11 @@ export class Live {
 
   /** Reads the first locks that are in use. */
   async locks() {
-    if (!this.hasLocks || this.formatLevel < LEVEL_WITH_LOCKS) {
+    if (!this.hasLocks || this.formatLevel < LEVEL_WITH_LOCKS || !this.tape.head.leader()) {
       return;
     }
     try {
-      const { locks: list, next } = await this.ask(`/api/v1/locks?limit=${MOST_LOCKS}`);
+      const { locks: list, next } = await this.nodes.ask(`/api/v1/locks?limit=${MOST_LOCKS}`);
       const seen = JSON.stringify(list);
       if (seen !== this.locksSeen) {
         this.locksSeen = seen;
@@ -372,7 +326,7 @@ export class Live {
     let span = 0;
     const reached = [...this.direct].filter(([, open]) => open).map(([address]) => address);
     await Promise.all(reached.map(async (address) => {
-      const now = { ...requests(await (await this.fetch(address, '/metrics')).text()), t: performance.now() };
+      const now = { ...requests(await this.nodes.text(address, '/metrics')), t: performance.now() };
       const before = this.loads.get(address);
       this.loads.set(address, now);
       if (before && now.count >= before.count) {

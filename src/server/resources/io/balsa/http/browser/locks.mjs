@@ -1,44 +1,40 @@
-// The table of locks, semaphores and elections that clients hold. It is hidden when there are none.
+// The locks, semaphores and elections that clients hold: the first ones on the overview, and the list of all.
 
-import { el } from './dom.mjs';
+import { byId, el, redraw, stored } from './dom.mjs';
+import { pieces } from './text.mjs';
 import { number } from './words.mjs';
 
 const NAMED = 3;
 
+const client = ({ value, encoding }) => pieces(value, encoding).join('') || '(no name)';
+
 /** Returns the names of the first clients, and how many more there are. */
 function some(names, count) {
-  const shown = names.slice(0, NAMED).map((name) => name || '(no name)');
+  const shown = names.slice(0, NAMED);
   const rest = count > shown.length ? ` and ${number(count - shown.length)} more` : '';
   return shown.join(', ') + rest;
 }
 
 /** Returns the texts for one lock: its name, its holders, the newest fence, and the clients that wait. */
 export function texts({ name, limit, fence, holders, holderCount, waiting, waitingCount }) {
-  const held = holders.map(({ value, permits }) => (limit === 1 ? value : `${value} (${permits} of ${limit})`));
-  const queue = waitingCount ? some(waiting.map(({ value }) => value), waitingCount) : '–';
+  const held = holders.map((one) => (limit === 1 ? client(one) : `${client(one)} (${one.permits} of ${limit})`));
+  const queue = waitingCount ? some(waiting.map(client), waitingCount) : '–';
   return [name, some(held, holderCount), number(fence), queue];
 }
 
-export class LockTable {
-  /**
-   * @param section is hidden when there are no locks
-   * @param body the element for the rows
-   * @param rest the element that says that there are more locks
-   */
-  constructor(section, body, rest) {
-    Object.assign(this, { section, body, rest, drawn: null });
-  }
+const TITLES = ['name', 'held by', 'fence', 'waiting'];
 
-  draw({ locks }) {
-    if (this.drawn === locks) {
-      return;
-    }
-    this.drawn = locks;
-    this.section.hidden = locks.list.length === 0;
-    this.rest.hidden = !locks.more;
-    this.body.replaceChildren(...locks.list.map((lock) => {
-      const [name, ...cells] = texts(lock);
-      return el('tr', {}, el('th', { scope: 'row' }, name), ...cells.map((text) => el('td', {}, text)));
-    }));
-  }
+/** Draws the first locks on the overview, and hides their table when there are none. */
+export function drawLocks({ list, more }) {
+  byId('locks').hidden = list.length === 0;
+  byId('unlisted').hidden = !more;
+  redraw(byId('held'), list.map(texts), ([name, ...cells]) => el('tr', {}, el('th', { scope: 'row' }, stored(name)),
+    ...cells.map((text, i) => el('td', { 'data-label': TITLES[i + 1] }, text))));
 }
+
+export const LOCKS = {
+  name: 'locks', path: '/api/v1/locks', role: 'read', polls: true, hasPrefix: true, field: 'locks',
+  id: ({ name }) => name, note: () => '',
+  columns: TITLES.map((title, i) =>
+    ({ title, of: (lock) => texts(lock)[i], draw: (text) => [i === 0 ? stored(text) : text] })),
+};

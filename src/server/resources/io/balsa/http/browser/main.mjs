@@ -1,16 +1,21 @@
 // The entry point of the dashboard: connects the sources of events, a cluster or a trace, with what the page draws.
 
-import { AlarmList, raised } from './alarms.mjs';
-import { byId, say } from './dom.mjs';
+import { byId, el, redraw, say } from './dom.mjs';
+import { Diagnosis, drawFindings, ofAlarms, raised } from './findings.mjs';
+import { ListView } from './list.mjs';
 import { Live } from './live.mjs';
-import { LockTable } from './locks.mjs';
+import { drawLocks } from './locks.mjs';
+import { Nodes, isDenied } from './nodes.mjs';
 import { drawRing } from './ring.mjs';
 import { Strips } from './strips.mjs';
 import { NodeTable } from './table.mjs';
 import { Tape } from './tape.mjs';
+import { duration, timeOfDay } from './text.mjs';
 import { Timeline } from './timeline.mjs';
 import { NotATrace, readTraces } from './trace.mjs';
-import { number, sentence } from './words.mjs';
+import { drawUsage } from './usage.mjs';
+import { Views } from './views.mjs';
+import { mood, number, sentence } from './words.mjs';
 
 const MAX_LIVE_EVENTS = 20000;
 const TRACE_TIMEOUT_MS = 1000;
@@ -19,13 +24,15 @@ const REDRAW_MS = 100;
 /**
  * Numbers that grow all the time. Screen readers get them replaced, or they would read the sentence again each time.
  */
-const COUNTED = /[\d,]+(?= (?:entr|s\b))/g;
+const COUNTED = /[\d,]+(?= (?:entr|s\b|min\b))/g;
 
 const table = new NodeTable(byId('nodes'));
-const lockTable = new LockTable(byId('locks'), byId('held'), byId('unlisted'));
-const alarmList = new AlarmList(byId('alarms'), byId('raised'));
 const timeline = new Timeline(soon);
-let live = null;
+const nodes = new Nodes(location);
+const live = new Live(new Tape(MAX_LIVE_EVENTS), nodes, soon);
+const diagnosis = new Diagnosis(nodes, soon);
+const list = new ListView(nodes, soon);
+const views = new Views(list, soon);
 let trace = null;
 let strips = null;
 let due = false;
@@ -38,35 +45,73 @@ function soon() {
   }
 }
 
+const showsOverview = () => trace !== null || !views.place.subject;
+
+/** Draws the view. Lists and findings are read from here, so that a hidden view or tab asks for none. */
 function draw() {
   due = false;
   drawn = performance.now();
-  timeline.draw();
-  const picture = timeline.tape.at(timeline.index);
-  const now = timeline.following ? Date.now() : picture.now;
-  const words = said(picture);
-  say(byId('sentence'), words);
-  say(byId('spoken'), words.replace(COUNTED, 'some'));
-  const alarms = raised(picture);
-  document.body.dataset.mood = picture.violation || !picture.leader() || alarms[0]?.critical ? 'bad'
-    : alarms.length || /behind|answer|down|full|refused/.test(words) ? 'uneasy' : 'good';
-  drawRing(byId('ring'), picture, now, trace ? TRACE_TIMEOUT_MS : live.timeout);
-  byId('ring').setAttribute('aria-label', `The nodes on a ring. ${words}`);
-  table.draw(picture, now);
-  lockTable.draw(picture);
-  alarmList.draw(alarms);
-  strips.draw(picture);
-  say(byId('rates'), rates(picture));
-  say(byId('world'), picture.world ? `Last event around the nodes:  ${picture.world}` : '');
+  const overview = showsOverview();
+  byId('overview').hidden = !overview || (trace === null && live.refused);
+  byId('list').hidden = overview;
+  if (overview) {
+    timeline.draw();
+    drawOverview(timeline.tape.at(timeline.index));
+  } else {
+    drawSummary(live.tape.head, true);
+    list.draw(obstacle(live.tape.head), live.tape.head);
+  }
   sources();
 }
 
-function said(picture) {
-  if (picture.violation) {
-    return `Broken: ${picture.violation}`;
+/**
+ * @param present whether the picture is the newest of a running cluster
+ */
+function drawSummary(picture, present) {
+  const lost = present && (live.refused || live.silent() > 0);
+  const words = lost ? whyLost(picture) : picture.violation ? `Broken: ${picture.violation}` : sentence(picture);
+  const dated = present || trace ? words : `At ${timeOfDay(picture.now)}, not now: ${words}`;
+  redraw(byId('sentence'), dated.split(/(?<=\. )/), (part) => el('span', {}, part));
+  say(byId('spoken'), words.replace(COUNTED, 'some'));
+  document.body.dataset.mood = lost ? 'bad' : mood(picture);
+  byId('overview').toggleAttribute('data-stale', lost);
+}
+
+function whyLost(picture) {
+  if (live.refused) {
+    return nodes.token
+      ? 'The cluster does not know this token. Enter another one, or none.'
+      : 'To see this cluster you need the role read. Enter a token, or use a certificate.';
   }
-  const silent = trace ? 0 : live.silent();
-  return silent ? `No node has answered for ${silent} s. Before that: ${sentence(picture)}` : sentence(picture);
+  return `No node has answered for ${duration(1000 * live.silent())}. Before that: ${sentence(picture)}`;
+}
+
+/** Returns why keys, locks and sessions cannot be read; empty if they can, or if only a request would tell. */
+function obstacle(picture) {
+  if (live.refused || !picture.status) {
+    return '';
+  }
+  const leaderless = 'That needs a leader, and no node leads. The overview says what to do';
+  return live.silent() ? 'No node answers' : picture.leader() ? '' : leaderless;
+}
+
+function drawOverview(picture) {
+  const present = timeline.following;
+  const now = present ? Date.now() : picture.now;
+  drawSummary(picture, present);
+  if (present && picture.status && !live.refused) {
+    diagnosis.keepUp(picture, now);
+  }
+  drawFindings(present ? diagnosis.shown(picture, now) : ofAlarms(raised(picture)));
+  drawRing(byId('ring'), picture, now, trace ? TRACE_TIMEOUT_MS : live.timeout);
+  byId('ring').setAttribute('aria-label', `The nodes on a ring. ${byId('sentence').textContent}`);
+  table.draw(picture, now);
+  strips.draw(picture);
+  drawUsage(picture.status, present ? diagnosis.report?.versions : null);
+  drawLocks(picture.locks);
+  byId('locks').toggleAttribute('data-stale', !picture.leader());
+  say(byId('rates'), rates(picture));
+  say(byId('world'), picture.world ? `Last event around the nodes: ${picture.world}` : '');
 }
 
 function rates(picture) {
@@ -86,15 +131,17 @@ function rates(picture) {
 function sources() {
   document.body.classList.toggle('trace', trace !== null);
   byId('close').hidden = trace === null;
+  byId('bar').hidden = trace !== null;
   if (trace) {
     say(byId('source'), trace);
     return;
   }
   say(byId('cluster'), live.cluster ? `${live.cluster} / ${live.group}` : '');
   const open = [...live.direct].filter(([, heard]) => heard).map(([address]) => address);
-  say(byId('source'), `Live from ${live.asking}${open.length ? `; events from ${open.join(', ')}` : ''}`
+  say(byId('source'), `Live from ${nodes.asking}${open.length ? `; events from ${open.join(', ')}` : ''}`
     + `${live.trouble ? `. ${live.trouble}` : ''}`);
-  byId('tokens').hidden = !live.refused && !live.token;
+  byId('tokens').hidden = !live.refused && !nodes.token && !isDenied(list.listing?.failure);
+  views.drawLinks(nodes, live.tape.head);
 }
 
 function show(tape, following) {
@@ -161,12 +208,14 @@ function listen() {
   });
   byId('tokens').addEventListener('submit', (event) => {
     event.preventDefault();
-    live.identify(byId('token').value);
+    nodes.token = byId('token').value.trim();
+    views.arrive(); // drops what the last token was allowed to see
+    live.look();
   });
 }
 
-live = new Live(new Tape(MAX_LIVE_EVENTS), location.host, soon);
 listen();
+views.arrive();
 show(live.tape, true);
-live.start();
+live.start(() => trace === null && showsOverview() && !document.hidden);
 setInterval(() => timeline.following && soon(), 2 * REDRAW_MS);

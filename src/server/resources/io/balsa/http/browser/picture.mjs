@@ -22,7 +22,7 @@ function newServer(id) {
     id, role: 'Unknown', term: 0, vote: null, leader: null, up: null, why: '',
     last: 0, durable: 0, commit: 0, applied: 0, snapshot: 0, log: [], heard: null, behindSince: null, full: false,
     voter: true, state: null, told: false, answered: false, refusal: null, roleAt: -Infinity, silent: [],
-    alarms: [],
+    alarms: [], contact: null,
   };
 }
 
@@ -38,6 +38,7 @@ export class Picture {
   latencies = [];
   load = null;
   locks = NO_LOCKS;
+  status = null;
 
   clone() {
     const copy = Object.assign(new Picture(), this);
@@ -87,6 +88,14 @@ export class Picture {
   behind(server) {
     const measure = this.measure();
     return measure === null ? 0 : Math.max(0, measure.last - server.last);
+  }
+
+  /**
+   * Returns for how many ms a server has not heard its leader; null when that is unknown. A live server reports it
+   * itself, so that a slow answer to the page does not make it look silent.
+   */
+  silence(server, now) {
+    return server.heard === null ? null : server.contact ?? Math.max(0, now - server.heard);
   }
 
   /** Returns true if an entry of a server is not in the log of `measure()`. */
@@ -316,6 +325,7 @@ const CHANGES = {
 
   /** Applies a status. What events have reported since `asked` is newer and stays. */
   status(picture, unused, { status, asked, t }) {
+    picture.status = status;
     const listed = new Set(status.nodes.map((node) => node.id));
     [...picture.nodes.keys()].filter((id) => !listed.has(id)).forEach((id) => picture.nodes.delete(id));
     const before = new Map(picture.servers().map(({ id, last, state }) => [id, state === null ? Infinity : last]));
@@ -376,6 +386,7 @@ function see(picture, server, node, asked) {
   }
   Object.assign(server, {
     last: node.last, durable: node.durable, commit: node.commit, applied: node.applied, snapshot: node.snapshotIndex,
+    contact: node.leaderContact ?? null,
     heard: node.leaderContact === null || node.leaderContact === undefined ? null : asked - node.leaderContact,
   });
 }

@@ -1,7 +1,7 @@
 // Draws the nodes on a ring, the links between them, and messages on their way.
 
 import { svg } from './dom.mjs';
-import { LETTERS, number } from './words.mjs';
+import { letter, number, role } from './words.mjs';
 
 const SIZE = 440;
 const CENTRE = SIZE / 2;
@@ -10,6 +10,7 @@ const NODE = 34;
 const ARC = NODE + 7;
 const SHOWN_MS = 400;
 const SHOWN = 10;
+const LONGEST_NAME = 15;
 
 function places(servers) {
   const at = new Map();
@@ -88,29 +89,41 @@ function arc({ x, y }, part) {
   return `M ${x} ${y - ARC} A ${ARC} ${ARC} 0 ${shown > 0.5 ? 1 : 0} 1 ${to.x} ${to.y}`;
 }
 
-function timer(server, place, now, timeout) {
-  if (server.heard === null || server.role === 'Leader' || server.up === false) {
+function timer(server, place, silence, timeout) {
+  if (silence === null || server.role === 'Leader' || server.up === false) {
     return null;
   }
-  const silence = Math.max(0, now - server.heard);
   const part = silence / timeout;
   return svg('path', { d: arc(place, part), class: part > 0.8 ? 'timer late' : 'timer' },
     svg('title', {}, `heard its leader ${number(silence)} ms ago`));
 }
 
-function node(server, place, now, timeout) {
+/** Shortens a name that would reach beyond the drawing. The table has it whole. */
+function short(name) {
+  const letters = [...name];
+  return letters.length > LONGEST_NAME ? `${letters.slice(0, 6).join('')}…${letters.slice(-8).join('')}` : name;
+}
+
+/** A server that is down is a square among circles, so that it stands out without colours too. */
+function shape(server, { x, y }, silence, timeout) {
+  return server.up === false
+    ? [svg('rect', { x: x - ARC + 2, y: y - ARC + 2, width: 2 * ARC - 4, height: 2 * ARC - 4, rx: 6, class: 'disc' })]
+    : [svg('circle', { cx: x, cy: y, r: ARC, class: 'track' }), timer(server, { x, y }, silence, timeout),
+      svg('circle', { cx: x, cy: y, r: NODE, class: 'disc' })];
+}
+
+function node(server, place, silence, timeout) {
   const { x, y } = place;
   const above = y < CENTRE - RADIUS / 2;
-  const vote = server.up === false ? 'down' : server.vote ? `voted ${server.vote}` : 'no vote';
+  const down = server.up === false;
+  const vote = down ? role(server) : server.vote ? `voted ${short(server.vote)}` : 'no vote';
   const label = (dy, classes, text) => svg('text', { x, y: y + dy, class: classes }, text);
-  return svg('g', { class: `node ${server.role}${server.up === false ? ' down' : ''}` },
-    svg('title', {}, `${server.id}: ${server.role}${server.why ? `, ${server.why}` : ''}`),
-    svg('circle', { cx: x, cy: y, r: ARC, class: 'track' }),
-    timer(server, place, now, timeout),
-    svg('circle', { cx: x, cy: y, r: NODE, class: 'disc' }),
-    label(3, 'letter', LETTERS[server.role] ?? '?'),
-    label(21, 'term', server.up === false && server.term === 0 ? '' : `term ${server.term}`),
-    label(above ? -ARC - 22 : ARC + 18, 'name', server.id),
+  return svg('g', { class: `node ${server.role}${down ? ' down' : ''}` },
+    svg('title', {}, `${server.id}: ${role(server)}${server.why ? `, ${server.why}` : ''}`),
+    ...shape(server, place, silence, timeout),
+    label(down ? 18 : 3, 'letter', letter(server)),
+    down ? null : label(21, 'term', `term ${server.term}`),
+    label(above ? -ARC - 22 : ARC + 18, 'name', short(server.id)),
     label(above ? -ARC - 7 : ARC + 33, 'vote', `${vote}${server.voter ? '' : ', no voter'}`));
 }
 
@@ -127,7 +140,9 @@ export function drawRing(element, picture, now, timeout) {
   const leader = picture.leader();
   const drawn = svg('g', {},
     ...links(servers, at, leader),
-    ...servers.map((server) => node(server, at.get(server.id), now, timeout)),
+    ...servers.map((server) => node(server, at.get(server.id), picture.silence(server, now), timeout)),
     ...arrows(picture, at));
+  const lowest = Math.max(0, ...[...at.values()].map(({ y }) => y));
+  element.setAttribute('viewBox', `0 -14 ${SIZE} ${Math.round(lowest) + ARC + 56}`);
   element.querySelector('#scene').replaceChildren(drawn);
 }

@@ -1,6 +1,6 @@
 // Draws the end of each node's log, one below the other, with the same index in the same column.
 
-import { svg, el, say } from './dom.mjs';
+import { arrange, svg, el, say } from './dom.mjs';
 import { number } from './words.mjs';
 import { termAt } from './log.mjs';
 
@@ -103,22 +103,16 @@ export class Strips {
       }
     }
     servers.forEach((server) => this.strip(server));
-    this.arrange(servers.map((server) => this.rows.get(server.id).element));
+    arrange(this.place, servers.map((server) => this.rows.get(server.id).element));
     this.describe();
-  }
-
-  /** Leaves elements that are in the right place untouched, because moving them would take the focus away. */
-  arrange(elements) {
-    if (elements.some((element, i) => this.place.children[i] !== element)) {
-      this.place.replaceChildren(...elements);
-    }
   }
 
   strip(server) {
     if (!this.rows.has(server.id)) {
       this.rows.set(server.id, this.row(server.id));
     }
-    const { drawing, figures, scene } = this.rows.get(server.id);
+    const { element, drawing, figures, scene } = this.rows.get(server.id);
+    element.classList.toggle('down', server.up === false);
     const columns = Array.from({ length: COLUMNS }, (unused, column) => column);
     scene.replaceChildren(
       svg('rect', { x: 0, y: 0, width: COLUMNS * WIDTH, height: HEIGHT, class: 'strip' }),
@@ -126,8 +120,7 @@ export class Strips {
       ...terms(server, this.first),
       ...feet(server, this.first),
       ...[note(this.picture, server, this.first), this.mark(server.id)].filter(Boolean));
-    say(figures, this.picture.isKnown(server)
-      ? `last ${number(server.last)} · commit ${number(server.commit)} · applied ${number(server.applied)}` : '–');
+    say(figures, server.up === false ? 'as last known' : '');
     drawing.setAttribute('aria-valuemin', Math.max(1, this.first));
     drawing.setAttribute('aria-valuemax', this.last);
     const index = this.cursor?.id === server.id ? this.cursor.index : Math.max(1, server.last);

@@ -1,24 +1,26 @@
 // The table of nodes: shows the same as the ring, in figures.
 
 import { el, say } from './dom.mjs';
-import { LETTERS, isBehind, number } from './words.mjs';
+import { isBehind, letter, number, role as roleOf } from './words.mjs';
 
 const COLUMNS = ['role', 'behind', 'heard', 'term', 'vote', 'last', 'durable', 'commit', 'applied'];
+const TITLES = { heard: 'heard leader', durable: 'on disk' };
 const INDEXES = ['last', 'durable', 'commit', 'applied'];
 
 function row(id) {
-  const cells = Object.fromEntries(COLUMNS.map((name) => [name, el('td', { class: name })]));
+  const cells = Object.fromEntries(COLUMNS.map((name) =>
+    [name, el('td', { class: name, 'data-label': TITLES[name] ?? name })]));
   const badge = el('span', { class: 'badge', 'aria-hidden': 'true' });
   const role = el('span');
   cells.role.append(badge, ' ', role);
   return { element: el('tr', {}, el('th', { scope: 'row' }, id), ...Object.values(cells)), cells, badge, role };
 }
 
-function heard(server, now) {
+function heard(server, silence) {
   if (server.role === 'Leader') {
     return 'leads';
   }
-  return server.heard === null ? '–' : `${number(Math.max(0, now - server.heard))} ms`;
+  return silence === null ? '–' : `${number(silence)} ms`;
 }
 
 export class NodeTable {
@@ -40,14 +42,14 @@ export class NodeTable {
     const down = server.up === false;
     const behind = picture.behind(server);
     element.className = `${server.role}${down ? ' down' : ''}${isBehind(picture, server) ? ' trails' : ''}`;
-    say(badge, LETTERS[server.role] ?? '?');
-    badge.className = `badge ${server.role}`;
-    say(role, down ? 'does not answer' : server.role.replace(/(.)([A-Z])/g, '$1-$2').toLowerCase());
-    const known = picture.isKnown(server);
+    say(badge, letter(server));
+    badge.className = `badge ${down ? 'Stopped' : server.role}`;
+    say(role, roleOf(server));
+    const known = picture.isKnown(server) && !(down && picture.status); // a live node may have gone on unseen
     say(cells.term, known ? number(server.term) : '–');
-    say(cells.vote, server.vote ?? '–');
+    say(cells.vote, known ? server.vote ?? '–' : '–');
     INDEXES.forEach((name) => say(cells[name], known ? number(server[name]) : '–'));
     say(cells.behind, known ? number(behind) : '–');
-    say(cells.heard, down ? '–' : heard(server, now));
+    say(cells.heard, down ? '–' : heard(server, picture.silence(server, now)));
   }
 }

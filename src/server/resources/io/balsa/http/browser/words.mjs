@@ -6,9 +6,16 @@ const BEHIND_ENTRIES = 100;
 const BEHIND_ENTRIES_IN_TRACE = 10;
 const BEHIND_MS = 2000;
 
-export const LETTERS = {
-  Leader: 'L', Follower: 'F', PreCandidate: 'P', Candidate: 'C', Starting: 'S', Stopped: '×', Unknown: '?',
-};
+const LETTERS = { Leader: 'L', Follower: 'F', PreCandidate: 'P', Candidate: 'C', Starting: 'S' };
+
+export const letter = (server) => (server.up === false ? '×' : LETTERS[server.role] ?? '?');
+
+export function role(server) {
+  if (server.up === false) {
+    return server.state === null ? 'down' : 'does not answer';
+  }
+  return server.role.replace(/(.)([A-Z])/g, '$1-$2').toLowerCase();
+}
 
 export const KINDS = {
   election: 'elections', truncation: 'truncations', snapshot: 'snapshots', membership: 'configuration changes',
@@ -83,6 +90,17 @@ export function sentence(picture) {
     said.push(`All ${servers.length} nodes keep up.`);
   }
   return said.join(' ');
+}
+
+/** Returns good, uneasy or bad, for the bar beside the summary. */
+export function mood(picture) {
+  const servers = picture.servers();
+  if (picture.violation || !picture.leader() || servers.some(({ alarms }) => alarms.some(({ critical }) => critical))) {
+    return 'bad';
+  }
+  const troubled = (server) =>
+    server.up === false || server.full || server.refusal || server.alarms.length > 0 || isBehind(picture, server);
+  return servers.some(troubled) ? 'uneasy' : 'good';
 }
 
 const REMARKS = {

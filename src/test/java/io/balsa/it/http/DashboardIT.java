@@ -101,6 +101,7 @@ final class DashboardIT {
         browser.picture("leader-killed-dark");
         browser.prefer("light");
         browser.picture("leader-killed");
+        assertLooksDeadAndIsDiagnosed(first);
 
         assertThat(shown).as("ms from the end of the node to the page").isLessThan(SHOWN_WITHIN_MS);
         assertThat(browser.text("marks"))
@@ -109,6 +110,42 @@ final class DashboardIT {
         nodes.start(first);
         nodes.awaitReady(first);
         awaitSentence(" leads in term ", "All 3 nodes keep up.");
+    }
+
+    private void assertLooksDeadAndIsDiagnosed(int dead) throws Exception {
+        Waiting.await("it is found", () -> browser.text("raised").contains("node-down on node-" + dead));
+        assertThat(browser.text("raised")).contains("Next: start it with bin/node.sh");
+        assertThat(browser.text("links")).doesNotContain("node-" + dead).contains("node-");
+        assertThat(browser.run("const red = getComputedStyle(document.querySelector('#ring rect.disc')).fill;"
+                        + "return [...document.querySelectorAll('.node')].filter(node => [...node.children]"
+                        + ".map(part => getComputedStyle(part)).some(has => [has.fill, has.stroke].includes(red)))"
+                        + ".map(node => node.querySelector('.name').textContent)"))
+                .as("the nodes with the colour of the square")
+                .isEqualTo(List.of("node-" + dead));
+    }
+
+    @Test
+    void withoutAMajorityThePageSaysSoAndItsKeysAreStale() throws Exception {
+        put(nodes.awaitLeader(), "kept", "v");
+        browser.go(page(1) + "#/keys?prefix=kept");
+        Waiting.await("the key is shown", () -> browser.text("rows").contains("kept"));
+
+        nodes.stop(2);
+        nodes.stop(3);
+        try {
+            awaitSentence("No node leads, and nothing can be written: 1 of 3 answers");
+            assertThat(browser.text("trouble")).contains("That needs a leader", "This list is stale");
+            assertThat(browser.text("rows")).contains("kept");
+            browser.go(page(1) + "#/");
+            Waiting.await("the findings", () -> browser.text("raised").startsWith("no-quorum on cluster"));
+            assertThat(browser.text("quotas")).contains(" of 128.0 KiB");
+            browser.picture("no-majority");
+        } finally {
+            nodes.start(2, 3);
+            nodes.awaitReady(1, 2, 3);
+        }
+        browser.go(page(1) + "#/keys?prefix=kept");
+        Waiting.await("it is read again", () -> browser.text("rows").contains("kept"));
     }
 
     private static String leads() throws Exception {
@@ -140,14 +177,15 @@ final class DashboardIT {
         }
 
         awaitSentence("Alarm: quota-warning.");
-        assertThat(browser.text("raised")).contains("quota-warning on node-", "% of its quota", "Next: ");
+        Waiting.await("it is found", () -> browser.text("raised").contains("quota-warning on "));
+        assertThat(browser.text("raised")).contains("% of its quota", "Next: ");
         Waiting.await("the bar is amber", () -> "uneasy".equals(browser.run("return document.body.dataset.mood")));
         browser.picture("alarm");
 
         for (String key : keys) {
             put(leader, key, "v");
         }
-        Waiting.await("it is gone", () -> !browser.element("alarms").isDisplayed());
+        Waiting.await("it is gone", () -> !browser.text("raised").contains("quota-warning"));
         assertThat(browser.complaints()).isEmpty();
     }
 
@@ -172,7 +210,7 @@ final class DashboardIT {
     }
 
     @Test
-    void aPhoneShowsWhichNodesAreBehind() throws Exception {
+    void onAPhoneNothingIsCutOff() throws Exception {
         browser.width(360);
         try {
             browser.go(page(nodes.awaitLeader()));
@@ -180,10 +218,7 @@ final class DashboardIT {
             Waiting.await("the table is there", () -> !browser.text("nodes").isEmpty());
             browser.picture("phone");
 
-            assertThat(browser.run("return document.querySelector('td.behind').getBoundingClientRect().right"
-                            + " <= document.querySelector('.scroll').getBoundingClientRect().right"))
-                    .as("without scrolling")
-                    .isEqualTo(true);
+            assertThat(browser.cutOff()).isEmpty();
             assertThat(browser.run("return document.documentElement.scrollWidth <= innerWidth"))
                     .as("the page itself is not wider than the screen")
                     .isEqualTo(true);

@@ -1,0 +1,96 @@
+// Draws the page of keys, locks or sessions that a listing has read.
+
+import { arrange, byId, el, say } from './dom.mjs';
+import { Listing } from './listing.mjs';
+import { timeOfDay } from './text.mjs';
+import { number } from './words.mjs';
+
+/**
+ * Besides what a `Listing` needs, a subject has the `field` of the answer with its items, the `id` of an item, a `note`
+ * on the page, and `columns`. A column has a `title`, takes its data `of` an item, and may `draw` it as more than text.
+ */
+export class ListView {
+  listing = null;
+
+  constructor(nodes, told) {
+    Object.assign(this, { nodes, told });
+    const on = (id, act) => byId(id).addEventListener('click', () => {
+      act();
+      told();
+    });
+    on('previous', () => this.listing.back());
+    on('next', () => this.listing.forward());
+    on('refresh', () => { this.listing.due = 0; });
+  }
+
+  /** Shows the first page of a subject; nothing for no subject. */
+  open(subject, prefix) {
+    this.listing?.forget();
+    this.listing = subject ? new Listing(subject, this.nodes, this.told) : null;
+    this.listing?.open(prefix);
+    Object.assign(this, { rows: new Map(), drawn: null });
+    byId('rows').replaceChildren();
+    byId('whole').close();
+    byId('list').hidden = !subject;
+    if (subject) {
+      byId('list').className = subject.name;
+      byId('search').hidden = !subject.hasPrefix;
+      byId('refresh').hidden = subject.polls;
+      say(byId('h-list'), subject.name);
+      byId('columns').replaceChildren(...subject.columns.map(({ title }) => el('th', { scope: 'col' }, title)));
+    }
+  }
+
+  /**
+   * @param obstacle why the cluster cannot be read now; empty if it can
+   */
+  draw(obstacle, picture) {
+    const { listing } = this;
+    if (!obstacle) {
+      listing.keepUp(Date.now());
+    }
+    const { subject, page, cursors } = listing;
+    const items = page?.[subject.field] ?? [];
+    const trouble = listing.trouble(obstacle);
+    say(byId('trouble'), trouble);
+    say(byId('found'), page ? this.found(items.length) : trouble ? '' : 'Reading…');
+    say(byId('note'), subject.note(page, picture));
+    say(byId('read'), page ? `read at ${timeOfDay(listing.readAt)}` : '');
+    byId('list').toggleAttribute('data-stale', Boolean(page && trouble));
+    byId('items').hidden = items.length === 0;
+    byId('previous').setAttribute('aria-disabled', String(cursors.length === 0));
+    byId('next').setAttribute('aria-disabled', String(!page?.next));
+    if (this.drawn !== page) {
+      this.drawn = page;
+      this.rows = new Map(items.map((item) => [subject.id(item), this.row(item)]));
+      arrange(byId('rows'), [...this.rows.values()].map(({ element }) => element));
+    }
+  }
+
+  found(count) {
+    const { subject, page, cursors, prefix } = this.listing;
+    if (count === 0) {
+      return `There are no ${cursors.length ? 'more ' : ''}${subject.name}${prefix ? ' with this prefix' : ''}.`;
+    }
+    return `Page ${number(cursors.length + 1)}: ${count} ${count === 1 ? subject.name.slice(0, -1) : subject.name}${
+      page.next ? ', and more follow' : ''}.`;
+  }
+
+  /** Changes only the cells whose data has changed, so that the focus and selected text stay. */
+  row(item) {
+    const { subject, page } = this.listing;
+    const row = this.rows.get(subject.id(item)) ?? {
+      element: el('tr', {}, ...subject.columns.map(({ title }, i) =>
+        (i === 0 ? el('th', { scope: 'row' }) : el('td', { 'data-label': title })))),
+      drawn: [],
+    };
+    subject.columns.forEach(({ of, draw }, i) => {
+      const data = of(item, page);
+      if (row.drawn[i] !== JSON.stringify(data)) {
+        row.drawn[i] = JSON.stringify(data);
+        row.element.children[i].replaceChildren(el('div', {}, ...(draw ? draw(data, this.nodes) : [data])));
+      }
+    });
+    return row;
+  }
+}

@@ -1,0 +1,67 @@
+// Chooses between the overview and the lists by the part of the address after #, such as #/keys?prefix=config/. The
+// browser sends that part to no server, and it never has a token or the id of a session.
+
+import { byId, el, redraw } from './dom.mjs';
+import { KEYS } from './keys.mjs';
+import { LOCKS } from './locks.mjs';
+import { withQuery } from './nodes.mjs';
+import { SESSIONS } from './sessions.mjs';
+
+const TYPING_MS = 250;
+
+/** Returns the subject that an address lists, which the overview lacks, and the prefix. */
+export function place(hash) {
+  const [, name, query] = /^#\/(\w+)(?:\?(.*))?$/.exec(hash) ?? [];
+  const subject = [KEYS, LOCKS, SESSIONS].find((one) => one.name === name);
+  return { subject, prefix: subject?.hasPrefix ? new URLSearchParams(query).get('prefix') ?? '' : '' };
+}
+
+export function hashOf({ subject, prefix }) {
+  return subject ? withQuery(`#/${subject.name}`, { prefix }).replaceAll('%2F', '/') : '#/';
+}
+
+export class Views {
+  constructor(list, told) {
+    Object.assign(this, { list, told, typing: null });
+    addEventListener('hashchange', () => this.arrive());
+    byId('prefix').addEventListener('input', () => {
+      clearTimeout(this.typing);
+      this.typing = setTimeout(() => this.search(), TYPING_MS);
+    });
+    byId('search').addEventListener('submit', (event) => {
+      event.preventDefault();
+      this.search();
+    });
+  }
+
+  /** Shows what the address names. */
+  arrive() {
+    this.show(place(location.hash));
+    byId('prefix').value = this.place.prefix;
+  }
+
+  search() {
+    this.show({ ...this.place, prefix: byId('prefix').value });
+    history.replaceState(null, '', hashOf(this.place));
+  }
+
+  show(next) {
+    clearTimeout(this.typing);
+    this.place = next;
+    this.list.open(next.subject, next.prefix);
+    document.title = next.subject ? `Balsa: ${next.subject.name}` : 'Balsa';
+    byId('views').querySelectorAll('a').forEach((link) =>
+      link.setAttribute('aria-current', place(link.hash).subject === next.subject ? 'page' : 'false'));
+    this.told();
+  }
+
+  /** Draws links to this view on the other nodes. */
+  drawLinks(nodes, picture) {
+    const path = `/${hashOf(this.place)}`;
+    const others = [...nodes.addresses].filter(([id, address]) => address !== nodes.home && picture.nodes.has(id))
+      .map(([id, address]) => [id, nodes.locate(address, path), picture.nodes.get(id).up === false]);
+    byId('others').hidden = others.length === 0;
+    redraw(byId('links'), others, ([id, href, down]) =>
+      el('li', {}, el('a', { href }, id), down ? ' (does not answer)' : null));
+  }
+}

@@ -1,0 +1,158 @@
+package io.balsa.it.http;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.it.fixture.Browser;
+import io.balsa.it.fixture.HttpNodes;
+import io.balsa.it.fixture.Waiting;
+import io.balsa.kv.KvCommand;
+import java.net.URLEncoder;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.openqa.selenium.Keys;
+
+/** The keys, locks and sessions of the dashboard in a browser, with one node that shows nothing without a token. */
+@Tag("long")
+final class DashboardListsIT {
+    private static final String ADMIN = "admin-token-0123456789";
+    private static final String READER = "reader-token-0123456789";
+    private static final String[] AS_ADMIN = {"Authorization", "Bearer " + ADMIN};
+    private static final String EVIL = "<img src=x onerror=alert(1)>" + Character.toString(0x202e) + "\n";
+    private static final String EVIL_SHOWN = "<img src=x onerror=alert(1)>\\u{202e}\\n";
+    private static final String REQUESTS = "return performance.getEntriesByType('resource').map(one => one.name)";
+
+    @TempDir
+    private static Path folder;
+
+    @AutoClose
+    private static Browser browser;
+
+    @AutoClose
+    private static HttpNodes nodes;
+
+    private static String session;
+
+    @BeforeAll
+    static void start() throws Exception {
+        browser = Browser.open();
+        Path tokens = Files.writeString(folder.resolve("tokens"), "admin al " + ADMIN + "\nread eve " + READER + "\n");
+        nodes = new HttpNodes(
+                folder, 1, Map.of("raft.http.token-file", tokens.toString(), "raft.http.protect-reads", "on"));
+        nodes.start(1);
+        nodes.awaitReady(1);
+        Waiting.await("expiries are listed", () -> nodes.get(1, "/api/v1/kv", AS_ADMIN)
+                .json()
+                .path("knowsExpiries")
+                .asBoolean());
+        session = nodes.post(1, "/api/v1/sessions?ttl=10m", "", AS_ADMIN)
+                .json()
+                .get("session")
+                .asText();
+        put("kv/" + encoded("odd/" + EVIL) + "?ttl=session", EVIL, "Idempotency-Key", session + ":1");
+        put("locks/" + encoded("<b>" + "wide".repeat(40)), EVIL, "Idempotency-Key", session + ":2");
+    }
+
+    @AfterEach
+    void leave() {
+        assertThat(browser.run("return document.querySelectorAll('body img, #rows b').length"))
+                .isEqualTo(0L);
+        assertThat(browser.complaints()).isEmpty();
+        browser.go("about:blank");
+        browser.width(0);
+    }
+
+    @Test
+    void keysAreListedInPagesUnderThePrefixOfTheAddress() throws Exception {
+        for (int number = 100; number <= 150; number++) {
+            put("kv/many%2F" + number + (number == 150 ? "?ttl=7d" : ""), "v");
+        }
+        open("#/keys?prefix=many/", READER);
+        await("rows", "many/100v never", "many/149");
+        assertThat(browser.text("rows")).doesNotContain("many/150", "odd/");
+
+        browser.click("next");
+        await("rows", "many/150v in ");
+        browser.element("prefix").sendKeys("12", Keys.ENTER);
+        await("found", "Page 1: 10 keys.");
+        assertThat(browser.run("return location.hash")).isEqualTo("#/keys?prefix=many/12");
+        assertThat(browser.run(REQUESTS).toString()).doesNotContain("/log?", "/locks?", "/diagnosis", READER);
+    }
+
+    @Test
+    void whatClientsStoreStaysTextAndFitsOnAPhone() throws Exception {
+        browser.width(375);
+        for (String view : List.of("keys?prefix=odd/", "locks", "sessions")) {
+            open("#/" + view, ADMIN);
+            await("rows", EVIL_SHOWN, view.startsWith("keys") ? "with its session" : "<b>wide");
+
+            assertThat(browser.cutOff()).as(view).isEmpty();
+        }
+    }
+
+    @Test
+    void aLongBinaryValueOfABinaryKeyIsCutAndShownWhole() throws Exception {
+        byte[] value = ("ÿ".repeat(2047) + "A").getBytes(ISO_8859_1);
+        byte[] command = new KvCommand.Put("bin/þ".getBytes(ISO_8859_1), value).encode();
+        String[] headers = {AS_ADMIN[0], AS_ADMIN[1], "Content-Type", "application/octet-stream"};
+        nodes.send(1, "POST /api/v1/commands", BodyPublishers.ofByteArray(command), headers);
+        open("#/keys?prefix=bin/", READER);
+        await("rows", "bin/\\xfebinary ff ff", "Show all 2.0 KiB");
+        assertThat(browser.text("rows")).doesNotContain("41");
+
+        browser.run("document.querySelector('#rows button').focus()");
+        browser.press(Keys.ENTER);
+        await("value", "ff 41");
+        assertThat(browser.text("value").split("\\s")).hasSize(value.length);
+    }
+
+    @Test
+    void onlyAnAdministratorSeesTheIdOfASession() throws Exception {
+        open("#/sessions", ADMIN);
+        await("rows", session, "fence ");
+        assertThat(browser.run("return location.href").toString()).doesNotContain(session, ADMIN);
+
+        identify(READER);
+        await("trouble", "you need the role admin");
+        assertThat(browser.run("return document.body.textContent").toString()).doesNotContain(session);
+
+        identify("wrong ü€");
+        await("sentence", "The cluster does not know this token.");
+    }
+
+    private static void open(String view, String token) throws Exception {
+        browser.go("about:blank");
+        browser.go(nodes.url(1) + "/" + view);
+        await("sentence", "you need the role read");
+        identify(token);
+    }
+
+    private static void identify(String token) {
+        browser.element("token").clear();
+        browser.element("token").sendKeys(token, Keys.ENTER);
+    }
+
+    private static void await(String id, String... parts) throws Exception {
+        Waiting.await(id + " has " + List.of(parts), () -> Stream.of(parts).allMatch(browser.text(id)::contains));
+    }
+
+    private static void put(String path, String body, String... more) throws Exception {
+        String[] headers = Stream.concat(Stream.of(AS_ADMIN), Stream.of(more)).toArray(String[]::new);
+        assertThat(nodes.put(1, "/api/v1/" + path, body, headers).status()).isIn(200, 201);
+    }
+
+    private static String encoded(String name) {
+        return URLEncoder.encode(name, UTF_8).replace("+", "%20");
+    }
+}
