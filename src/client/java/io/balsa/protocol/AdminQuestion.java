@@ -116,7 +116,7 @@ public sealed interface AdminQuestion {
         }
     }
 
-    /** Has a command skipped. */
+    /** Asks the leader to make all members skip a command. */
     record Skip(long index) implements AdminQuestion {
         @Override
         public void write(ByteWriter out) {

@@ -36,7 +36,10 @@ public abstract class DiskMachine implements SessionMachine, Watchable, Versione
     private Optional<Host> host = Optional.empty();
     private Space space = new Space(BufferedStore.onHeap(), "");
 
-    /** 0 while the oldest version runs, which a constructor cannot ask a subclass for. */
+    /**
+     * The version that runs. It is 0 until a version is set, and then stands for the oldest one, because a constructor
+     * cannot ask its subclass for that.
+     */
     private int running;
 
     protected DiskMachine() {}
@@ -107,7 +110,10 @@ public abstract class DiskMachine implements SessionMachine, Watchable, Versione
         return checked(StoreCall.read(space, version(), view -> query(query, view)));
     }
 
-    /** A machine that has caught an exception of the store must not get its result used. */
+    /**
+     * Returns the result, unless the store has failed during the call. The machine may have caught the store's
+     * exception, and its result would then be wrong.
+     */
     private <T> T checked(T result) {
         space.store().requireComplete();
         return result;

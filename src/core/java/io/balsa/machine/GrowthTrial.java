@@ -10,11 +10,14 @@ import java.util.function.Predicate;
 
 /**
  * Finds out whether a command makes a {@link DiskMachine} grow, by applying it and taking its writes back. So the
- * machine needs no code for the quota. The writes stay on the heap, so a large command passes only if its first ones
- * free something.
+ * machine needs no code for the quota. The trial's writes stay on the heap, so it ends after a few megabytes. A command
+ * that writes more passes only if its writes up to then have freed something.
  */
 final class GrowthTrial implements SortedPairs.Mutable {
-    /** Replicas decide by it, so it must not change. */
+    /**
+     * The most bytes that a trial writes. Replicas decide by this number whether to refuse a command, so it must never
+     * change.
+     */
     private static final long MOST_BYTES = 4 << 20;
 
     private final Space space;
@@ -31,7 +34,11 @@ final class GrowthTrial implements SortedPairs.Mutable {
         this.space = space;
     }
 
-    /** @param command returns true if it counts as growing, whatever it writes */
+    /**
+     * Returns whether a command makes the state grow.
+     *
+     * @param command applies the command, and returns true if it counts as growing whatever it has written
+     */
     static boolean grows(Space space, Predicate<SortedPairs.Mutable> command) {
         Space.Summary before = space.summary();
         try (BufferedStore.Trial writes = space.store().trial()) {

@@ -3,7 +3,7 @@ package io.balsa.machine;
 import io.balsa.InternalApi;
 
 /**
- * A state machine of Balsa's own, which its host tells what commands and queries do not say. It overrides the methods
+ * A state machine of Balsa's own that exchanges more with its host than commands and queries. It overrides the methods
  * that it needs.
  */
 @InternalApi

@@ -67,7 +67,7 @@ public record HostedMachine(
         return timed.isPresent() ? timed.get().apply(origin, command) : code.apply(origin.index(), command);
     }
 
-    /** The same, but allocates no {@link Origin} for a machine that takes none. */
+    /** Applies a command, without allocating an {@link Origin} for a machine that takes none. */
     public byte[] apply(long index, long time, long session, byte[] command) {
         return timed.isPresent() ? apply(new Origin(index, time, session), command) : code.apply(index, command);
     }
@@ -88,7 +88,11 @@ public record HostedMachine(
         return versioned.map(Versioned::newestVersion).orElse(1);
     }
 
-    /** @param version the one that wrote the snapshot */
+    /**
+     * Restores a snapshot.
+     *
+     * @param version the version of the machine that wrote the snapshot
+     */
     public void restore(int version, InputStream in) throws IOException {
         if (versioned.isPresent()) {
             versioned.get().restore(version, in);

@@ -12,7 +12,10 @@ import java.util.function.LongSupplier;
 @InternalApi
 public interface KeptEffects extends Holdings {
 
-    /** Gives how much of the machine's quota is used, in percent. That depends only on the replicated state. */
+    /**
+     * Gives the effects a way to ask how much of the machine's quota is used, in percent. That figure depends only on
+     * the replicated state.
+     */
     void underQuota(LongSupplier percentUsed);
 
     /**

@@ -6,7 +6,10 @@ import java.util.OptionalInt;
 import java.util.SortedSet;
 import java.util.function.Supplier;
 
-/** A state machine that can describe its commands, queries and state, so that a change without a version shows. */
+/**
+ * A state machine that can describe its commands, queries and state, so that the host notices code that has changed
+ * them without a new version.
+ */
 @InternalApi
 public interface SchemaMachine extends Versioned {
 

@@ -59,7 +59,11 @@ final class SpaceSnapshot {
         });
     }
 
-    /** @param hosted whether a server has given the store the files of the same snapshot */
+    /**
+     * Reads a snapshot of either form into the machine's keys.
+     *
+     * @param hosted whether a server has given the store the files of the same snapshot, which a summary needs
+     */
     static void read(InputStream from, Space space, boolean hosted) throws IOException {
         SnapshotInput in = new SnapshotInput(from, "machine on disk");
         int magic = in.readInt();

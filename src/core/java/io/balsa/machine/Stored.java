@@ -33,7 +33,9 @@ public interface Stored {
         /** Returns how large a state may be that moves to the heap, in bytes. */
         long heapLimit();
 
-        /** Says that a snapshot had the other form, so that the next one should come soon. */
+        /**
+         * Tells the host that the restored snapshot had the other form, so that the host should take a new one soon.
+         */
         void moved();
 
         /** Removes the machine's keys, unless the whole store is about to be dropped. */

@@ -82,12 +82,12 @@ public sealed interface AdminRequest extends RaftMessage {
         public static final long CANCEL = -1;
     }
 
-    /** Makes the leader have all members digest their state at one index; answered by {@link AdminReply.Begun}. */
+    /** Asks the leader to make all members digest their state at one index; answered by {@link AdminReply.Begun}. */
     record Verify(Target target, long request, ActorRef<AdminReply> replyTo) implements AdminRequest {}
 
     /**
-     * Makes the leader have all members skip the command that their machine fails on; answered by {@link
-     * AdminReply.Begun}.
+     * Asks the leader to make all members skip the command that their machine fails on; answered by
+     * {@link AdminReply.Begun}.
      */
     record Skip(Target target, long request, ActorRef<AdminReply> replyTo, long index) implements AdminRequest {}
 

@@ -28,7 +28,10 @@ public record SessionList(List<Row> sessions, boolean more) {
     /** Size in bytes from which on a page gets no further row. */
     public static final int MAX_BYTES = 48 * 1024;
 
-    /** No machine can have this name. A node of an older version answers that it has no such machine. */
+    /**
+     * The address of this query, with a name that no machine can have. So a node of an older version answers that it
+     * has no such machine.
+     */
     private static final byte[] ADDRESS = MachineAddress.put("-sessions", new byte[0]);
 
     /** The letters "bSL" and the version of the format. */

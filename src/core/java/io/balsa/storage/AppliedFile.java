@@ -25,7 +25,10 @@ import java.util.zip.CRC32C;
  * <p>All methods throw {@link StorageException} when the disk fails. On a full disk the file keeps its earlier range.
  */
 public final class AppliedFile implements AutoCloseable {
-    /** With more unreadable commands, the range begins after the older half of them. */
+    /**
+     * The most indexes of unreadable commands that the file keeps. With more, the range is shortened so that it begins
+     * after the older half of them.
+     */
     static final int MOST_REFUSED = 65_536;
 
     static final String NAME = "applied-1";
@@ -45,7 +48,12 @@ public final class AppliedFile implements AutoCloseable {
 
     private long lastSaved;
 
-    /** @param lastIndex of the log. Later entries may have been lost, and others may take their places */
+    /**
+     * Opens the file.
+     *
+     * @param lastIndex the last index of the log. The range is cut off there, because later entries were lost, and
+     *     others may take their places
+     */
     AppliedFile(Disk disk, long lastIndex) {
         this.disk = disk;
         try {
@@ -61,7 +69,10 @@ public final class AppliedFile implements AutoCloseable {
         save();
     }
 
-    /** Writing over a sector that cannot be read may fail too. */
+    /**
+     * Loads the file. If a sector of it cannot be read, deletes the file, because writing over that sector may fail
+     * too.
+     */
     private void loadOrDelete() throws IOException {
         try {
             load(disk.content(NAME));

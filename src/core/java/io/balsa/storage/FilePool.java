@@ -50,7 +50,7 @@ public final class FilePool {
         return FOLDER + "/" + file.hash();
     }
 
-    /** Sets who is told, on any thread, when {@link #check} or {@link #requirePresent} fails. */
+    /** Sets the listener that is called, on any thread, when {@link #check} or {@link #requirePresent} fails. */
     public void onDamage(BiConsumer<StoreFile, CorruptionException> listener) {
         onDamage = listener;
     }
@@ -67,7 +67,8 @@ public final class FilePool {
      * Links a file of the engine into the pool, for the snapshot that is being written. The name is durable after
      * {@link #force}.
      *
-     * @param fresh whether the file was just read, so that it may replace one with its hash that was not
+     * @param fresh whether the file was just read and hashed. It then replaces a file of the same hash in the pool that
+     *     has not been checked
      */
     public synchronized void add(String folder, StoreFile file, boolean fresh) throws IOException {
         drafted.add(file.hash());

@@ -163,10 +163,10 @@ public sealed interface AdminReply {
     }
 
     /**
-     * The state of the machine that a server runs on, and the peers whose messages it refuses.
+     * The state of the host that a server runs on, and the peers whose messages it refuses.
      *
      * @param version of the server's program
-     * @param clockMillis the machine's wall clock, ms since 1970; the server does not depend on it
+     * @param clockMillis the host's wall clock, ms since 1970; the server does not depend on it
      * @param fullMillis how long its disk has had no room for more of the log; -1 when it has room
      * @param syncs number of syncs of its log in the last one to two minutes, or in the last seconds if they have
      *     become slower

@@ -42,7 +42,10 @@ public record Digests(long index, List<Part> parts, Optional<List<LeftOut>> left
      */
     public record LeftOut(String name, boolean failed) {}
 
-    /** Returns the names of the machines without a digest. For an older version: those that the others have. */
+    /**
+     * Returns the names of the machines without a digest. An older version does not name them, so for it they are the
+     * machines that only the other members' digests have.
+     */
     @InternalApi
     public SortedSet<String> missingAmong(Collection<Digests> all) {
         SortedSet<String> missing = new TreeSet<>();

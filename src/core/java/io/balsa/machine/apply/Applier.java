@@ -143,7 +143,10 @@ public final class Applier extends AbstractBehavior<ApplierMessage> implements S
         this.state = new ReplicatedState(context, sessions, replies, poison, versions, store);
     }
 
-    /** An actor that fails in its start gets no {@link PostStop}, so the engine is closed here then. */
+    /**
+     * Starts the store and restores the newest snapshot. If that fails, it closes the store itself, because an actor
+     * that fails during its start gets no {@link PostStop}.
+     */
     private Behavior<ApplierMessage> start() {
         try {
             store.start();

@@ -117,7 +117,10 @@ final class MachineSnapshots {
         write(next.get());
     }
 
-    /** An operator gets this only from a server that has no snapshot, a damaged state, or too few machines. */
+    /**
+     * Returns why no snapshot is taken. An operator sees this text only if the server has no snapshot yet, has a
+     * damaged state, or lacks a machine.
+     */
     private String whyRefused() {
         if (missed.areAny()) {
             return "this node lacks a state machine that another has; run client.sh diagnose";

@@ -12,7 +12,10 @@ import java.util.Set;
  * take no snapshot, so that a start with the machine replays them.
  */
 final class MissedCommands {
-    /** A client can choose the names. With more than these, any machine counts as one that has missed commands. */
+    /**
+     * The most names that are remembered, because a client can send any number of them. Beyond this number, every
+     * missing machine counts as one whose commands were ignored.
+     */
     private static final int MOST_NAMES = 1000;
 
     private final Set<String> own;

@@ -21,7 +21,10 @@ final class PendingReply {
     /** Upper estimate of the bytes that an answer needs for a command besides its reply. */
     private static final int OVERHEAD = 32;
 
-    /** A reply up to this size always has room, so that the large replies of others cost no client a lock. */
+    /**
+     * A reply of at most this many bytes is never withheld, so that the large replies of other clients cannot make a
+     * client lose a lock.
+     */
     private static final int TINY = 256;
 
     private final AnswersInFlight inFlight;
@@ -142,8 +145,9 @@ final class PendingReply {
     }
 
     /**
-     * Returns the rejection after which a client repeats its commands. Only one of them admits that the commands were
-     * applied. The others say that this request has done nothing, which is true of a repetition.
+     * Returns the rejection that makes the client repeat its commands. If this request has applied any command, it must
+     * be {@code LEADERSHIP_LOST}, the only one that admits that. The other rejections say that the request has done
+     * nothing, which is true only if all its commands were repetitions.
      */
     private Reason whyAgain() {
         if (!allRepeated) {

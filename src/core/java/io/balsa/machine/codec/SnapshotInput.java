@@ -19,7 +19,10 @@ public final class SnapshotInput extends DataInputStream {
         this.machine = machine;
     }
 
-    /** Allocates memory only for existing bytes, even if a damaged length is very large. */
+    /**
+     * Reads bytes that follow their length. It allocates memory only for bytes that exist, even if a damaged length is
+     * very large.
+     */
     public byte[] readWithLength() throws IOException {
         int length = readInt();
         if (length < 0) {

@@ -24,7 +24,7 @@ public record ApplierContext(
         execute(() -> resume(attempt(work)));
     }
 
-    /** Has an action run on the applier's thread. Any thread may call this. */
+    /** Runs an action on the applier's thread. Any thread may call this. */
     public void resume(Runnable action) {
         actor.getSelf().tell(new Task(action));
     }

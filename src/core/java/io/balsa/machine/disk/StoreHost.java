@@ -45,7 +45,10 @@ import java.util.function.Function;
  * </ul>
  */
 public final class StoreHost {
-    /** After so many attempts on a disk that has room again, only a new process can get the engine going. */
+    /**
+     * If the engine still writes nothing after this many attempts on a disk that has room again, the server ends,
+     * because only a new process can get the engine going.
+     */
     private static final int MOST_RETRIES = 30;
 
     private final ApplierParts parts;
@@ -104,7 +107,10 @@ public final class StoreHost {
         snapshots.onDamage(damage -> context.resume(() -> onSnapshotDamaged(damage)));
     }
 
-    /** The state is sound, so a new snapshot repairs the damage. */
+    /**
+     * Handles damage in a file that only a snapshot uses. The state itself is sound, so a new snapshot repairs the
+     * damage.
+     */
     private void onSnapshotDamaged(CorruptionException damage) {
         if (isUsable()) {
             snapshotUrgent = true;
@@ -207,7 +213,10 @@ public final class StoreHost {
         return inUse;
     }
 
-    /** Older versions know no files, so below level 4 a snapshot has all pairs in itself. */
+    /**
+     * Sets the format level. Below level 4 a snapshot holds all pairs itself, because older versions know no snapshots
+     * with files.
+     */
     public void formatLevel(int level) {
         withFiles = inUse && level >= FormatLevel.FOURTH;
     }
@@ -222,7 +231,7 @@ public final class StoreHost {
         return !isUsable() || store.isBlocked();
     }
 
-    /** Throws the failure of the store, so that no command is blamed for it. */
+    /** Throws the store's exception if the store has failed, so that no command is blamed for that failure. */
     public void requireSound() {
         store.requireSound();
     }

@@ -28,7 +28,7 @@ public final class AnswersInFlight {
     /** Answers without a receipt count as lost after this time. */
     public static final Duration EXPIRY = Duration.ofSeconds(2);
 
-    /** One client may use this part of the limit. */
+    /** One client may use at most the limit divided by this number. */
     private static final int SHARES = 4;
 
     private final FrameLimit frame;
@@ -37,7 +37,7 @@ public final class AnswersInFlight {
     private final Predicate<Client> isRemote;
     private final ReceiptRequests receipts;
 
-    /** The one that has waited longest for its receipt is the first. */
+    /** The unconfirmed answers by client. The client that has waited longest for its receipt is the first. */
     private final Map<Client, Unconfirmed> clients = new LinkedHashMap<>();
 
     private long total;

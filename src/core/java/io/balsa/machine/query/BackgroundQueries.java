@@ -41,7 +41,7 @@ final class BackgroundQueries {
     private final QueryQueue untried = new QueryQueue();
     private final QueryQueue displaced = new QueryQueue();
 
-    /** The oldest is the first. */
+    /** The queries that are on readers, oldest first. */
     private final List<Running> running = new ArrayList<>();
 
     /** A query on a reader. */
@@ -132,7 +132,10 @@ final class BackgroundQueries {
         }
     }
 
-    /** Displaced queries come first, because the others have the spare reader. */
+    /**
+     * Returns the next query for a free reader. Displaced queries come first, because new queries can also use the
+     * spare reader.
+     */
     private Optional<PendingQuery> next() {
         if (running.size() < readers) {
             return displaced.take(any -> true).or(() -> untried.take(any -> true));
@@ -162,7 +165,10 @@ final class BackgroundQueries {
         });
     }
 
-    /** A machine that has caught the end of its time may have answered from a part of the state. */
+    /**
+     * Runs one query on a view. Fails if the view was cancelled meanwhile, because the machine may have caught that
+     * exception and answered from a part of the state.
+     */
     private static byte[] answer(Function<FrozenStore, byte[]> step, FrozenStore view) {
         byte[] answer = step.apply(view);
         view.requireWanted();

@@ -33,10 +33,16 @@ import org.slf4j.Logger;
  * query whose client has given up is refused before the machine sees it.
  */
 public final class QueriesAwaitingApply {
-    /** A query on a reader takes its room only when it ends, so the room alone does not limit these. */
+    /**
+     * The most queries that are given back to the readers at once. The room for answers does not limit them, because a
+     * query on a reader takes its room only when it ends.
+     */
     private static final int RESUMED_AT_ONCE = 8;
 
-    /** While a client has no room and so many queries wait, its next ones wait too. Answers would only be dropped. */
+    /**
+     * If a client has no room for answers and this many of its queries wait for room, its further queries wait without
+     * being run. Their answers would only be dropped.
+     */
     private static final int CROWD = 16;
 
     private final HostedMachine machine;
@@ -55,7 +61,10 @@ public final class QueriesAwaitingApply {
     /** Queries whose large answer has found no room. The answer is dropped, and made again from a later state. */
     private final QueryQueue waitingForRoom = new QueryQueue();
 
-    /** A {@link WaitingList} comes after the other queries of its read index, so that it has those that wait. */
+    /**
+     * The queries whose read index is not applied yet. A question for the {@link WaitingList} comes after the other
+     * queries of its read index, so that its answer includes them.
+     */
     private final PriorityQueue<PendingQuery> waiting =
             new PriorityQueue<>(Comparator.comparingLong(PendingQuery::readIndex)
                     .thenComparing(query -> WaitingList.isQuestion(query.query())));
@@ -137,7 +146,10 @@ public final class QueriesAwaitingApply {
         return waiting.isEmpty() && waitingForChange.areFewOfLocks();
     }
 
-    /** The timer has a fixed rate, because a delay of each tick would add up to seconds in a long wait. */
+    /**
+     * Starts the timer if it is needed. It has a fixed rate, because with a fixed delay the lateness of each tick would
+     * add up to seconds in a long wait.
+     */
     private void startTicking() {
         if (!ticking && needsTicks()) {
             ticking = true;
@@ -254,7 +266,10 @@ public final class QueriesAwaitingApply {
         }
     }
 
-    /** Also for a client that has given up by this server's clock: if it still waits, it asks again. */
+    /**
+     * Refuses a query as busy. That answer is also sent to a client that has given up by this server's clock, so that
+     * it asks again if it does still wait.
+     */
     private void refuseAsBusy(PendingQuery asked) {
         QueryAnswers.reject(asked.query(), Reason.BUSY);
         open.answered(asked.query());
@@ -281,7 +296,7 @@ public final class QueriesAwaitingApply {
         return isAnswerable(query, true) ? Optional.of(answers) : Optional.empty();
     }
 
-    /** If not, tells the client to ask another server. */
+    /** Returns whether the state may answer a query. If not, tells the client to ask another server. */
     private boolean isAnswerable(ClientRequest.Query query, boolean soundView) {
         if (suspended || !soundView || !store.isUsable()) {
             QueryAnswers.reject(query, Reason.NOT_LEADER);

@@ -29,24 +29,33 @@ final class QueriesAwaitingChange {
     static final Duration TICK = Duration.ofMillis(50);
     private static final int CHECKS_PER_TICK = 25_000;
 
-    /** For each other process in a tick. Artery drops messages when more than 1024 wait for a connection. */
+    /**
+     * The most answers to each other process in one tick. Artery drops messages when more than 1024 wait for a
+     * connection.
+     */
     private static final int ANSWERS_PER_PROCESS = 600;
 
-    /** For each {@link Budget} in a tick. The rest of {@link #ANSWERS_PER_PROCESS} is left for the others. */
+    /**
+     * The answers that a {@link Budget} gets in each tick, and the most that it may send to one process. That leaves a
+     * part of {@link #ANSWERS_PER_PROCESS} for the other budgets.
+     */
     private static final int ANSWERS_PER_BUDGET = 500;
 
-    /** A {@link Budget} saves the answers that it does not use, up to this number. So a rare change needs no tick. */
+    /**
+     * A {@link Budget} saves up the answers that it does not use, up to this number. So after a rare change, many
+     * waiting queries are answered at once instead of over several ticks.
+     */
     private static final int SAVED_ANSWERS = 2000;
 
     /**
-     * For each {@link Budget}, while more than a few wait. One large value could otherwise be copied for all of them at
-     * once.
+     * The bytes of answers that a {@link Budget} may send in one tick, while many queries wait. One large value could
+     * otherwise be copied for all of them at once.
      */
     private static final long BYTES_PER_TICK = 1024 * 1024;
 
     private static final String LOCKS = "balsa.locks";
 
-    /** So many queries of the lock machine are checked and answered in the time of a command or two. */
+    /** This many urgent queries are checked and answered in about the time that one or two commands take. */
     private static final int FEW = 64;
 
     private final UnansweredQueries open;
@@ -68,9 +77,9 @@ final class QueriesAwaitingChange {
             ClientRequest.Query query, String machine, Address process, BooleanSupplier ready, long lastTick) {}
 
     /**
-     * The answers that share {@link #ANSWERS_PER_BUDGET} and {@link #BYTES_PER_TICK}. So a large value or a crowd of
-     * watchers delays neither the grant of a lock, which another machine gives, nor a query whose time is over without
-     * a change.
+     * A class of answers with its own {@link #ANSWERS_PER_BUDGET} and {@link #BYTES_PER_TICK}. Each machine has two:
+     * one for queries whose change has come, and one for those whose time is over. So a large value or a crowd of
+     * watchers delays neither another machine's answers, such as the grant of a lock, nor the queries that time out.
      */
     private record Budget(String machine, boolean ready) {}
 
@@ -176,7 +185,10 @@ final class QueriesAwaitingChange {
         }
     }
 
-    /** Returns true also when the condition fails: the query then fails likewise, and is refused. */
+    /**
+     * Evaluates the condition of a query. A condition that throws counts as true, so that the query runs, fails in the
+     * same way, and is refused.
+     */
     private static boolean isReady(Waiting one) {
         try {
             return one.ready().getAsBoolean();

@@ -89,7 +89,11 @@ final class QueryAnswers {
         }
     }
 
-    /** Also for a client in this process: a few bytes of queries could fill the heap. It asks one by one then. */
+    /**
+     * Returns whether the answers are too large for one message. Several answers together are limited even for a client
+     * in this process, because a few bytes of queries could otherwise fill the heap. That client then sends its queries
+     * one by one.
+     */
     private boolean isTooLarge() {
         return !limit.allows(bytes, query.client().bulk()) || (answers.length > 1 && bytes > limit.bytes());
     }

@@ -15,14 +15,17 @@ import java.util.stream.Stream;
 /**
  * Queries that wait for their turn. The clients take turns, so that one with many queries delays another by only one.
  *
- * <p>Each client gets its oldest and its newest query alternately. A node asks for all its clients on HTTP, so a burst
- * of one of them must not keep out what the others send later.
+ * <p>Each client gets its oldest and its newest query alternately. A node sends the queries of all its HTTP clients as
+ * one client, and a burst from one of them must not hold up what the others send later.
  */
 final class QueryQueue {
-    /** A client that still waits sends its query again, and an older client does not say when it gives up. */
+    /**
+     * A query leaves the queue after this time. A client that still waits sends it again. The limit is needed because
+     * an older client does not say when it gives up.
+     */
     static final Duration LONGEST_WAIT = Duration.ofSeconds(2);
 
-    /** The client whose turn is next is the first. */
+    /** The queries by client. The client whose turn is next is the first. */
     private final Map<Client, Line> lines = new LinkedHashMap<>();
 
     /** A query, and when it began to wait. */

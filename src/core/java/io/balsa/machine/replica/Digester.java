@@ -88,7 +88,7 @@ public final class Digester {
         }
     }
 
-    /** Returns whether a snapshot must wait. */
+    /** Returns whether a digest holds a frozen view of a user's machine, so that a snapshot must wait. */
     public boolean holdsUsersView() {
         return holdsUsersView;
     }
@@ -121,7 +121,10 @@ public final class Digester {
         request.replyTo().tell(new Hashed(appliedIndex, hash.value()));
     }
 
-    /** The sessions keep the replies of all machines, so their digest is exact only if those of all machines are. */
+    /**
+     * Captures the machines and the sessions for hashing. The digest of the sessions is exact only if those of all
+     * machines are, because the sessions keep the machines' replies.
+     */
     private Capture capture(long index, boolean mayFreeze) {
         List<Part> captured = new ArrayList<>();
         List<Digests.LeftOut> leftOut = new ArrayList<>();

@@ -43,7 +43,7 @@ public final class PoisonCommandException extends IllegalStateException {
                 + " client.sh log skip " + index + " makes all nodes skip the command";
     }
 
-    /** The message of a cause may contain a client's text of any length. */
+    /** Returns the cause as one short line, because its message may contain a client's text of any length. */
     private static String oneLine(Throwable cause) {
         String text = cause instanceof DueHandlerException ? cause.getMessage() : cause.toString();
         return text.substring(0, Math.min(text.length(), LONGEST_CAUSE)).replaceAll("\\p{Cc}", " ");

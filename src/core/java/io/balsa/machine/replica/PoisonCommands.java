@@ -77,7 +77,9 @@ public final class PoisonCommands {
     private boolean blocked;
     private int failedRetries;
 
-    /** @param advance has the applier go on after a pause */
+    /**
+     * @param advance makes the applier go on after a pause
+     */
     public PoisonCommands(
             ApplierContext context, Sessions sessions, VersionChanges versions, StoreHost store, Runnable advance) {
         this.context = context;
@@ -164,7 +166,10 @@ public final class PoisonCommands {
         return !hasSuspect();
     }
 
-    /** Applies the suspect by {@code apply}. If the machine fails on it, or might, the server is blocked before it. */
+    /**
+     * Tries the suspect command by running {@code apply}. If the machine fails on it again, or the state cannot be
+     * copied first, the server is blocked before that command.
+     */
     private void retry(Runnable apply) {
         if (blocked) {
             return;
@@ -178,7 +183,8 @@ public final class PoisonCommands {
         if (copy.isPresent()) {
             retry(apply, copy.getAsLong());
         } else {
-            // Without a way back the command is not tried now. Without the file it is tried at the next start.
+            // Without a copy of the state a failure could not be undone, so the command is not tried now. With the file
+            // deleted, the next start applies the command like any other.
             files.deletePoisonIndex();
             block("the state machine has failed at index " + suspect + " before the last start");
         }
@@ -202,7 +208,10 @@ public final class PoisonCommands {
         block(again.get().problem());
     }
 
-    /** The copy has only the summary of the state on disk, so the writes of a command that fails are taken back. */
+    /**
+     * Applies the command in a trial of the store, and takes its writes back if it fails. The copy of the state cannot
+     * do that, because it has only the summary of the state on disk.
+     */
     private Optional<PoisonCommandException> attempt(Runnable apply) {
         try (BufferedStore.Trial writes = store.trial()) {
             try {
@@ -218,7 +227,10 @@ public final class PoisonCommands {
         }
     }
 
-    /** There is no way back from so many writes, so the next start applies the command without a trial. */
+    /**
+     * Deletes the file with the command's index if the trial had too many writes to take back. The next start then
+     * applies the command without a trial.
+     */
     private void forgetIfOverflowed(BufferedStore.Trial writes) {
         if (writes.hasOverflowed()) {
             files.deletePoisonIndex();

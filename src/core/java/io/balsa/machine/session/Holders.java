@@ -12,9 +12,9 @@ import java.util.stream.Stream;
 /**
  * The sessions that hold something in one of the machines that are {@link Holdings}.
  *
- * <p>A session may hold something in several machines, so counting takes a look at each. The count is therefore kept,
- * and follows the changes that a session makes for itself. Any other change only removes holders, and so shows in the
- * sum of the machines' sizes.
+ * <p>A session may hold something in several machines, so counting the holders means looking at every one. The count is
+ * therefore cached, and adjusted when a session's own command changes it. Any other change can only remove holders. It
+ * lowers the sum of the machines' numbers of holders, which shows that the cached count is out of date.
  */
 final class Holders {
     private final HostedMachines machines;

@@ -29,7 +29,7 @@ final class Session {
     /** The kept replies are at positions {@code head} (included) to {@code end} (excluded), in ascending order. */
     private long[] sequences = new long[FEW];
 
-    /** Negative for a command that was refused. */
+    /** The index in the log of each reply's command. It is negated for a command that was refused. */
     private long[] indexes = new long[FEW];
 
     private byte[][] replies = new byte[FEW][];

@@ -29,7 +29,7 @@ final class SessionLimits {
     private final Holders holders;
     private final Quota quota;
 
-    /** Least recently used first. */
+    /** The sessions by id, least recently used first. */
     private final Map<Long, Session> table;
 
     /** Whether the rules of format level 4 apply. */
@@ -136,8 +136,8 @@ final class SessionLimits {
     }
 
     /**
-     * Removes sessions that hold nothing while there are too many. They keep their reserved slots also when the
-     * holders have more than their own, as after an upgrade or with a lower limit.
+     * Removes sessions that hold nothing while there are too many. Such sessions keep their reserved slots even when
+     * there are more holders than allowed, as after an upgrade or when the limit was lowered.
      */
     private void evictSessions() {
         if (table.size() <= capacity()) {

@@ -34,7 +34,10 @@ final class SessionListing {
         return new SessionList(rows, false);
     }
 
-    /** A session may have more keys than fit into memory, so only those that are shown are read. */
+    /**
+     * Returns the row of one session. It reads only the holdings that are shown, because a session may have more keys
+     * than fit into memory.
+     */
     private static SessionList.Row row(
             SessionList.Query query, Map.Entry<Long, Session> listed, Holders holders, long now) {
         long id = listed.getKey();

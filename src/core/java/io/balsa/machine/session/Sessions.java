@@ -38,7 +38,7 @@ public final class Sessions {
     private final Holders holders;
     private final SessionLimits limits;
 
-    /** Least recently used first. */
+    /** The sessions by id, least recently used first. */
     private final LinkedHashMap<Long, Session> table = new LinkedHashMap<>(16, 0.75f, true);
 
     /**
@@ -58,7 +58,9 @@ public final class Sessions {
     /** No session ends before this log time. It may be too low, because sessions that are used end later. */
     private long earliestEnd;
 
-    /** The same for sessions that hold something; {@link SessionMachine#NEVER} when none does. */
+    /**
+     * No session that holds something ends before this log time; {@link SessionMachine#NEVER} when none holds anything.
+     */
     private long earliestRelease = SessionMachine.NEVER;
 
     /** The index of the command that an operator had skipped last. */

@@ -149,7 +149,10 @@ public final class SnapshotWriter {
         Optional<Local> run() throws StorageFullException;
     }
 
-    /** A store that is damaged or was replaced fails only this snapshot: the applier knows of both. */
+    /**
+     * Runs a step of writing a snapshot. A full disk, or a store that is damaged or was replaced, fails only this
+     * snapshot and not the actor, because the applier deals with those itself.
+     */
     private static Optional<Local> attempt(SnapshotStore store, Write write, Step step) {
         try {
             return step.run();

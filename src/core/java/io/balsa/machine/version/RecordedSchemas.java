@@ -114,8 +114,9 @@ public final class RecordedSchemas {
     }
 
     /**
-     * A handler that uses an event or a timer without its declaration throws, so no entry was applied with one. The
-     * code that fixes that must start on a folder that waits at such an entry.
+     * Returns whether the code only adds declarations of events or timers, on a folder that is blocked at a failing
+     * entry. That change is allowed. A handler that uses an undeclared event or timer throws, so no entry was ever
+     * applied with one, and the code that adds the declaration must be able to start.
      */
     private boolean declaresWhatHasFailed(Version version, Set<String> before, Set<String> now) {
         return files.poisonIndex() != 0

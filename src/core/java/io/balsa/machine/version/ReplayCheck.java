@@ -52,7 +52,11 @@ public final class ReplayCheck {
         }
     }
 
-    /** @throws FolderRefusedException when the command has had another fate before */
+    /**
+     * Checks that a command is applied or refused as it was before the restart.
+     *
+     * @throws FolderRefusedException when it is not
+     */
     public void check(long index, byte[] command, CommandResult result) {
         if (applied.isEmpty() || result.status() != Status.DONE || result.index() != index) {
             return;
@@ -111,7 +115,10 @@ public final class ReplayCheck {
                 + machine.encodingOfVersion(version).reading().apply(machines.contentOf(command));
     }
 
-    /** Such an entry is in the folder of an older release, or in one that its backup has filled. */
+    /**
+     * Warns about a refused command that was in the log at the start, but whose earlier fate is not recorded. That
+     * happens in the folder of an older release, or in one that was restored from its backup.
+     */
     private void warnIfOld(long index, Supplier<String> cause) {
         if (index <= parts.recovered().index() && warnings++ < MOST_WARNINGS) {
             log.warn(
