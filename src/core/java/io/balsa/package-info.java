@@ -145,6 +145,8 @@
  *   a key expires                               kv.Expiries; replica.LeaderUpkeep#keepTime, when no client writes
  *   a lock is granted with its fence, or lost   lock.LockTable; client.KeptSession renews, and tells the holder of a
  *                                               loss
+ *   a release overtakes other work              lock.LockProtocol names the commands, protocol.Urgency recognizes them;
+ *                                               in a client, client.delivery.UrgentRequests
  *   a program waits for a lock                  coordination.Acquisition; coordination.Operation makes a blocking call
  *                                               or a stage of it
  *   an actor sends a command, or gets events    pekko.MachineRequests; pekko.EventSubscriptionActor, pekko.NamedReader

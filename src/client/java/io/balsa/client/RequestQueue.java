@@ -9,6 +9,7 @@ import io.balsa.client.delivery.Outcome;
 import io.balsa.client.delivery.QueryAwaitingChange;
 import io.balsa.client.delivery.SendQueue;
 import io.balsa.client.delivery.SingleRequest;
+import io.balsa.client.delivery.UrgentRequests;
 import io.balsa.config.ClientSettings;
 import io.balsa.protocol.Request;
 import io.balsa.protocol.Urgency;
@@ -72,7 +73,7 @@ public final class RequestQueue {
         if (command.length > settings.maxCommandBytes() + Request.ROOM) {
             answer.accept(tooLarge(command.length));
         } else {
-            Call.Kind kind = Urgency.isReleaseFor(command) ? Call.Kind.RELEASE : Call.Kind.COMMAND;
+            Call.Kind kind = UrgentRequests.mayOvertake(command) ? Call.Kind.RELEASE : Call.Kind.COMMAND;
             enqueue(new Call(kind, command, deadline(), answer));
         }
     }
@@ -116,7 +117,7 @@ public final class RequestQueue {
             answer.accept(tooLarge(spec.bytes()));
             return Optional.empty();
         }
-        if (cost > 0 && !reserve(cost, Urgency.isUrgent(spec.message()) ? Urgency.RESERVE : 0)) {
+        if (cost > 0 && !reserve(cost, UrgentRequests.isUrgent(spec.message()) ? Urgency.RESERVE : 0)) {
             answer.accept(busy());
             return Optional.empty();
         }

@@ -1,6 +1,7 @@
 package io.balsa.coordination;
 
 import io.balsa.client.Connection;
+import io.balsa.lock.LockProtocol;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -13,7 +14,7 @@ import java.util.function.Supplier;
 /** What all objects of one {@link Coordination} share. */
 final class Context {
     /** The names of the machines, which {@code CoordinationMachines} adds to a node. */
-    static final String LOCKS = "balsa.locks";
+    static final String LOCKS = LockProtocol.MACHINE;
 
     static final String KEYS = "balsa.keys";
 

@@ -2,55 +2,60 @@ package io.balsa.protocol;
 
 import io.balsa.InternalApi;
 import io.balsa.model.MachineAddress;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
 /**
- * Recognizes the commands that must not wait behind other work: a late renewal costs its sender all locks, and a late
- * release holds up the next owner. They are known by their bytes, so those of any client count.
+ * Recognizes the commands that must not wait behind other work. The renewal of a session is always one of them, because
+ * a late renewal costs the session all that it holds. A state machine may add commands of its own, such as the release
+ * of a lock.
+ *
+ * <p>A request has no field for its urgency. A command is recognized by its first bytes, so the commands of released
+ * clients count too.
  */
 @InternalApi
 public final class Urgency {
-    /** The bytes that urgent commands may have beyond a limit: a renewal of each of 10,000 sessions. */
+    /** By this many bytes urgent commands may exceed a limit. That is room for a renewal of each of 10,000 sessions. */
     public static final int RESERVE = 1024 * 1024;
 
-    /** A release of the longest name is smaller. */
-    private static final int LARGEST = 4200;
+    /** A larger command is never urgent, so that a few commands cannot use up the {@link #RESERVE}. */
+    public static final int MAX_COMMAND_BYTES = 4200;
 
-    private static final byte[] RELEASE_FOR = ofLocks(5);
+    /** Recognizes only the renewals of sessions. */
+    public static final Urgency OF_SESSIONS = new Urgency(List.of(MachineAddress.renewal()));
 
-    /** How a renewal begins, and {@code Release}, {@code Renew} and {@code ReleaseFor} of the lock machine. */
-    private static final List<byte[]> BEGINNINGS =
-            List.of(MachineAddress.renewal(), ofLocks(2), ofLocks(4), RELEASE_FOR);
+    private final List<byte[]> prefixes;
 
-    private Urgency() {}
+    private Urgency(List<byte[]> prefixes) {
+        this.prefixes = prefixes;
+    }
 
-    private static byte[] ofLocks(int kind) {
-        return MachineAddress.put("balsa.locks", new byte[] {1, (byte) kind});
+    /** Returns an urgency that also recognizes the commands for a named machine that begin with one of these bytes. */
+    public Urgency with(String machine, List<byte[]> commandPrefixes) {
+        List<byte[]> all = new ArrayList<>(prefixes);
+        commandPrefixes.forEach(prefix -> all.add(MachineAddress.put(machine, prefix)));
+        return new Urgency(List.copyOf(all));
     }
 
     /** Returns whether the request closes a session, or has a single urgent command. */
-    public static boolean isUrgent(Request request) {
+    public boolean isUrgent(Request request) {
         return request instanceof Request.Submit submit
                 ? isUrgent(submit.commands())
                 : request instanceof Request.CloseSession;
     }
 
-    /** Returns whether these commands of one message are a single urgent one. */
-    public static boolean isUrgent(byte[][] commands) {
+    /** Returns whether the commands of one message are a single urgent command. */
+    public boolean isUrgent(byte[][] commands) {
         return commands.length == 1
-                && commands[0].length <= LARGEST
                 && MachineAddress.isIn(commands[0])
-                && BEGINNINGS.stream().anyMatch(beginning -> beginsWith(commands[0], beginning));
+                && prefixes.stream().anyMatch(prefix -> matches(commands[0], prefix));
     }
 
-    /** Returns whether a command releases a lock for another session, so that it need not follow its sender's. */
-    public static boolean isReleaseFor(byte[] command) {
-        return command.length <= LARGEST && beginsWith(command, RELEASE_FOR);
-    }
-
-    private static boolean beginsWith(byte[] command, byte[] beginning) {
-        return command.length >= beginning.length
-                && Arrays.equals(command, 0, beginning.length, beginning, 0, beginning.length);
+    /** Returns whether a command is small enough to be urgent, and begins with these bytes. */
+    public static boolean matches(byte[] command, byte[] prefix) {
+        return command.length <= MAX_COMMAND_BYTES
+                && command.length >= prefix.length
+                && Arrays.equals(command, 0, prefix.length, prefix, 0, prefix.length);
     }
 }

@@ -23,6 +23,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -53,6 +54,19 @@ public final class LockMachine
     @Override
     public void generation(long generation, long index) {
         table.continueAbove(generation);
+    }
+
+    @Override
+    @InternalApi
+    public List<byte[]> urgentCommandPrefixes() {
+        return LockProtocol.urgentPrefixes();
+    }
+
+    /** Returns true, because a lock stays unused until its new owner has learnt of the grant. */
+    @Override
+    @InternalApi
+    public boolean hasUrgentQueries() {
+        return true;
     }
 
     @Override

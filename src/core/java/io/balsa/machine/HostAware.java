@@ -1,6 +1,7 @@
 package io.balsa.machine;
 
 import io.balsa.InternalApi;
+import java.util.List;
 
 /**
  * A state machine of Balsa's own that exchanges more with its host than commands and queries. It overrides the methods
@@ -47,4 +48,21 @@ public interface HostAware {
 
     /** Sets the limit for the heap that the machine uses besides its replicated state, in bytes. */
     default void limitCache(long bytes) {}
+
+    /**
+     * Returns the first bytes of each kind of command that a leader accepts even when it is busy. The host asks a named
+     * machine once, when the server starts.
+     */
+    default List<byte[]> urgentCommandPrefixes() {
+        return List.of();
+    }
+
+    /**
+     * Returns whether the machine's queries that wait for a change are urgent. The host then answers them before the
+     * commands that have caused the change, so they must be quick and must run no code of a user. The host asks a named
+     * machine once, when the server starts.
+     */
+    default boolean hasUrgentQueries() {
+        return false;
+    }
 }

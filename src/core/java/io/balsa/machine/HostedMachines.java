@@ -3,6 +3,7 @@ package io.balsa.machine;
 import io.balsa.InternalApi;
 import io.balsa.model.FormatLevel;
 import io.balsa.model.MachineAddress;
+import io.balsa.protocol.Urgency;
 import io.balsa.protocol.reply.Digests;
 import io.balsa.storage.SnapshotPart;
 import java.io.IOException;
@@ -15,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /** The machines of one server by their names. A machine with several names is one {@link HostedMachine}. */
 @InternalApi
@@ -93,6 +95,26 @@ public final class HostedMachines {
     /** Returns all names, with the empty one of the main machine. */
     public Set<String> names() {
         return Collections.unmodifiableSet(byName.keySet());
+    }
+
+    /** Returns what recognizes the renewals of sessions, and the urgent commands of the named machines. */
+    public Urgency urgency() {
+        Urgency urgency = Urgency.OF_SESSIONS;
+        for (String name : namesWithoutMain()) {
+            urgency = urgency.with(name, byName.get(name).aware().urgentCommandPrefixes());
+        }
+        return urgency;
+    }
+
+    /** Returns the names of the machines that have {@linkplain HostAware#hasUrgentQueries urgent queries}. */
+    public Set<String> namesWithUrgentQueries() {
+        return namesWithoutMain().stream()
+                .filter(name -> byName.get(name).aware().hasUrgentQueries())
+                .collect(Collectors.toUnmodifiableSet());
+    }
+
+    private List<String> namesWithoutMain() {
+        return byName.keySet().stream().filter(name -> !name.equals(MAIN)).toList();
     }
 
     /** Returns the machines by the names that snapshots have for them. The main machine has only the empty one. */

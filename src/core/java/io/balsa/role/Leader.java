@@ -63,7 +63,7 @@ final class Leader extends Role implements Replica.Proposer {
         this.followers = new Followers(node, server.admission()::reportSetBack);
         this.replication = new Replication(node, followers);
         this.log = new LeaderLog(node, followers, replication);
-        this.proposals = new Proposals(node, log);
+        this.proposals = new Proposals(node, log, server.urgency());
         this.reads = new LeaderReads(node, replication, log);
         this.leadershipTransfer = new LeadershipTransfer(node, followers, replication.lease(), server.stallDetector());
         this.upkeep = node.replica().beginUpkeep(this);

@@ -2,12 +2,14 @@ package io.balsa.role;
 
 import io.balsa.discovery.Founding;
 import io.balsa.discovery.Joining;
+import io.balsa.machine.HostedMachines;
 import io.balsa.model.NodeId;
 import io.balsa.protocol.PreVote;
 import io.balsa.protocol.RaftMessage;
 import io.balsa.protocol.RequestVote;
 import io.balsa.protocol.Rpc;
 import io.balsa.protocol.Target;
+import io.balsa.protocol.Urgency;
 import io.balsa.replica.LocalReplica;
 import io.balsa.role.admission.ClientAdmission;
 import io.balsa.role.admission.Greetings;
@@ -44,9 +46,11 @@ final class Server {
     private final PeerAdmission admission;
     private final ClientAdmission clients;
     private final StallDetector stallDetector;
+    private final Urgency urgency;
 
     Server(ActorContext<RaftMessage> context, Environment environment, Clock clock, Supplier<Workers> spawn) {
         LocalReplica.Code code = LocalReplica.Code.of(environment.machine());
+        this.urgency = HostedMachines.of(environment.machine()).urgency();
         this.environment = environment;
         this.view = environment.view();
         // The event stream never waits for its subscribers.
@@ -134,6 +138,11 @@ final class Server {
     /** Detects when this server's disk stalls while it leads. */
     StallDetector stallDetector() {
         return stallDetector;
+    }
+
+    /** Recognizes the commands that this server accepts as leader even when it is busy. */
+    Urgency urgency() {
+        return urgency;
     }
 
     void greet() {

@@ -6,6 +6,7 @@ import io.balsa.kv.KvCommand;
 import io.balsa.kv.MalformedException;
 import io.balsa.lock.LockCommand;
 import io.balsa.lock.LockFormatException;
+import io.balsa.lock.LockProtocol;
 import io.balsa.model.MachineAddress;
 import java.lang.reflect.RecordComponent;
 import java.util.Optional;
@@ -21,7 +22,7 @@ import java.util.stream.Stream;
  */
 record CommandText(String operation, String text, boolean binary) {
     /** The names that {@code io.balsa.coordination.CoordinationMachines} gives to its machines. */
-    static final String LOCKS = "balsa.locks";
+    static final String LOCKS = LockProtocol.MACHINE;
 
     static final String KEYS = "balsa.keys";
 

@@ -8,6 +8,7 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyP
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.mapping;
 import static java.util.stream.Collectors.toList;
@@ -30,10 +31,14 @@ import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import io.balsa.InternalApi;
 import io.balsa.LowLevel;
 import io.balsa.Raft;
+import io.balsa.client.delivery.UrgentRequests;
+import io.balsa.lock.LockProtocol;
 import io.balsa.testkit.TestClusterExtension;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -86,7 +91,7 @@ final class ArchitectureTest {
             Map.entry("replica", List.of("role", "machine", "storage", "store", "protocol", "config")),
             Map.entry("discovery", List.of("role", "storage", "protocol", "config")),
             Map.entry("machine.codec", List.of("storage")),
-            Map.entry("client", List.of("protocol", "config", "tls", "transport", "machine.codec")),
+            Map.entry("client", List.of("protocol", "config", "tls", "transport", "machine.codec", "lock")),
             Map.entry("kv", List.of("machine", "protocol", "storage", "store")),
             Map.entry("lock", List.of("machine")),
             Map.entry("warmup", List.of("client", "config", "kv", "protocol", "role", "storage", "store", "trace")),
@@ -218,6 +223,39 @@ final class ArchitectureTest {
             .should()
             .dependOnClassesThat()
             .resideInAPackage("io.balsa.role..");
+
+    /** A client has no state machines that it could ask which commands are urgent. */
+    @ArchTest
+    static final ArchRule onlyOneClassOfTheClientKnowsTheLockMachine = noClasses()
+            .that()
+            .resideInAPackage("io.balsa.client..")
+            .and()
+            .doNotBelongToAnyOf(UrgentRequests.class)
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage("io.balsa.lock..");
+
+    /** The rules on imports see neither a literal nor a constant that the compiler has copied, so this reads bytes. */
+    @ArchTest
+    static void noGenericLayerNamesTheLockMachine(JavaClasses balsa) throws IOException {
+        String[] generic = Stream.of("model protocol storage store journal machine role replica client".split(" "))
+                .map(ArchitectureTest::room)
+                .toArray(String[]::new);
+        List<String> naming = new ArrayList<>();
+        for (JavaClass type : balsa.that(resideInAnyPackage(generic))) {
+            if (classFileOf(type).contains(LockProtocol.MACHINE)) {
+                naming.add(type.getName());
+            }
+        }
+
+        assertThat(naming).containsExactly(UrgentRequests.class.getName());
+    }
+
+    private static String classFileOf(JavaClass type) throws IOException {
+        try (InputStream in = type.getSource().orElseThrow().getUri().toURL().openStream()) {
+            return new String(in.readAllBytes(), ISO_8859_1);
+        }
+    }
 
     /** These libraries are optional, so a program may lack them. */
     @ArchTest

@@ -1,7 +1,6 @@
 package io.balsa.client.delivery;
 
 import io.balsa.protocol.Request;
-import io.balsa.protocol.Urgency;
 
 /**
  * A kind of request. A busy server refuses the kinds for different reasons, so after a refusal each kind pauses by
@@ -21,7 +20,7 @@ enum Lane {
 
     /** Returns the lane of a request that is no query. */
     static Lane of(Request request) {
-        if (Urgency.isUrgent(request)) {
+        if (UrgentRequests.isUrgent(request)) {
             return URGENT;
         }
         return request instanceof Request.OpenSession ? OPEN_SESSION : COMMAND;

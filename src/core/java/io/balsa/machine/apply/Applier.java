@@ -351,15 +351,15 @@ public final class Applier extends AbstractBehavior<ApplierMessage> implements S
         parts.applied().uses(sessions.usage());
         store.requireHeap(parts.applied().usage().onDisk());
         store.poll();
-        boolean onlyLocks = queries.waitOnlyForLocks();
-        if (last && onlyLocks && !snapshots.isDue()) {
+        boolean onlyUrgent = queries.areAllUrgent();
+        if (last && onlyUrgent && !snapshots.isDue()) {
             SharingExecutor.userCodeHasEnded();
         }
         state.replay().appliedThrough(lastApplied);
-        if (onlyLocks) { // a lock is unused until its grant arrives
+        if (onlyUrgent) { // such as the query of a lock's next owner
             queries.serve(lastApplied);
             replies.send();
-        } else { // a user's query may take long
+        } else { // other queries may take long, and must not delay the replies
             replies.send();
             queries.serve(lastApplied);
         }

@@ -91,7 +91,10 @@ public final class QueriesAwaitingApply {
         this.log = context.log();
         this.inBackground = new BackgroundQueries(store, context, new Readers());
         this.waitingForChange = new QueriesAwaitingChange(
-                open, this::answer, client -> client.ref().path().address());
+                open,
+                this::answer,
+                client -> client.ref().path().address(),
+                machine.members().namesWithUrgentQueries());
     }
 
     /** Answers a query now if its read index is applied, otherwise keeps it. */
@@ -141,9 +144,12 @@ public final class QueriesAwaitingApply {
         waitingForChange.refuseAll();
     }
 
-    /** Returns whether no query waits, except a few for locks. Then {@link #serve} is quick, without user's code. */
-    public boolean waitOnlyForLocks() {
-        return waiting.isEmpty() && waitingForChange.areFewOfLocks();
+    /**
+     * Returns whether no query waits, except a few {@linkplain HostAware#hasUrgentQueries urgent} ones. Then {@link
+     * #serve} is quick, and runs no code of a user.
+     */
+    public boolean areAllUrgent() {
+        return waiting.isEmpty() && waitingForChange.areFewAndUrgent();
     }
 
     /**

@@ -40,6 +40,7 @@ final class Backlog {
     private final Deque<Accepted> unapplied = new ArrayDeque<>();
     private final Set<Commands> large = new HashSet<>();
     private final Gaps gaps = new Gaps();
+    private final Urgency urgency;
 
     private long uncommittedBytes;
     private long reservedBytes;
@@ -86,6 +87,10 @@ final class Backlog {
      */
     private record Accepted(
             long last, long bytes, long since, long ahead, boolean inReserve, Optional<Commands> commands) {}
+
+    Backlog(Urgency urgency) {
+        this.urgency = urgency;
+    }
 
     /** Moves the committed requests to the queue for the state machine, and forgets the applied ones. */
     void advance(long commitIndex, long applied, long now) {
@@ -182,9 +187,9 @@ final class Backlog {
         return Verdict.ACCEPT;
     }
 
-    private static boolean isUrgent(ClientRequest request) {
+    private boolean isUrgent(ClientRequest request) {
         return request instanceof ClientRequest.Submit submit
-                ? Urgency.isUrgent(submit.commands())
+                ? urgency.isUrgent(submit.commands())
                 : request instanceof ClientRequest.CloseSession;
     }
 

@@ -4,6 +4,7 @@ import io.balsa.machine.apply.Applier;
 import io.balsa.model.Entries;
 import io.balsa.model.Payload;
 import io.balsa.protocol.ClientRequest;
+import io.balsa.protocol.Urgency;
 import io.balsa.role.log.Pending;
 import io.balsa.role.replication.LeaderLog;
 import io.balsa.role.state.Node;
@@ -14,11 +15,12 @@ public final class Proposals {
     private final Node node;
     private final LeaderLog log;
     private final Pending pending = new Pending();
-    private final Backlog backlog = new Backlog();
+    private final Backlog backlog;
 
-    public Proposals(Node node, LeaderLog log) {
+    public Proposals(Node node, LeaderLog log, Urgency urgency) {
         this.node = node;
         this.log = log;
+        this.backlog = new Backlog(urgency);
     }
 
     /** Appends the entries of a request, whose client then waits for them. Returns false if the leader is too busy. */

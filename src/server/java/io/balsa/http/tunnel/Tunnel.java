@@ -1,12 +1,12 @@
 package io.balsa.http.tunnel;
 
 import io.balsa.client.delivery.Outcome.Refusal;
+import io.balsa.client.delivery.UrgentRequests;
 import io.balsa.client.tunnel.Frame;
 import io.balsa.client.tunnel.TunnelReader;
 import io.balsa.client.tunnel.WebSocket;
 import io.balsa.http.socket.OpenConnection;
 import io.balsa.protocol.Request;
-import io.balsa.protocol.Urgency;
 import java.net.ProtocolException;
 import java.time.Duration;
 import java.util.Optional;
@@ -180,7 +180,7 @@ final class Tunnel implements TunnelReader.Receiver, OpenConnection.Upgrade {
             return Optional.of(answering(() -> pending.release(cost)));
         } else if (frame instanceof Frame.Relay relay
                 && !(relay.request() instanceof Request.Query)
-                && pending.tryTakeReserve(Urgency.isUrgent(relay.request()))) {
+                && pending.tryTakeReserve(UrgentRequests.isUrgent(relay.request()))) {
             return Optional.of(answering(pending::releaseReserve));
         }
         outbox.send(busy(frame.id()));

@@ -9,7 +9,7 @@ import io.balsa.coordination.CoordinationMachines;
 import io.balsa.lock.LockCommand;
 import io.balsa.model.MachineAddress;
 import io.balsa.protocol.ClientRequest;
-import io.balsa.protocol.Urgency;
+import io.balsa.protocol.Request;
 import io.balsa.protocol.reply.ClientReply;
 import io.balsa.protocol.reply.ClientReply.Reason;
 import java.time.Duration;
@@ -70,7 +70,8 @@ final class OverloadTest {
         assertThat(client.countFor(LEADER)).isEqualTo(2);
         for (int i = 0; i < 2; i++) {
             ClientRequest.Submit sent = client.getsCommands(LEADER);
-            assertThat(Urgency.isUrgent(sent.commands())).isTrue();
+            assertThat(Lane.of(new Request.Submit(sent.session(), sent.firstSequence(), 0, sent.commands())))
+                    .isEqualTo(Lane.URGENT);
             assertThat(sent.session()).isEqualTo(7);
         }
     }

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.Consistency;
 import io.balsa.coordination.CoordinationMachines;
+import io.balsa.kv.KeyValueMachine;
+import io.balsa.machine.HostedMachines;
 import io.balsa.machine.context.UnansweredQueries;
 import io.balsa.model.MachineAddress;
 import io.balsa.protocol.ClientRequest;
@@ -25,7 +27,9 @@ final class QueriesAwaitingChangeTest {
                 answers++;
                 return answerBytes;
             },
-            client -> process);
+            client -> process,
+            HostedMachines.of(CoordinationMachines.beside(new KeyValueMachine()))
+                    .namesWithUrgentQueries());
 
     @Test
     void aCrowdGetsAMegabyteInEachTick() {
@@ -137,15 +141,15 @@ final class QueriesAwaitingChangeTest {
     @Test
     void knowsWhetherAQueryOfAnotherMachineWaitsBesideThoseOfLocks() {
         queries.add(query(1, MachineAddress.put(CoordinationMachines.LOCKS, new byte[1]), 60_000), () -> false);
-        assertThat(queries.areFewOfLocks()).isTrue();
+        assertThat(queries.areFewAndUrgent()).isTrue();
 
         queries.add(query(2, new byte[1], 60_000), () -> ready);
         queries.applied();
-        assertThat(queries.areFewOfLocks()).isFalse();
+        assertThat(queries.areFewAndUrgent()).isFalse();
 
         ready = true;
         queries.applied();
-        assertThat(queries.areFewOfLocks()).isTrue();
+        assertThat(queries.areFewAndUrgent()).isTrue();
     }
 
     @Test
@@ -155,7 +159,7 @@ final class QueriesAwaitingChangeTest {
                     query(number, MachineAddress.put(CoordinationMachines.LOCKS, new byte[1]), 60_000), () -> false);
         }
 
-        assertThat(queries.areFewOfLocks()).isFalse();
+        assertThat(queries.areFewAndUrgent()).isFalse();
     }
 
     private static ClientRequest.Query query(int number, byte[] bytes, long waitMillis) {

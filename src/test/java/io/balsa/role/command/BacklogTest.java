@@ -3,7 +3,9 @@ package io.balsa.role.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.coordination.CoordinationMachines;
+import io.balsa.kv.KeyValueMachine;
 import io.balsa.lock.LockCommand;
+import io.balsa.machine.HostedMachines;
 import io.balsa.model.Entries;
 import io.balsa.model.EntryId;
 import io.balsa.model.LogEntry;
@@ -20,7 +22,8 @@ import org.junit.jupiter.api.Test;
 final class BacklogTest {
     private static final int MEBIBYTE = 1 << 20;
 
-    private final Backlog backlog = new Backlog();
+    private final Backlog backlog = new Backlog(HostedMachines.of(CoordinationMachines.beside(new KeyValueMachine()))
+            .urgency());
     private long now = Duration.ofDays(1).toNanos();
     private long last;
     private boolean full;
@@ -171,6 +174,15 @@ final class BacklogTest {
         assertThat(offer(submit(1, 1, MachineAddress.renewal()))).isEqualTo(Verdict.ACCEPT_IN_RESERVE);
         assertThat(urgent).allMatch(command -> offer(ofLocks(command)) == Verdict.ACCEPT_IN_RESERVE);
         assertThat(offer(ofLocks(new LockCommand.Acquire("a", 1, 1, 1, true, new byte[0]))))
+                .isEqualTo(Verdict.BUSY);
+    }
+
+    @Test
+    void theBytesOfAReleaseAreNotUrgentForAnotherMachine() {
+        full = true;
+        byte[] release = new LockCommand.Release("a", 1).encode();
+
+        assertThat(offer(submit(1, 1, MachineAddress.put(CoordinationMachines.KEYS, release))))
                 .isEqualTo(Verdict.BUSY);
     }
 

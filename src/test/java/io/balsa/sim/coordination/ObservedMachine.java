@@ -15,6 +15,7 @@ import io.balsa.store.FrozenStore;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -181,6 +182,16 @@ class ObservedMachine<
     @Override
     public void newestIndex(long index) {
         machine.newestIndex(index);
+    }
+
+    @Override
+    public List<byte[]> urgentCommandPrefixes() {
+        return machine.urgentCommandPrefixes();
+    }
+
+    @Override
+    public boolean hasUrgentQueries() {
+        return machine.hasUrgentQueries();
     }
 
     @Override
