@@ -88,7 +88,10 @@ public final class Founding {
                         || obstacle().isPresent());
     }
 
-    /** Whether this server may answer clients. An empty state would deny what the cluster has stored. */
+    /**
+     * Whether this server may answer clients. It may not while it is empty and a cluster may exist, because its answers
+     * would deny what that cluster has stored.
+     */
     public boolean mayAnswer() {
         return !node.log().isEmpty() || !(node.history().awaitsLog() || isListening());
     }
@@ -136,9 +139,10 @@ public final class Founding {
     }
 
     /**
-     * Whether the server has just started. If all founders have lost their folders, only the greeting of a later member
-     * tells them that the cluster exists, and a member greets a silent peer once in each probe interval. On a slow
-     * machine the first messages take longer than that, so the time for a missing founder counts from the first one.
+     * Whether the server has just started, and still listens for an existing cluster before it founds one. If all
+     * founders have lost their folders, only the greeting of a later member tells them that the cluster exists, and a
+     * member greets a silent peer once in each probe interval. On a slow host the first messages take longer than that.
+     * So while a founder is silent, the time counts from the first greeting instead of from the start.
      */
     private boolean isListening() {
         Settings.Timing timing = node.clock().timing();
@@ -159,7 +163,11 @@ public final class Founding {
                 .or(this::olderFounderWithLog);
     }
 
-    /** An older version does not say what it has committed until it has applied that, for which it needs a leader. */
+    /**
+     * Returns a reason not to found a cluster if a founder of an older version has a log. Such a founder may have
+     * committed entries without saying so: it reports them only when it has applied them, and for that it needs a
+     * leader.
+     */
     private Optional<String> olderFounderWithLog() {
         return founders().stream()
                 .filter(founder -> node.settings().membership().listenBeforeFounding())

@@ -100,7 +100,10 @@ public final class JoinRequests {
         return upkeep.objectionToJoining(peer);
     }
 
-    /** Matches the pattern once for each address, because the leader comes here for every response. */
+    /**
+     * Whether a peer's address fits the pattern of discovery. The result is cached, because the leader asks after every
+     * response of a follower.
+     */
     private boolean fits(Discovery discovery, NodeId peer, String address) {
         CheckedAddress checked = addresses.get(peer);
         if (checked == null || !checked.address().equals(address)) {

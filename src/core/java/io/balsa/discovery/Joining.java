@@ -90,7 +90,7 @@ public final class Joining {
         }
     }
 
-    /** The leader may be any voter, not only a founder. */
+    /** Begins to greet the voters that a peer has named, because the leader may be any voter and not only a founder. */
     private void greetVoters(NodeId informant, List<String> voters) {
         voters.stream().filter(NodeId::isOne).map(NodeId::of).forEach(voter -> discovery
                 .flatMap(settings -> settings.addressOf(voter))

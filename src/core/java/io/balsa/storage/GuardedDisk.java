@@ -24,7 +24,10 @@ import java.util.regex.Pattern;
  * still be read, which is all that a backup needs. Any thread may use this class.
  */
 public final class GuardedDisk implements Disk {
-    /** Each of these files gets its name by a rename, and keeps its size afterwards. */
+    /**
+     * The names of the files that a restart needs. Each of them gets its name by a rename, and keeps its size
+     * afterwards.
+     */
     private static final Pattern NEEDED = Pattern.compile(
             "identity\\.json|ballot|history|log/\\d+\\.log|snapshot/[-\\d]+\\.snapshot|store/files/\\p{XDigit}+");
 
@@ -72,7 +75,10 @@ public final class GuardedDisk implements Disk {
         return loss().isPresent();
     }
 
-    /** A restart needs only the newest snapshot. Their names are in the order of their indexes. */
+    /**
+     * Whether this is a snapshot other than the newest, which a restart does not need. The names of snapshots sort by
+     * their indexes.
+     */
     private boolean isOlderSnapshot(String name) {
         String next = known.higherKey(name);
         return name.startsWith(SNAPSHOTS) && next != null && next.startsWith(SNAPSHOTS);
@@ -146,7 +152,10 @@ public final class GuardedDisk implements Disk {
         unnaming(name, () -> disk.delete(name));
     }
 
-    /** Makes a change by which the server itself takes this name from its file. */
+    /**
+     * Runs a change by which the server itself renames or deletes a file. The file is forgotten first, so that its
+     * absence does not count as a loss.
+     */
     private void unnaming(String name, Change change) throws IOException {
         KnownFile file = known.remove(name);
         if (file == null) {
@@ -162,7 +171,9 @@ public final class GuardedDisk implements Disk {
         file.close();
     }
 
-    /** The log holds its segments open itself. */
+    /**
+     * Begins to guard a file, if a restart needs it. A segment is not held open here, because the log does that itself.
+     */
     private void learn(String name) throws IOException {
         if (NEEDED.matcher(name).matches()) {
             try {
@@ -264,7 +275,10 @@ public final class GuardedDisk implements Disk {
             file.write(source, position);
         }
 
-        /** A sync proves nothing about a file without a name, so the loss is known before the sync is reported. */
+        /**
+         * Syncs the file, and then checks that the newest segment still has its name. A sync succeeds even on a deleted
+         * file, so the loss must be known before the sync is reported.
+         */
         @Override
         public void force() throws IOException {
             file.force();

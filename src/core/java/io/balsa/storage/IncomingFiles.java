@@ -28,7 +28,7 @@ final class IncomingFiles {
 
     private Optional<PeriodicSyncFile> part = Optional.empty();
 
-    /** Is told the list before any file of it is written, so that they are not deleted. */
+    /** Receives the list of files before any of them is written, and protects them from deletion. */
     interface Announcement {
         void expect(List<StoreFile> files) throws IOException;
     }
@@ -105,7 +105,10 @@ final class IncomingFiles {
         return PackedSnapshot.START + length;
     }
 
-    /** A file that this process has not read yet is read now. One at a time, so that the leader hears of progress. */
+    /**
+     * Skips a file that the pool has intact, or else begins or resumes receiving it. Checking a file means reading it,
+     * so only one is checked for each chunk, and the leader keeps hearing of progress.
+     */
     private void skipOrBegin(StoreFile file) throws IOException {
         if (pool.isIntact(file)) {
             next();

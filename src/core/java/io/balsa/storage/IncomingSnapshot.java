@@ -31,12 +31,15 @@ public final class IncomingSnapshot {
         return last;
     }
 
-    /** Returns the offset of the next byte that is needed. It leaps over files that this server has already. */
+    /** Returns the offset of the next byte that is needed. The offset skips the files that this server already has. */
     public long length() {
         return files.position() + file.position();
     }
 
-    /** Returns whether a chunk at this offset can be added. A leader may have sent it before it learnt of a leap. */
+    /**
+     * Returns whether a chunk at this offset can be added. An earlier offset is allowed too, because the leader may
+     * have sent the chunk before it learnt that a file is skipped.
+     */
     public boolean takes(long offset) {
         return offset == length() || (isPacked() && offset < length());
     }

@@ -8,7 +8,7 @@ import java.nio.ByteBuffer;
  * are missing, because what remains is a sound, shorter log. The index may be behind the log, but never ahead of it.
  *
  * <p>Versions up to 1.0.0 may shorten the log without knowing this file. So it counts only while the empty file {@link
- * #WITNESS} exists. They take that for a reusable segment of the wrong size, and delete it when they open the folder.
+ * #WITNESS} exists. Those versions take the witness for a reusable segment of the wrong size, and delete it when they open the folder.
  *
  * <pre>
  * ...   the header of a {@link CheckedFile}
@@ -19,7 +19,10 @@ import java.nio.ByteBuffer;
 final class LogEnd {
     static final String FILE = "log-end";
 
-    /** No segment begins at index 0, so no reusable file has this name. */
+    /**
+     * The name of the witness, which looks like that of a reusable segment. No real one has this name, because no
+     * segment begins at index 0.
+     */
     static final String WITNESS = Segment.FOLDER + "/00000000000000000000.old";
 
     private static final CheckedFile FORMAT = new CheckedFile(FILE, 0x42454E44);

@@ -33,7 +33,7 @@ final class PackedSnapshot {
     private final FilePool pool;
     private final byte[] list;
 
-    /** The files by their offset. The next one replaces an empty one. */
+    /** The files by their offset. An empty file has the same offset as the next file, which replaces it here. */
     private final NavigableMap<Long, StoreFile> files = new TreeMap<>();
 
     /** The files that were checked since their first bytes were read. */

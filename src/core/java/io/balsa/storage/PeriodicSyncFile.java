@@ -9,7 +9,10 @@ import java.nio.ByteBuffer;
  * its end would keep the disk busy for so long that the syncs of the log would have to wait.
  */
 final class PeriodicSyncFile implements Closeable {
-    /** A sync of the log may wait for one such step. Smaller ones would slow down a disk whose syncs take long. */
+    /**
+     * The bytes between two syncs. A sync of the log may have to wait for one such step, and smaller steps would slow
+     * down a disk whose syncs take long.
+     */
     private static final long STEP = 2 << 20;
 
     private final Disk.File file;

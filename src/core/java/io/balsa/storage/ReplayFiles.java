@@ -16,7 +16,10 @@ import java.util.List;
  * @param machines the content of {@code machines}. It is left out when it is empty, and older releases ignore it
  */
 public record ReplayFiles(ByteBuffer schemas, ByteBuffer applied, ByteBuffer machines) {
-    /** How often {@code applied-1} is read, which a running server may be writing at that moment. */
+    /**
+     * How often {@code applied-1} is read at most until its checksum is right. A running server may be writing it at
+     * that moment.
+     */
     private static final int MOST_READS = 10;
 
     /** @throws StorageException when the disk failed */
@@ -31,7 +34,10 @@ public record ReplayFiles(ByteBuffer schemas, ByteBuffer applied, ByteBuffer mac
                 content(disk, ReplicaFiles.MACHINES));
     }
 
-    /** A backup without these files is worth more than none. */
+    /**
+     * Returns the content of a file; empty if it is missing or unreadable, because a backup without these files is
+     * better than no backup.
+     */
     private static ByteBuffer content(Disk disk, String name) {
         try {
             return disk.exists(name) ? disk.content(name) : ByteBuffer.allocate(0);

@@ -75,7 +75,11 @@ public final class ReplicaFiles {
         disk.replace(MACHINES, ByteBuffer.wrap((String.join("\n", lines) + "\n").getBytes(UTF_8)));
     }
 
-    /** @param lastIndex of the log */
+    /**
+     * Opens the file {@code applied-1}.
+     *
+     * @param lastIndex the last index of the log
+     */
     public AppliedFile openApplied(long lastIndex) {
         return new AppliedFile(disk, lastIndex);
     }
@@ -167,7 +171,7 @@ public final class ReplicaFiles {
         delete(STATE);
     }
 
-    /** A file with a sector that cannot be read counts as one with this text. */
+    /** Reads a file. If a sector of it cannot be read, returns {@code ifUnreadable} as its text. */
     private Optional<String> readOr(String name, String ifUnreadable) {
         try {
             return read(name);

@@ -30,7 +30,8 @@ final class Segment implements Closeable {
     private static final int CHECKED_FROM = 8;
 
     /**
-     * The index in memory has one batch for every so many bytes. The others are found by reading from batch to batch.
+     * The index in memory has the position of one batch in each stretch of this many bytes. The other batches are found
+     * by reading on from there.
      */
     private static final int STRIDE = 16 << 10;
 

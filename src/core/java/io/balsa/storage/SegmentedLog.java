@@ -351,7 +351,8 @@ public final class SegmentedLog {
         partialWriteEnd = 0;
         tail.extend(batch.firstIndex(), size);
         chain = checksum;
-        // Also for a seal: the next segment is chained to it, so it must be on disk before that segment begins.
+        // Even a seal makes the log dirty: the next segment is chained to it, so it must be on disk before that segment
+        // begins.
         dirty = true;
         recordedThrough = Math.max(recordedThrough, batch.syncedThrough());
     }

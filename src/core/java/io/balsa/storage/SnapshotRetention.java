@@ -23,7 +23,10 @@ final class SnapshotRetention {
     /** The list of the files that are being received. They stay over restarts and terms. */
     private static final String EXPECTED = "store/expected";
 
-    /** A snapshot stays for a follower until {@link #obsolete} was called so often without a chunk being read. */
+    /**
+     * A snapshot is kept for a follower until {@link #obsolete} has been called this often without the follower reading
+     * a chunk.
+     */
     private static final int PATIENCE = 20;
 
     private final Disk disk;
@@ -146,7 +149,10 @@ final class SnapshotRetention {
         return files;
     }
 
-    /** A damaged list costs only the files that have arrived. */
+    /**
+     * Reads the list of expected files. A damaged list counts as empty, which only means that the files that have
+     * arrived are sent again.
+     */
     private List<StoreFile> readExpected() throws IOException {
         try {
             ByteBuffer content = disk.content(EXPECTED);

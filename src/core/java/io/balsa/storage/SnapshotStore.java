@@ -63,7 +63,7 @@ public final class SnapshotStore {
         return pool;
     }
 
-    /** Sets who is told, on any thread, when {@link #chunk} finds a snapshot's own file damaged. */
+    /** Sets the listener that is called, on any thread, when {@link #chunk} finds a snapshot's own file damaged. */
     public void onDamage(Consumer<CorruptionException> listener) {
         onDamage = listener;
     }
@@ -465,7 +465,10 @@ public final class SnapshotStore {
         sweep();
     }
 
-    /** Deletes nothing while a snapshot is damaged, because its files are not known then. */
+    /**
+     * Deletes the files of the pool that no snapshot needs. It deletes nothing while a snapshot is damaged, because it
+     * cannot know which files that one needs.
+     */
     private void sweep() throws IOException {
         if (pool.isEmpty()) {
             return;

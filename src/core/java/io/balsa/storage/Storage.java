@@ -363,7 +363,10 @@ public final class Storage implements AutoCloseable {
             return log.terms().covers(id.index()) && log.terms().termAt(id.index()) == id.term();
         }
 
-        /** Sets the damaged snapshots aside if the log reaches back to this entry. Otherwise they are to blame. */
+        /**
+         * Checks that the log reaches back to this entry, and then sets the damaged snapshots aside. If the log does
+         * not, it throws the exception of the newest damaged snapshot, which would have filled the gap.
+         */
         private void beginAfter(EntryId last) throws IOException {
             if (log.base().index() > last.index()) {
                 String reason = "the entries between " + last + " and " + log.base() + " are missing";

@@ -182,7 +182,10 @@ public final class ForcedConfiguration {
         return UUID.nameUUIDFromBytes(List.of(parts).toString().getBytes(UTF_8)).getMostSignificantBits() | 1;
     }
 
-    /** Comes before all other changes, so that an interrupted recovery leaves nothing that old members would accept. */
+    /**
+     * Saves the new history. This comes before all other changes, so that an interrupted recovery leaves nothing that
+     * the old members would accept.
+     */
     private static void begin(Storage storage, History history) {
         storage.historyStore().save(history, Lineage.NONE, Lineage.NONE);
     }
