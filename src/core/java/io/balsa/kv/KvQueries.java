@@ -20,6 +20,12 @@ final class KvQueries {
      */
     private static final int MAX_ENTRY_BYTES = 2 * 1024 * 1024;
 
+    /**
+     * Largest number of changes of one entry in a reply. A watch learns of an entry with more changes as a gap, so this
+     * must not be less than the number of writes that a transaction may have.
+     */
+    private static final int MAX_ENTRY_CHANGES = 1000;
+
     /** A page ends when it has read this much, also if its values are cut. */
     private static final int MAX_READ_BYTES = 8 * 1024 * 1024;
 
@@ -130,7 +136,7 @@ final class KvQueries {
                 long next = changes.get(count - 1).index();
                 return Optional.of(new KvReply.Changes(changes.subList(0, count), next, false, true));
             }
-            if (end > KvCommand.Transaction.MAX_PARTS || bytes > MAX_ENTRY_BYTES) {
+            if (end > MAX_ENTRY_CHANGES || bytes > MAX_ENTRY_BYTES) {
                 return Optional.empty();
             }
             count = end;
