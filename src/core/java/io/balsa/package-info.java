@@ -177,6 +177,7 @@
  *   add a kind of quota                         replica.Quotas agrees on it, machine.quota.Quota enforces it
  *   add a fault to the simulator                sim.plan.FaultKind, sim.faults.FaultInjector
  *   add a key-value operation                   kv.KvCommand
+ *   add a finding of diagnose                   show.diagnosis.Finding.Kind, and a check that Diagnosis#of calls
  *   add a metric                                measure.Measures and monitor.CounterExporter; monitor.RaftMeters for
  *                                               a value of the status
  *   the wire format, or a new message           the package-info of protocol; balsa-pekko.conf binds Jackson's CBOR

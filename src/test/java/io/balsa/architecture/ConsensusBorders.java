@@ -15,7 +15,7 @@ import java.util.Arrays;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The roles hold Raft and nothing else. {@link ArchitectureTest} runs these rules. */
+/** What the roles may know of replicas and discovery (decision 56). {@link ArchitectureTest} runs these rules. */
 final class ConsensusBorders {
     private static final String CARE = "(?i).*(quota|digest|version|schema|poison|refill|suspen|decisions|usage).*";
 
