@@ -81,7 +81,7 @@ public final class ClientCredentials {
     }
 
     /** Has the files checked at their next use, because what they held has not been accepted. */
-    public void doubt() {
+    public void recheckFiles() {
         token.ifPresent(ReloadedFiles::checkNextTime);
         context.ifPresent(ReloadedFiles::checkNextTime);
     }

@@ -21,7 +21,7 @@ import java.util.function.ToDoubleFunction;
  *
  * <ul>
  *   <li>The status of the node, as it was last {@linkplain #show shown}, for values that change all the time.
- *   <li>{@link EventCounts}, for what happens now and then.
+ *   <li>{@link RaftEventCounts}, for what happens now and then.
  *   <li>{@link Measures}, which the node itself keeps for what happens to every command.
  * </ul>
  */
@@ -30,7 +30,7 @@ public final class RaftMeters {
 
     private final MeterRegistry registry;
     private final Tags tags;
-    private final EventCounts events;
+    private final RaftEventCounts events;
     private final PeerMeters peers;
     private final StoreMeters store;
     private volatile Status status;
@@ -41,7 +41,7 @@ public final class RaftMeters {
      * @param tags for every metric
      * @param full returns true while the disk has no room for more of the log
      */
-    public RaftMeters(MeterRegistry registry, Tags tags, EventCounts events, BooleanSupplier full) {
+    public RaftMeters(MeterRegistry registry, Tags tags, RaftEventCounts events, BooleanSupplier full) {
         this.registry = registry;
         this.tags = tags;
         this.events = events;

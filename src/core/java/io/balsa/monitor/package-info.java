@@ -1,7 +1,7 @@
 /**
  * The health and the metrics of a node, for its own HTTP server and for a framework that runs the node.
  *
- * <p>{@link io.balsa.monitor.Health} and {@link io.balsa.monitor.EventCounts} need no library. {@link
+ * <p>{@link io.balsa.monitor.Health} and {@link io.balsa.monitor.RaftEventCounts} need no library. {@link
  * io.balsa.monitor.RaftMeters} needs Micrometer, and {@link io.balsa.monitor.HistogramExporter} the client of
  * Prometheus. The core itself loads neither, so both are optional.
  *

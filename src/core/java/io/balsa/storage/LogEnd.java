@@ -8,7 +8,8 @@ import java.nio.ByteBuffer;
  * are missing, because what remains is a sound, shorter log. The index may be behind the log, but never ahead of it.
  *
  * <p>Versions up to 1.0.0 may shorten the log without knowing this file. So it counts only while the empty file {@link
- * #WITNESS} exists. Those versions take the witness for a reusable segment of the wrong size, and delete it when they open the folder.
+ * #WITNESS} exists. Those versions take the witness for a reusable segment of the wrong size, and delete it when they
+ * open the folder.
  *
  * <pre>
  * ...   the header of a {@link CheckedFile}

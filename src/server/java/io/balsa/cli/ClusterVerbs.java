@@ -10,7 +10,7 @@ import io.balsa.protocol.reply.AdminReply.Transferred;
 import io.balsa.protocol.reply.AdminReply.Transferred.Refusal;
 import io.balsa.show.Answer;
 import io.balsa.show.ClusterView;
-import io.balsa.show.Followers;
+import io.balsa.show.FollowerTable;
 import io.balsa.show.diagnosis.Diagnosis;
 import io.balsa.show.diagnosis.DiagnosisCollector;
 import io.balsa.show.diagnosis.Finding;
@@ -196,7 +196,7 @@ final class ClusterVerbs {
         void run(ClientMain client) {
             ClusterView view = client.cluster().view();
             Status leader = view.leading().orElseThrow(() -> noLeaderNow(view));
-            client.print(Followers.of(leader));
+            client.print(FollowerTable.of(leader));
         }
     }
 

@@ -6,8 +6,8 @@
  *       and {@code LogListing} write these formats.
  *   <li>{@link io.balsa.client.Survey} asks all members for their status, and {@link io.balsa.show.ClusterView}
  *       combines the answers. Begin here to see what {@code client.sh status} and {@code /api/v1/status} report.
- *   <li>{@code MemberList}, {@code Followers}, {@code EntryLine} and {@code EffectiveConfig} each turn one subject into
- *       an answer.
+ *   <li>{@code MemberList}, {@code FollowerTable}, {@code EntryLine} and {@code EffectiveConfig} each turn one subject
+ *       into an answer.
  *   <li>{@code diagnosis} finds problems of a cluster, for {@code client.sh diagnose}.
  *   <li>{@code Output} and {@code Console} print answers, for the verbs of both {@code cli} and {@code cli.offline}.
  * </ul>

@@ -7,8 +7,8 @@ import io.balsa.client.NodeAdmin;
 import io.balsa.config.NodeConfig;
 import io.balsa.machine.StateMachine;
 import io.balsa.measure.Measures;
-import io.balsa.monitor.EventCounts;
 import io.balsa.monitor.Health;
+import io.balsa.monitor.RaftEventCounts;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.AdminReply.Status;
 import io.balsa.threads.TimerThread;
@@ -48,7 +48,7 @@ final class ApplicationNode implements HealthReport.Source, ApplicationListener<
     private final ApplicationContext application;
     private final NodeConfig config;
     private final Optional<DevelopmentCluster> development;
-    private final EventCounts events = new EventCounts();
+    private final RaftEventCounts events = new RaftEventCounts();
     private final Health health;
     private final Raft raft;
     private final CompletableFuture<Throwable> failure;
@@ -129,7 +129,7 @@ final class ApplicationNode implements HealthReport.Source, ApplicationListener<
         return new Target(config.settings().clusterId(), config.settings().group());
     }
 
-    EventCounts events() {
+    RaftEventCounts events() {
         return events;
     }
 

@@ -4,7 +4,7 @@ import io.balsa.cli.ClosedLoop;
 import io.balsa.cli.LoadResult;
 import io.balsa.cli.local.LocalCluster;
 import io.balsa.cli.local.LocalFailure;
-import io.balsa.cli.local.NodeCommand;
+import io.balsa.cli.local.NodeCommandLine;
 import io.balsa.cli.local.NodeProcess;
 import io.balsa.kv.KvCommand;
 import java.io.IOException;
@@ -53,7 +53,7 @@ final class FilledCluster {
     }
 
     /** @param state heap or disk, a colon, and the size in MiB */
-    static FilledCluster of(NodeCommand command, Path parent, String state, int valueBytes)
+    static FilledCluster of(NodeCommandLine command, Path parent, String state, int valueBytes)
             throws IOException, LocalFailure {
         if (!state.matches("(heap|disk):[0-9]{1,7}")) {
             throw new LocalFailure(state + " is no state: write heap or disk and the size in MiB, as in disk:1024");

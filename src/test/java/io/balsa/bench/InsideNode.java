@@ -3,7 +3,7 @@ package io.balsa.bench;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.balsa.Raft;
-import io.balsa.cli.local.NodeCommand;
+import io.balsa.cli.local.NodeCommandLine;
 import io.balsa.sim.cost.NoState;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -33,7 +33,7 @@ final class InsideNode {
     }
 
     /** Uses the options of {@code bin/node.sh}. */
-    static NodeCommand launch(Path home, String javaOpts) {
+    static NodeCommandLine launch(Path home, String javaOpts) {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "@" + home.resolve("conf/jvm-node.options"),
@@ -44,7 +44,7 @@ final class InsideNode {
                 .filter(flag -> !flag.isBlank())
                 .forEach(command::add);
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), InsideNode.class.getName()));
-        return new NodeCommand(command, "");
+        return new NodeCommandLine(command, "");
     }
 
     public static void main(String... args) throws IOException {

@@ -1,7 +1,7 @@
 package io.balsa.bench;
 
 import io.balsa.cli.local.LocalFailure;
-import io.balsa.cli.local.NodeCommand;
+import io.balsa.cli.local.NodeCommandLine;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -69,7 +69,7 @@ class LargeStates implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, LocalFailure {
-        NodeCommand command = NodeCommand.script(Path.of(System.getProperty("bench.home")), "-Xmx" + heap);
+        NodeCommandLine command = NodeCommandLine.script(Path.of(System.getProperty("bench.home")), "-Xmx" + heap);
         List<FilledCluster> clusters = new ArrayList<>();
         for (String state : states) {
             ProgressDisplay.phase("filling %s", state);

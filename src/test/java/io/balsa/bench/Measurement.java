@@ -2,7 +2,7 @@ package io.balsa.bench;
 
 import io.balsa.cli.local.LocalCluster;
 import io.balsa.cli.local.LocalFailure;
-import io.balsa.cli.local.NodeCommand;
+import io.balsa.cli.local.NodeCommandLine;
 import io.balsa.cli.local.NodeProcess;
 import java.io.IOException;
 import java.net.URI;
@@ -79,8 +79,8 @@ abstract class Measurement implements Callable<Integer> {
     @Override
     public final Integer call() throws IOException, LocalFailure {
         ProgressDisplay.phase("%d nodes start", nodes);
-        NodeCommand nodeCommand =
-                from() == From.INSIDE ? InsideNode.launch(home, flags()) : NodeCommand.script(home, flags());
+        NodeCommandLine nodeCommand =
+                from() == From.INSIDE ? InsideNode.launch(home, flags()) : NodeCommandLine.script(home, flags());
         try (LocalCluster cluster = LocalCluster.start(nodeCommand, folder, nodes, settings())) {
             measureOn(cluster);
         }

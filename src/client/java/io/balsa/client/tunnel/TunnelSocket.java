@@ -162,7 +162,7 @@ public final class TunnelSocket {
             reason = failure;
         }
         if (writer == null) {
-            credentials.doubt();
+            credentials.recheckFiles();
         } else if (reason instanceof ProtocolException) {
             closeCode = WebSocket.PROTOCOL_ERROR;
         }
@@ -258,7 +258,7 @@ public final class TunnelSocket {
      * when the tunnel opens, so the client must open another tunnel to use the new credentials.
      */
     private boolean isOutdated(ClientCredentials.Shown shown) {
-        credentials.doubt();
+        credentials.recheckFiles();
         return !credentials.current().equals(shown);
     }
 

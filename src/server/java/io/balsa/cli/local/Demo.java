@@ -71,7 +71,7 @@ public final class Demo implements Callable<Integer> {
             return CommandLine.ExitCode.USAGE;
         }
         step("%d nodes start, as %d processes in %s", count, count, folder);
-        NodeCommand nodeCommand = NodeCommand.script(home, JAVA_OPTS);
+        NodeCommandLine nodeCommand = NodeCommandLine.script(home, JAVA_OPTS);
         try (LocalCluster cluster = LocalCluster.start(nodeCommand, folder, count, List.of())) {
             return runSteps(cluster);
         }

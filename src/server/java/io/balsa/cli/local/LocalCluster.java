@@ -58,7 +58,7 @@ public final class LocalCluster implements AutoCloseable {
      *
      * @param settings lines of HOCON for all of them
      */
-    public static LocalCluster start(NodeCommand nodeCommand, Path folder, int count, List<String> settings)
+    public static LocalCluster start(NodeCommandLine nodeCommand, Path folder, int count, List<String> settings)
             throws IOException {
         SortedMap<String, NodeProcess> nodes = new TreeMap<>();
         for (int port : freePorts(count)) {

@@ -14,7 +14,7 @@ public final class NodeProcess {
     /** How long to wait for the end of the process, s; longer than a node takes to stop in order. */
     private static final int STOP_TIMEOUT = 15;
 
-    private final NodeCommand nodeCommand;
+    private final NodeCommandLine nodeCommand;
     private final Path folder;
     private final String id;
     private final String address;
@@ -23,7 +23,7 @@ public final class NodeProcess {
     /**
      * @param folder holds the configuration {@code ID.conf}; takes data, output and the process id
      */
-    NodeProcess(NodeCommand nodeCommand, Path folder, String id, String address) {
+    NodeProcess(NodeCommandLine nodeCommand, Path folder, String id, String address) {
         this.nodeCommand = nodeCommand;
         this.folder = folder;
         this.id = id;

@@ -12,7 +12,7 @@ import io.balsa.protocol.reply.AdminReply.Status;
 import io.balsa.show.ClusterView;
 import io.balsa.show.EffectiveConfig;
 import io.balsa.show.EntryLine;
-import io.balsa.show.Followers;
+import io.balsa.show.FollowerTable;
 import io.balsa.show.Json;
 import io.balsa.show.LogListing;
 import io.balsa.show.MemberList;
@@ -69,7 +69,7 @@ public final class ClusterRoutes {
     private CompletionStage<HttpResponse> replication(RoutedRequest routed) {
         return gateway.view().thenApply(view -> {
             Status leader = view.leading().orElseThrow(noLeader(view));
-            return Responses.json(Followers.of(leader).json());
+            return Responses.json(FollowerTable.of(leader).json());
         });
     }
 

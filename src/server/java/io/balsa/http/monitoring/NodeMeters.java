@@ -1,8 +1,8 @@
 package io.balsa.http.monitoring;
 
 import io.balsa.measure.Measures;
-import io.balsa.monitor.EventCounts;
 import io.balsa.monitor.HistogramExporter;
+import io.balsa.monitor.RaftEventCounts;
 import io.balsa.monitor.RaftMeters;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.AdminReply.Status;
@@ -36,7 +36,7 @@ public final class NodeMeters {
 
     private final Map<RequestKind, Timer> requestTimers = new ConcurrentHashMap<>();
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-    private final EventCounts events = new EventCounts();
+    private final RaftEventCounts events = new RaftEventCounts();
     private final RaftMeters raft;
     private final HistogramExporter histogramExporter;
 

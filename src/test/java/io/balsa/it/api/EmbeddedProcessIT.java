@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
 import io.balsa.cli.local.LocalCluster;
-import io.balsa.cli.local.NodeCommand;
+import io.balsa.cli.local.NodeCommandLine;
 import io.balsa.cli.local.NodeProcess;
 import io.balsa.it.fixture.HangingProgram;
 import io.balsa.it.fixture.JavaPrograms;
@@ -66,8 +66,8 @@ final class EmbeddedProcessIT {
         }
     }
 
-    private static NodeCommand program() throws ClassNotFoundException {
+    private static NodeCommandLine program() throws ClassNotFoundException {
         String config = "-Dlogback.configurationFile=" + Shell.HOME.resolve("conf/logback.xml");
-        return new NodeCommand(JavaPrograms.command(Class.forName(PROGRAM), List.of(config)), "");
+        return new NodeCommandLine(JavaPrograms.command(Class.forName(PROGRAM), List.of(config)), "");
     }
 }

@@ -5,8 +5,8 @@ import io.balsa.model.NodeId;
 import io.balsa.protocol.AppendEntries;
 import io.balsa.protocol.ClientRequest;
 import io.balsa.protocol.reply.ClientReply;
-import io.balsa.sim.network.Route;
 import io.balsa.sim.network.SimNetwork.Transmission;
+import io.balsa.sim.network.SimRoute;
 import io.balsa.sim.runtime.SimRuntime;
 import io.balsa.sim.runtime.Violation;
 import java.util.ArrayDeque;
@@ -32,8 +32,8 @@ public final class ReadChecks {
 
     private final SafetyChecks safety;
     private final Map<NodeId, Round> begunRounds = new TreeMap<>();
-    private final Map<Route, Round> receivedRounds = new TreeMap<>();
-    private final Map<Route, Round> answeredRounds = new TreeMap<>();
+    private final Map<SimRoute, Round> receivedRounds = new TreeMap<>();
+    private final Map<SimRoute, Round> answeredRounds = new TreeMap<>();
     private final Map<QueryId, Arrival> queries = new HashMap<>();
     private final Deque<CommitTime> commitTimes = new ArrayDeque<>();
     private long reads;
@@ -59,7 +59,7 @@ public final class ReadChecks {
     }
 
     /** A query as one server received it. */
-    private record QueryId(Route route, long request) {}
+    private record QueryId(SimRoute route, long request) {}
 
     /**
      * The state when a query arrived: the last round that each server had begun, up to which index the answer must see,
@@ -160,7 +160,7 @@ public final class ReadChecks {
      * Rounds are numbered anew in every term. An answer may only confirm a round that was requested, in the term that
      * the answer names.
      */
-    private void checkHeard(Route route, Round confirmed) {
+    private void checkHeard(SimRoute route, Round confirmed) {
         Round requested = receivedRounds.getOrDefault(route.back(), Round.NONE);
         if (confirmed.number() > 0 && confirmed.isAfter(requested) && !safety.hasScriptedPeers()) {
             String seen = route + " confirms round " + confirmed.number() + " of term " + confirmed.term()

@@ -6,8 +6,8 @@ import io.balsa.protocol.RaftMessage;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.sim.fixture.ClusterEnvironment;
 import io.balsa.sim.fixture.ClusterServer;
-import io.balsa.sim.network.Route;
 import io.balsa.sim.network.SimNetwork.Transmission;
+import io.balsa.sim.network.SimRoute;
 import io.balsa.sim.runtime.SimProcess;
 import io.balsa.sim.server.SimEnvironment;
 import java.util.ArrayList;
@@ -31,7 +31,7 @@ public final class AdminClient {
     AdminClient(ClusterEnvironment environment, Iterable<NodeId> servers) {
         this.environment = environment;
         for (NodeId server : servers) {
-            Route route = new Route(server, ID);
+            SimRoute route = new SimRoute(server, ID);
             environment.system().boot(ID.name(), process -> forward(route), replyRef -> replyTo.put(server, replyRef));
         }
     }
@@ -82,14 +82,17 @@ public final class AdminClient {
     private void send(ClusterServer server, RaftMessage message) {
         environment
                 .network()
-                .send(SimProcess.NONE, new Transmission(new Route(ID, server.id()), message, false), server::receive);
+                .send(
+                        SimProcess.NONE,
+                        new Transmission(new SimRoute(ID, server.id()), message, false),
+                        server::receive);
     }
 
     public Optional<AdminReply> answer(long request) {
         return answers.stream().filter(answer -> answer.request() == request).findFirst();
     }
 
-    private Behavior<AdminReply> forward(Route route) {
+    private Behavior<AdminReply> forward(SimRoute route) {
         return Behaviors.receiveMessage(reply -> {
             Transmission transmission = new Transmission(route, reply, false);
             environment.network().send(SimProcess.NONE, transmission, arrived -> answers.add((AdminReply) arrived));

@@ -7,8 +7,8 @@ import io.balsa.protocol.RaftMessage;
 import io.balsa.protocol.reply.ClientReply;
 import io.balsa.sim.fixture.ClusterEnvironment;
 import io.balsa.sim.fixture.ClusterServer;
-import io.balsa.sim.network.Route;
 import io.balsa.sim.network.SimNetwork.Transmission;
+import io.balsa.sim.network.SimRoute;
 import io.balsa.sim.runtime.SimProcess;
 import java.util.Map;
 import java.util.TreeMap;
@@ -37,7 +37,7 @@ public final class ClientEndpoint {
         this.environment = environment;
         this.listener = listener;
         for (NodeId server : servers) {
-            Route route = new Route(server, id);
+            SimRoute route = new SimRoute(server, id);
             environment.system().boot(name, process -> forward(route, false), ref -> replyRefs.put(server, ref));
             environment.system().boot(name, process -> forward(route, true), ref -> bulkReplyRefs.put(server, ref));
         }
@@ -52,12 +52,12 @@ public final class ClientEndpoint {
     public void send(ClusterServer server, Function<Client, ClientRequest> request) {
         Client client = new Client(replyRefs.get(server.id()), bulkReplyRefs.get(server.id()));
         RaftMessage message = request.apply(client);
-        Route route = new Route(id, server.id());
+        SimRoute route = new SimRoute(id, server.id());
         environment.network().send(SimProcess.NONE, new Transmission(route, message, true), server::receive);
     }
 
     /** An actor that sends the replies of one server over the simulated network. */
-    private Behavior<ClientReply> forward(Route route, boolean bulk) {
+    private Behavior<ClientReply> forward(SimRoute route, boolean bulk) {
         return Behaviors.receiveMessage(reply -> {
             Transmission transmission = new Transmission(route, reply, bulk);
             environment

@@ -12,7 +12,7 @@ import io.balsa.sim.checks.MessageChecks;
 import io.balsa.sim.checks.SafetyChecks;
 import io.balsa.sim.fixture.ClusterEnvironment;
 import io.balsa.sim.fixture.ClusterServer;
-import io.balsa.sim.network.Route;
+import io.balsa.sim.network.SimRoute;
 import io.balsa.sim.runtime.SimProcess;
 import io.balsa.sim.server.SimEnvironment;
 import io.balsa.sim.server.Tuning;
@@ -191,7 +191,7 @@ public final class Cluster {
      */
     public Cluster elect(NodeId id) {
         deliveryRule.allowOnly(id);
-        servers.keySet().forEach(peer -> deliveryRule.limit(new Route(id, peer), clusterState.lastCommon(id, peer)));
+        servers.keySet().forEach(peer -> deliveryRule.limit(new SimRoute(id, peer), clusterState.lastCommon(id, peer)));
         until(() -> clusterState.leads(id), id + " is elected");
         long term = inspect(id).currentTerm();
         until(() -> clusterState.followers(id, term).containsAll(clusterState.reachable(id)), "all follow " + id);
@@ -272,7 +272,7 @@ public final class Cluster {
         NodeId leader = leader();
         long last = inspect(leader).last().index();
         for (NodeId id : ids) {
-            deliveryRule.limit(new Route(leader, id), last);
+            deliveryRule.limit(new SimRoute(leader, id), last);
         }
         for (NodeId id : ids) {
             until(() -> clusterState.holdsAsFarAs(leader, id, last), id + " holds entry " + last);
@@ -289,7 +289,7 @@ public final class Cluster {
     public Cluster getsTo(NodeId id, String word) {
         NodeId leader = leader();
         long index = indexes.get(word);
-        deliveryRule.limit(new Route(leader, id), index);
+        deliveryRule.limit(new SimRoute(leader, id), index);
         until(() -> clusterState.holdsAsFarAs(leader, id, index), id + " holds \"" + word + "\"");
         return acknowledge();
     }
@@ -352,7 +352,7 @@ public final class Cluster {
 
     /** The second server no longer hears the first; the first still hears the second. */
     public Cluster silence(NodeId from, NodeId to) {
-        environment.network().cut(new Route(from, to));
+        environment.network().cut(new SimRoute(from, to));
         return this;
     }
 

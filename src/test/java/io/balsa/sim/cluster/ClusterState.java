@@ -7,7 +7,7 @@ import io.balsa.sim.checks.MembershipChecks;
 import io.balsa.sim.checks.SafetyChecks;
 import io.balsa.sim.fixture.ClusterEnvironment;
 import io.balsa.sim.fixture.ClusterServer;
-import io.balsa.sim.network.Route;
+import io.balsa.sim.network.SimRoute;
 import io.balsa.sim.server.SimServer;
 import java.util.Comparator;
 import java.util.List;
@@ -67,8 +67,8 @@ public record ClusterState(ClusterEnvironment environment, Map<NodeId, ClusterSe
     public Set<NodeId> reachable(NodeId from) {
         Set<NodeId> reachable = new TreeSet<>(servers.keySet());
         reachable.removeIf(id -> !servers.get(id).isUp()
-                || environment.network().isCut(new Route(from, id))
-                || environment.network().isCut(new Route(id, from)));
+                || environment.network().isCut(new SimRoute(from, id))
+                || environment.network().isCut(new SimRoute(id, from)));
         return reachable;
     }
 

@@ -6,9 +6,9 @@ import io.balsa.protocol.AppendEntries;
 import io.balsa.protocol.PreVote;
 import io.balsa.protocol.RequestVote;
 import io.balsa.protocol.Rpc;
-import io.balsa.sim.network.Route;
 import io.balsa.sim.network.SimNetwork;
 import io.balsa.sim.network.SimNetwork.Transmission;
+import io.balsa.sim.network.SimRoute;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -18,7 +18,7 @@ import java.util.TreeMap;
  * entries of one, which the sender might also have left out.
  */
 final class DeliveryRule implements SimNetwork.Rule {
-    private final Map<Route, Long> limits = new TreeMap<>();
+    private final Map<SimRoute, Long> limits = new TreeMap<>();
     private Optional<NodeId> candidate = Optional.empty();
 
     /** Withholds what other servers than this one send as candidates or leaders, until {@link #allowAll}. */
@@ -31,7 +31,7 @@ final class DeliveryRule implements SimNetwork.Rule {
     }
 
     /** Withholds entries above this index on one route. */
-    void limit(Route route, long index) {
+    void limit(SimRoute route, long index) {
         limits.put(route, index);
     }
 

@@ -16,8 +16,8 @@ import io.balsa.sim.cluster.Cluster;
 import io.balsa.sim.disk.SimDisk;
 import io.balsa.sim.disk.SimDisk.Operation;
 import io.balsa.sim.fixture.ClusterEnvironment;
-import io.balsa.sim.network.Route;
 import io.balsa.sim.network.SimNetwork.Transmission;
+import io.balsa.sim.network.SimRoute;
 import io.balsa.sim.runtime.SimProcess;
 import io.balsa.sim.server.SimEnvironment;
 import io.balsa.sim.server.Tuning;
@@ -162,7 +162,7 @@ final class BareCluster {
     }
 
     private Link link(SimProcess from, NodeId sender, NodeId receiver) {
-        Route route = new Route(sender, receiver);
+        SimRoute route = new SimRoute(sender, receiver);
         return message -> environment
                 .network()
                 .send(from, new Transmission(route, message, true), arrived -> servers.get(receiver)

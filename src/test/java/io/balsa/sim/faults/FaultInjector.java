@@ -8,7 +8,7 @@ import io.balsa.sim.fixture.ClusterEnvironment;
 import io.balsa.sim.fixture.ClusterServer;
 import io.balsa.sim.load.ClientPopulation;
 import io.balsa.sim.network.NetworkConditions;
-import io.balsa.sim.network.Route;
+import io.balsa.sim.network.SimRoute;
 import io.balsa.sim.plan.FaultKind;
 import io.balsa.sim.plan.RunPlan;
 import io.balsa.sim.plan.RunPlan.PlannedFault;
@@ -118,8 +118,8 @@ public final class FaultInjector {
         }
     }
 
-    private Route routeFrom(ClusterServer server) {
-        return new Route(server.id(), context.randomServer());
+    private SimRoute routeFrom(ClusterServer server) {
+        return new SimRoute(server.id(), context.randomServer());
     }
 
     private void pauseProgram() {

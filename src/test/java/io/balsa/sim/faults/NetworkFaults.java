@@ -3,8 +3,8 @@ package io.balsa.sim.faults;
 import io.balsa.model.NodeId;
 import io.balsa.sim.cluster.Cluster;
 import io.balsa.sim.network.NetworkConditions;
-import io.balsa.sim.network.Route;
 import io.balsa.sim.network.SimNetwork;
+import io.balsa.sim.network.SimRoute;
 import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -36,7 +36,7 @@ final class NetworkFaults {
         context.later(200, 2500, context::heal);
     }
 
-    void cutOneWay(Route route) {
+    void cutOneWay(SimRoute route) {
         context.note(route + " is cut");
         network.cut(route);
         context.later(200, 2500, context::heal);
@@ -58,7 +58,7 @@ final class NetworkFaults {
         context.later(300, 3000, context::heal);
     }
 
-    void flap(Route route, int times) {
+    void flap(SimRoute route, int times) {
         network.cut(route);
         network.cut(route.back());
         context.note(route + " is cut in both directions, " + times + " more times");
@@ -72,7 +72,7 @@ final class NetworkFaults {
         });
     }
 
-    void clog(Route route) {
+    void clog(SimRoute route) {
         context.note(route + " is clogged");
         network.use(route, CLOGGED);
         context.later(200, 2500, () -> network.use(route, context.conditions().network()));
@@ -95,7 +95,7 @@ final class NetworkFaults {
         NetworkConditions slow = new NetworkConditions(0, 0, delay, Duration.ofMillis(2), 0, Duration.ZERO);
         context.note(
                 "messages to " + context.leaders() + " take " + delay.toMillis() + " ms, and its own will be cut off");
-        List<Route> slowed = routesToLeaders();
+        List<SimRoute> slowed = routesToLeaders();
         slowed.forEach(route -> network.use(route, slow));
         boolean bothWays = context.random().nextBoolean();
         context.later(1, LONGEST_DELAY_MILLIS, () -> {
@@ -109,11 +109,11 @@ final class NetworkFaults {
         });
     }
 
-    private List<Route> routesToLeaders() {
+    private List<SimRoute> routesToLeaders() {
         return context.leaders().stream()
                 .flatMap(leader -> context.ids().stream()
                         .filter(other -> !other.equals(leader))
-                        .map(other -> new Route(other, leader)))
+                        .map(other -> new SimRoute(other, leader)))
                 .toList();
     }
 }

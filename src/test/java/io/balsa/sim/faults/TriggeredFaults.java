@@ -7,9 +7,9 @@ import io.balsa.sim.fixture.ClusterEnvironment;
 import io.balsa.sim.fixture.ClusterServer;
 import io.balsa.sim.load.ClientPopulation;
 import io.balsa.sim.network.NetworkConditions;
-import io.balsa.sim.network.Route;
 import io.balsa.sim.network.SimNetwork;
 import io.balsa.sim.network.SimNetwork.Transmission;
+import io.balsa.sim.network.SimRoute;
 import io.balsa.sim.plan.FaultKind;
 import io.balsa.sim.server.FaultSchedule;
 import java.time.Duration;
@@ -142,7 +142,7 @@ final class TriggeredFaults implements SimNetwork.Tap {
         faultSchedule.later(random, 400, 900, () -> {
             context.note("no other server hears " + leaders);
             leaders.forEach(
-                    leader -> rest.forEach(other -> environment.network().cut(new Route(leader, other))));
+                    leader -> rest.forEach(other -> environment.network().cut(new SimRoute(leader, other))));
             faultSchedule.later(random, 20, 80, () -> requestSnapshots(leaders, random, 0));
             faultSchedule.later(random, 90, 200, () -> installThenReplaceLeader(late, leaders, random));
         });
@@ -162,7 +162,7 @@ final class TriggeredFaults implements SimNetwork.Tap {
             Duration delay = Duration.ofMillis(1 + random.nextInt(LONGEST_DELAY_MILLIS / 2));
             NetworkConditions slow = new NetworkConditions(0, 0, delay, Duration.ofMillis(2), 0, Duration.ZERO);
             heal();
-            others(late.id()).forEach(other -> environment.network().use(new Route(late.id(), other), slow));
+            others(late.id()).forEach(other -> environment.network().use(new SimRoute(late.id(), other), slow));
             leaders.forEach(leader ->
                     others(leader).forEach(other -> environment.network().cutBoth(leader, other)));
         });
@@ -193,8 +193,8 @@ final class TriggeredFaults implements SimNetwork.Tap {
         NetworkConditions echoing =
                 new NetworkConditions(0, 0.5, Duration.ofMillis(1), Duration.ofMillis(3), 0.5, Duration.ofMillis(300));
         for (NodeId leader : leaders) {
-            environment.network().cut(new Route(follower.id(), leader));
-            environment.network().use(new Route(leader, follower.id()), echoing);
+            environment.network().cut(new SimRoute(follower.id(), leader));
+            environment.network().use(new SimRoute(leader, follower.id()), echoing);
             clientPopulation.flood(cluster.server(leader), random);
         }
         requestSnapshots(List.of(follower.id()), random, 4);
@@ -204,7 +204,7 @@ final class TriggeredFaults implements SimNetwork.Tap {
                 500,
                 900,
                 () -> leaders.forEach(
-                        leader -> environment.network().use(new Route(leader, follower.id()), usualConditions)));
+                        leader -> environment.network().use(new SimRoute(leader, follower.id()), usualConditions)));
     }
 
     /**
@@ -264,8 +264,8 @@ final class TriggeredFaults implements SimNetwork.Tap {
                 leader -> others(leader).forEach(other -> environment.network().cutBoth(leader, other)));
         Duration delay = Duration.ofMillis(1 + random.nextInt(LONGEST_DELAY_MILLIS));
         NetworkConditions slow = new NetworkConditions(0, 0, delay, Duration.ofMillis(2), 0, Duration.ZERO);
-        List<Route> slowed = context.ids().stream()
-                .flatMap(from -> others(from).stream().map(to -> new Route(from, to)))
+        List<SimRoute> slowed = context.ids().stream()
+                .flatMap(from -> others(from).stream().map(to -> new SimRoute(from, to)))
                 .filter(route -> !away.contains(route.from()) && !away.contains(route.to()))
                 .filter(route -> random.nextBoolean())
                 .toList();
@@ -275,7 +275,7 @@ final class TriggeredFaults implements SimNetwork.Tap {
             faultSchedule.later(random, 5, 100, () -> {
                 context.note(away + " hears no other server");
                 away.forEach(leader ->
-                        others(leader).forEach(other -> environment.network().cut(new Route(other, leader))));
+                        others(leader).forEach(other -> environment.network().cut(new SimRoute(other, leader))));
             });
         });
         faultSchedule.later(random, 1200, 2000, () -> {

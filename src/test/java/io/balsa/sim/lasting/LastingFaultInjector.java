@@ -5,8 +5,8 @@ import io.balsa.sim.cluster.Cluster;
 import io.balsa.sim.fixture.ClusterServer;
 import io.balsa.sim.fixture.SimProcessor;
 import io.balsa.sim.network.NetworkConditions;
-import io.balsa.sim.network.Route;
 import io.balsa.sim.network.SimNetwork;
+import io.balsa.sim.network.SimRoute;
 import io.balsa.sim.plan.LastingFault;
 import io.balsa.sim.plan.LastingPlan;
 import java.time.Duration;
@@ -105,12 +105,12 @@ final class LastingFaultInjector {
         };
     }
 
-    private List<Route> routes(BiPredicate<NodeId, NodeId> where) {
-        List<Route> routes = new ArrayList<>();
+    private List<SimRoute> routes(BiPredicate<NodeId, NodeId> where) {
+        List<SimRoute> routes = new ArrayList<>();
         for (NodeId from : cluster.ids()) {
             cluster.ids().stream()
                     .filter(to -> !to.equals(from) && where.test(from, to))
-                    .forEach(to -> routes.add(new Route(from, to)));
+                    .forEach(to -> routes.add(new SimRoute(from, to)));
         }
         return routes;
     }

@@ -35,11 +35,11 @@ public final class SimNetwork {
     private final SimRuntime runtime;
     private final WireCodec wireCodec;
     private final SplittableRandom random;
-    private final Set<Route> cut = new HashSet<>();
-    private final TreeMap<Route, NetworkConditions> routeConditions = new TreeMap<>();
+    private final Set<SimRoute> cut = new HashSet<>();
+    private final TreeMap<SimRoute, NetworkConditions> routeConditions = new TreeMap<>();
     private final Traffic traffic = new Traffic();
     private final List<Tap> taps = new ArrayList<>();
-    private final Map<Route, Long> lastArrivals = new HashMap<>();
+    private final Map<SimRoute, Long> lastArrivals = new HashMap<>();
     private boolean encodes = true;
     private boolean ordered;
     private NetworkConditions conditions = NetworkConditions.RELIABLE;
@@ -53,7 +53,7 @@ public final class SimNetwork {
     }
 
     /** One message on its way; {@code bulk} when it takes the path for large ones. */
-    public record Transmission(Route route, Object message, boolean bulk) {}
+    public record Transmission(SimRoute route, Object message, boolean bulk) {}
 
     /** A message as its sender meant it, with the frame that the receiver gets. */
     private record EncodedTransmission(Transmission transmission, WireCodec.Frame frame, Consumer<Object> arrive) {}
@@ -104,17 +104,17 @@ public final class SimNetwork {
     }
 
     /** Sets the conditions of one route. */
-    public void use(Route route, NetworkConditions there) {
+    public void use(SimRoute route, NetworkConditions there) {
         routeConditions.put(route, there);
     }
 
-    public void cut(Route route) {
+    public void cut(SimRoute route) {
         cut.add(route);
     }
 
     public void cutBoth(NodeId one, NodeId other) {
-        cut.add(new Route(one, other));
-        cut.add(new Route(other, one));
+        cut.add(new SimRoute(one, other));
+        cut.add(new SimRoute(other, one));
     }
 
     /** The parties of this side and all other parties no longer hear each other. */
@@ -126,11 +126,11 @@ public final class SimNetwork {
 
     /** These two hear each other again. */
     public void heal(NodeId one, NodeId other) {
-        cut.remove(new Route(one, other));
-        cut.remove(new Route(other, one));
+        cut.remove(new SimRoute(one, other));
+        cut.remove(new SimRoute(other, one));
     }
 
-    public boolean isCut(Route route) {
+    public boolean isCut(SimRoute route) {
         return cut.contains(route);
     }
 
@@ -207,7 +207,7 @@ public final class SimNetwork {
     }
 
     private void travel(EncodedTransmission encoded, Object passed) {
-        Route route = encoded.transmission().route();
+        SimRoute route = encoded.transmission().route();
         NetworkConditions here = routeConditions.getOrDefault(route, conditions);
         if (random.nextDouble() < here.loss()) {
             traffic.lost++;
@@ -247,7 +247,7 @@ public final class SimNetwork {
         });
     }
 
-    private long inOrder(Route route, long delay) {
+    private long inOrder(SimRoute route, long delay) {
         return ordered ? lastArrivals.merge(route, runtime.nanos() + delay, Math::max) - runtime.nanos() : delay;
     }
 

@@ -1,6 +1,6 @@
 /**
- * {@link SimNetwork} delivers messages under {@link NetworkConditions}, and can cut each {@link Route}. Checks see the
- * messages through a {@link SimNetwork.Tap}.
+ * {@link SimNetwork} delivers messages under {@link NetworkConditions}, and can cut each {@link SimRoute}. Checks see
+ * the messages through a {@link SimNetwork.Tap}.
  */
 @InternalApi
 package io.balsa.sim.network;

@@ -9,8 +9,8 @@ import io.balsa.protocol.RaftMessage;
 import io.balsa.protocol.link.Link;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.protocol.reply.ClientReply;
-import io.balsa.sim.network.Route;
 import io.balsa.sim.network.SimNetwork.Transmission;
+import io.balsa.sim.network.SimRoute;
 import io.balsa.sim.runtime.SimProcess;
 import io.balsa.sim.runtime.SimSystem;
 import java.util.Collection;
@@ -38,7 +38,7 @@ public final class SimDialer implements Dialer {
         this.id = id;
         this.environment = environment;
         this.servers = List.copyOf(servers);
-        servers.forEach(server -> forwarders.put(server.id(), new Forwarders(new Route(server.id(), id))));
+        servers.forEach(server -> forwarders.put(server.id(), new Forwarders(new SimRoute(server.id(), id))));
     }
 
     @Override
@@ -58,14 +58,14 @@ public final class SimDialer implements Dialer {
 
     /** The actors that forward the replies of one server, and the references that these are for. */
     private final class Forwarders {
-        private final Route route;
+        private final SimRoute route;
         private ActorRef<ClientReply> small;
         private ActorRef<ClientReply> bulk;
         private ActorRef<AdminReply> admin;
         private Client client;
         private ActorRef<AdminReply> adminClient;
 
-        Forwarders(Route route) {
+        Forwarders(SimRoute route) {
             this.route = route;
             SimSystem system = environment.system();
             String name = id.name();
@@ -131,7 +131,7 @@ public final class SimDialer implements Dialer {
             Forwarders replyTo = forwarders.get(server.id());
             if (replyTo.areReady()) {
                 Transmission transmission =
-                        new Transmission(new Route(id, server.id()), withForwarders(message, replyTo), large);
+                        new Transmission(new SimRoute(id, server.id()), withForwarders(message, replyTo), large);
                 environment.network().send(process, transmission, server::receive);
             }
         }

@@ -4,8 +4,8 @@ import io.balsa.model.NodeId;
 import io.balsa.protocol.RaftMessage;
 import io.balsa.protocol.link.Link;
 import io.balsa.role.peer.Links;
-import io.balsa.sim.network.Route;
 import io.balsa.sim.network.SimNetwork.Transmission;
+import io.balsa.sim.network.SimRoute;
 import io.balsa.sim.runtime.SimProcess;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -17,13 +17,13 @@ record SimLinks(
 
     @Override
     public Link open(NodeId peer, String address, ActorContext<RaftMessage> context) {
-        return new Directed(new Route(from, peer));
+        return new Directed(new SimRoute(from, peer));
     }
 
     private final class Directed implements Link {
-        private final Route route;
+        private final SimRoute route;
 
-        Directed(Route route) {
+        Directed(SimRoute route) {
             this.route = route;
         }
 

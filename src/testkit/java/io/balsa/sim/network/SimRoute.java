@@ -3,13 +3,13 @@ package io.balsa.sim.network;
 import io.balsa.model.NodeId;
 
 /** One direction between two parties, servers or clients. */
-public record Route(NodeId from, NodeId to) implements Comparable<Route> {
-    public Route back() {
-        return new Route(to, from);
+public record SimRoute(NodeId from, NodeId to) implements Comparable<SimRoute> {
+    public SimRoute back() {
+        return new SimRoute(to, from);
     }
 
     @Override
-    public int compareTo(Route other) {
+    public int compareTo(SimRoute other) {
         int first = from.compareTo(other.from);
         return first != 0 ? first : to.compareTo(other.to);
     }

@@ -6,8 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** The progress of each follower, as the leader reports it. */
-public final class Followers {
-    private Followers() {}
+public final class FollowerTable {
+    private FollowerTable() {}
 
     private record Replication(String leader, long term, long last, long commit, List<Follower> followers) {}
 

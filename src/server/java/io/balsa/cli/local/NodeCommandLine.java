@@ -9,13 +9,13 @@ import java.util.List;
  * @param command the words of the command, without the node's configuration file, which comes last
  * @param javaOpts flags for the JVM in {@code JAVA_OPTS}; flags that the variable has already take precedence
  */
-public record NodeCommand(List<String> command, String javaOpts) {
+public record NodeCommandLine(List<String> command, String javaOpts) {
     /**
      * Returns the command {@code bin/node.sh}.
      *
      * @param home holds {@code bin/node.sh}
      */
-    public static NodeCommand script(Path home, String javaOpts) {
-        return new NodeCommand(List.of(home.resolve("bin/node.sh").toString()), javaOpts);
+    public static NodeCommandLine script(Path home, String javaOpts) {
+        return new NodeCommandLine(List.of(home.resolve("bin/node.sh").toString()), javaOpts);
     }
 }

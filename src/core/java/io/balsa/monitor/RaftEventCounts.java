@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** Counts the events of a node from its start, so that a registry that comes later misses none. */
-public final class EventCounts {
+public final class RaftEventCounts {
     private final Map<Class<?>, Long> counts = new ConcurrentHashMap<>();
     private volatile long snapshotBytes;
 
