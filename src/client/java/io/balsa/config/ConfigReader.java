@@ -37,6 +37,8 @@ final class ConfigReader {
     /** A set, because some values are read twice. */
     private final Set<Problem> problems = new LinkedHashSet<>();
 
+    private final Set<Problem> warnings = new LinkedHashSet<>();
+
     private final Set<String> unusable = new HashSet<>();
 
     /**
@@ -157,6 +159,16 @@ final class ConfigReader {
 
     void add(Optional<ConfigOrigin> place, String text) {
         problems.add(place.map(origin -> Problem.at(origin, text)).orElse(new Problem(source, 0, text)));
+    }
+
+    /** Records a setting that has no effect, or probably another one than was meant. A node starts with it. */
+    void warn(Problem warning) {
+        warnings.add(warning);
+    }
+
+    /** Returns the warnings, sorted by file and line. */
+    List<Problem> warnings() {
+        return warnings.stream().sorted().toList();
     }
 
     /**

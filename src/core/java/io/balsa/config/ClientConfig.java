@@ -8,8 +8,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /**
  * The configuration of a client, read from the file of any node or from the part that all nodes share. Environment
@@ -36,7 +38,16 @@ public record ClientConfig(
      * @throws BadConfigException naming every problem at once
      */
     public static ClientConfig load(Path file, Map<String, String> environment) {
-        return read(ConfigFiles.reader(ConfigFiles.load(file, environment), file.toString()), environment);
+        return load(file, environment, ConfigWarnings::log);
+    }
+
+    /** Does the same, and hands over the warnings instead of logging them. */
+    public static ClientConfig load(Path file, Map<String, String> environment, Consumer<Problem> warnings) {
+        Config parsed = ConfigFiles.parse(file);
+        ConfigReader configReader = ConfigFiles.reader(ConfigFiles.load(parsed, environment), file.toString());
+        StrayKeys.ofClient(configReader, parsed);
+        UnknownKeys.warnOfVariables(configReader, environment);
+        return read(configReader, environment, warnings);
     }
 
     /**
@@ -45,10 +56,13 @@ public record ClientConfig(
      * @throws BadConfigException naming every problem at once
      */
     public static ClientConfig ofApplication(Config config) {
-        return read(ConfigFiles.reader(ConfigFiles.withDefaults(config), "configuration"), Map.of());
+        ConfigReader configReader = ConfigFiles.reader(ConfigFiles.withDefaults(config), "configuration");
+        StrayKeys.ofApplication(configReader);
+        return read(configReader, Map.of(), ConfigWarnings::log);
     }
 
-    private static ClientConfig read(ConfigReader configReader, Map<String, String> environment) {
+    private static ClientConfig read(
+            ConfigReader configReader, Map<String, String> environment, Consumer<Problem> warnings) {
         UnknownKeys.report(configReader);
         UnknownKeys.report(configReader, environment);
         SettingsReader reader = new SettingsReader(configReader);
@@ -59,6 +73,8 @@ public record ClientConfig(
         ClientSettings settings = reader.client();
         reader.checkTls();
         configReader.read("raft.extension.survive-downing", ValueType.SWITCH);
+        DoubtfulValues.check(configReader);
+        configReader.warnings().forEach(warnings);
         configReader.throwIfInvalid();
         return new ClientConfig(clusterId, group, members, settings, configReader.config());
     }
@@ -69,6 +85,11 @@ public record ClientConfig(
      * @throws BadConfigException naming every problem at once
      */
     public static ClientConfig of(Map<String, String> environment) {
+        return of(environment, ConfigWarnings::log);
+    }
+
+    /** Does the same, and hands over the warnings instead of logging them. */
+    public static ClientConfig of(Map<String, String> environment, Consumer<Problem> warnings) {
         ConfigReader configReader = ConfigFiles.reader(ConfigFiles.load(environment), "environment");
         UnknownKeys.report(configReader, environment);
         SettingsReader reader = new SettingsReader(configReader);
@@ -76,15 +97,24 @@ public record ClientConfig(
         String group = configReader.origin("raft.group").isPresent() ? reader.group() : "";
         ClientSettings settings = reader.client();
         reader.checkTls();
+        UnknownKeys.warnOfVariables(configReader, environment);
+        DoubtfulValues.check(configReader);
+        configReader.warnings().forEach(warnings);
         configReader.throwIfInvalid();
         return new ClientConfig(clusterId, group, new TreeMap<>(), settings, configReader.config());
     }
 
     /** Does {@link #of} for a client on HTTP. The result may lack the defaults that this client does not need. */
-    public static ClientConfig ofHttp(Map<String, String> environment) {
-        return HttpClientSettings.ofVariables(environment)
-                .map(config -> new ClientConfig("", "", new TreeMap<>(), ClientSettings.of(config), config))
-                .orElseGet(() -> of(environment));
+    public static ClientConfig ofHttp(Map<String, String> environment, Consumer<Problem> warnings) {
+        Optional<Config> known = HttpClientSettings.ofVariables(environment);
+        if (known.isEmpty()) {
+            return of(environment, warnings);
+        }
+        ConfigReader configReader = HttpClientSettings.reader(known.get());
+        UnknownKeys.warnOfVariables(configReader, environment);
+        DoubtfulValues.check(configReader);
+        configReader.warnings().forEach(warnings);
+        return new ClientConfig("", "", new TreeMap<>(), ClientSettings.of(known.get()), known.get());
     }
 
     /**

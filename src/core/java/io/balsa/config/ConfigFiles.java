@@ -30,6 +30,7 @@ final class ConfigFiles {
 
     private static final String UTF16 = "is in UTF-16, as Notepad and PowerShell save it. Use UTF-8";
     private static final String QUOTES = "the line has typographic quotation marks; HOCON knows only straight ones. ";
+    private static final String BACKSLASH = ". In a path of Windows, write / for each backslash";
     private static final String SYNTAX = ". Check the braces, brackets and quotation marks up to this line";
 
     private ConfigFiles() {}
@@ -40,7 +41,12 @@ final class ConfigFiles {
      *     value that is not set
      */
     static Config load(Path file, Map<String, String> environment) {
-        return withDefaults(overrides(environment).withFallback(parse(file)));
+        return load(parse(file), environment);
+    }
+
+    /** Does the same with a file that was {@linkplain #parse parsed}. */
+    static Config load(Config file, Map<String, String> environment) {
+        return withDefaults(overrides(environment).withFallback(file));
     }
 
     /** Returns all layers except a file. */
@@ -122,7 +128,8 @@ final class ConfigFiles {
         return layer;
     }
 
-    private static Config parse(Path file) {
+    /** Returns a file with its includes, not resolved. */
+    static Config parse(Path file) {
         if (!Files.isRegularFile(file) || !Files.isReadable(file)) {
             String what = Files.exists(file) ? "not a file that can be read" : "no such file";
             throw new BadConfigException(List.of(new Problem(file.toString(), 0, what)));
@@ -163,7 +170,8 @@ final class ConfigFiles {
             return new BadConfigException(List.of(Problem.at(failure.origin().withLineNumber(-1), UTF16)));
         }
         boolean quotes = saved.hasTypographicQuotes(failure.origin().lineNumber());
-        String next = failure instanceof ConfigException.Parse ? SYNTAX : "";
+        String advice = saved.hasBackslash(failure.origin().lineNumber()) ? BACKSLASH : SYNTAX;
+        String next = failure instanceof ConfigException.Parse ? advice : "";
         return new BadConfigException(List.of(Problem.at(failure.origin(), quotes ? QUOTES + text : text + next)));
     }
 }

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -43,7 +44,42 @@ public record NodeConfig(
     }
 
     static NodeConfig load(Path file, Map<String, String> environment) {
-        return of(ConfigFiles.load(file, environment), file.toString(), environment, ThisHost::real);
+        return load(file, environment, ConfigWarnings::log);
+    }
+
+    /**
+     * Does {@link #load(Path)}, and hands over the warnings instead of logging them.
+     *
+     * @param warnings gets the settings that have no effect, or probably another one than was meant
+     */
+    @InternalApi
+    public static NodeConfig load(Path file, Map<String, String> environment, Consumer<Problem> warnings) {
+        Config parsed = ConfigFiles.parse(file);
+        ConfigReader configReader = reader(ConfigFiles.load(parsed, environment), file.toString());
+        StrayKeys.ofNode(configReader, parsed);
+        UnknownKeys.warnOfVariables(configReader, environment);
+        return read(configReader, environment, ThisHost::real, warnings);
+    }
+
+    /**
+     * Completes the settings that the options of {@code bin/node.sh} have made instead of a file. Warns of the
+     * variables and system properties that they override.
+     *
+     * @throws BadConfigException naming every problem at once
+     */
+    @InternalApi
+    public static NodeConfig ofOptions(Config options, Map<String, String> environment, Consumer<Problem> warnings) {
+        Config layers = ConfigFiles.load(environment);
+        ConfigReader configReader = reader(options.withFallback(layers), "configuration");
+        StrayKeys.ofNode(configReader, options);
+        UnknownKeys.warnOfVariables(configReader, environment);
+        options.entrySet().forEach(option -> ConfigReader.find(layers, option.getKey())
+                .filter(given -> !ConfigReader.isDefault(given.origin()) && !given.equals(option.getValue()))
+                .ifPresent(given -> configReader.warn(Problem.at(
+                        given.origin(),
+                        "has no effect, because " + option.getValue().origin().description() + " sets "
+                                + option.getKey() + ". Start the node with a configuration file"))));
+        return read(configReader, environment, ThisHost::real, warnings);
     }
 
     /**
@@ -83,8 +119,20 @@ public record NodeConfig(
      * @param source the source to name for problems that have no place in a file
      */
     static NodeConfig of(Config config, String source, Map<String, String> environment, Supplier<ThisHost> host) {
-        ConfigReader configReader =
-                ConfigFiles.reader(PekkoSettings.complete(ConfigFiles.withDefaults(config)), source);
+        ConfigReader configReader = reader(config, source);
+        StrayKeys.ofApplication(configReader);
+        return read(configReader, environment, host, ConfigWarnings::log);
+    }
+
+    private static ConfigReader reader(Config config, String source) {
+        return ConfigFiles.reader(PekkoSettings.complete(ConfigFiles.withDefaults(config)), source);
+    }
+
+    private static NodeConfig read(
+            ConfigReader configReader,
+            Map<String, String> environment,
+            Supplier<ThisHost> host,
+            Consumer<Problem> warnings) {
         UnknownKeys.report(configReader);
         UnknownKeys.report(configReader, environment);
         SettingsReader reader = new SettingsReader(configReader);
@@ -96,6 +144,11 @@ public record NodeConfig(
         CrossChecks.check(configReader, settings);
         CrossChecks.check(configReader, settings, http);
         RequiredPekkoEntries.check(configReader);
+        DoubtfulValues values = DoubtfulValues.check(configReader);
+        if (configReader.usable("raft.tls", "raft.tls.enabled")) {
+            values.checkNode(settings, http);
+        }
+        configReader.warnings().forEach(warnings);
         configReader.throwIfInvalid();
         PeerAddress self = PeerAddress.parse(settings.address());
         Config named = DiscoveryReader.named(configReader.config(), settings.nodeId());

@@ -20,7 +20,7 @@ final class RenamedSettings {
                     "raft.state-machine",
                     "raft.membership.max-strangers",
                     "raft.membership.max-unknown-nodes"),
-            LoggerFactory.getLogger(RenamedSettings.class)::info);
+            line -> LoggerFactory.getLogger(RenamedSettings.class).info(line));
 
     private final Map<String, String> successors;
     private final Consumer<String> log;

@@ -17,8 +17,6 @@ import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Reads {@link Settings}, {@link ClientSettings} and {@link HttpSettings}, and checks each value on its own. {@link
@@ -32,13 +30,11 @@ final class SettingsReader {
     private static final String NO_FOLDER = "names no folder. Write \".\" for the working directory";
 
     /** Earlier versions accepted any name. A node that used another folder now would start without its data. */
-    private static final String IN_USE = "{} = \"{}\" {}. The node goes on with its data in {}; before you change the"
+    private static final String IN_USE = "%s = \"%s\" %s. The node goes on with its data in %s; before you change the"
             + " setting, stop the node and move that folder to the same place below the new one";
 
     private static final String SEARCH =
             ". If the node has run before, its data is in a folder of that name where it was started: move it first";
-
-    private static final Logger LOG = LoggerFactory.getLogger(SettingsReader.class);
 
     private final ConfigReader configReader;
     private final ClientSettingsReader client;
@@ -234,11 +230,14 @@ final class SettingsReader {
         String text = configReader.read(key, ValueType.TEXT);
         Path folder =
                 configReader.path(key, text, "must be the path of a folder").resolve(own);
-        Optional<String> mistake =
-                text.isBlank() ? Optional.of(NO_FOLDER) : UnexpandedPath.hint(key, text, configReader.origin(key));
+        Optional<String> mistake = text.isBlank()
+                ? Optional.of(NO_FOLDER)
+                : UnexpandedPath.hint(key, text, configReader.origin(key)).or(() -> UnexpandedPath.leftover(text));
         mistake.ifPresent(why -> {
             if (Files.isDirectory(folder)) {
-                LOG.warn(IN_USE, key, text, why, folder.toAbsolutePath());
+                configReader.warn(Problem.at(
+                        configReader.config().getValue(key).origin(),
+                        IN_USE.formatted(key, text, why, folder.toAbsolutePath())));
             } else {
                 configReader.reject(key, folder.isAbsolute() || text.isBlank() ? why : why + SEARCH);
             }

@@ -11,21 +11,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Reports unknown keys under {@code raft}, and environment variables and system properties with a name similar to that
  * of a setting. Suggests the right name.
  */
 final class UnknownKeys {
-    private static final Logger LOG = LoggerFactory.getLogger(UnknownKeys.class);
-
-    /** The system properties that have been looked at, because the warm-up reads further configurations. */
-    private static final Set<String> SEEN = ConcurrentHashMap.newKeySet();
-
     /** A variable of the command line, which has no key. */
     private static final String ENDPOINTS = "RAFT_ENDPOINTS";
 
@@ -46,14 +38,11 @@ final class UnknownKeys {
     /** Reports environment variables and system properties that are not read, but are similar to one that is. */
     static void report(ConfigReader configReader, Map<String, String> environment) {
         for (String name : new TreeSet<>(System.getProperties().stringPropertyNames())) {
-            if (name.startsWith("raft.") && SEEN.add(name)) {
-                warnOfProperty(name);
+            if (name.startsWith("raft.")) {
+                warnOfProperty(configReader, name);
             }
         }
-        Set<String> variables = new TreeSet<>(Set.of(ENDPOINTS));
-        RenamedSettings.KNOWN
-                .with(names(configReader.known()))
-                .forEach(key -> variables.add(ConfigReader.variable(key)));
+        Set<String> variables = variables(configReader);
         for (String name : new TreeSet<>(environment.keySet())) {
             boolean link = ServiceLinks.isOne(name, environment.get(name));
             if (name.startsWith("RAFT_") && !variables.contains(name) && !link) {
@@ -66,15 +55,53 @@ final class UnknownKeys {
     }
 
     /**
+     * Warns of the variables that seem to be for Balsa's own programs, are not read, and are no error for {@link
+     * #report(ConfigReader, Map)}. An application may have such variables for itself.
+     */
+    static void warnOfVariables(ConfigReader configReader, Map<String, String> environment) {
+        Set<String> variables = variables(configReader);
+        environment.forEach((name, value) -> {
+            if (variables.contains(name) || !mayBeMeant(name) || ServiceLinks.isOne(name, value)) {
+                return;
+            }
+            String own = ConfigReader.variable(name).replaceFirst("^BALSA_", "RAFT_");
+            boolean isPrefixed = name.startsWith("RAFT_");
+            List<String> meant = variables.stream()
+                    .filter(known ->
+                            known.equals(own) || (isPrefixed && known.endsWith(name.substring("RAFT".length()))))
+                    .toList();
+            if (isPrefixed ? Spelling.closest(name, variables).isEmpty() : !meant.isEmpty()) {
+                String advice = meant.isEmpty()
+                        ? "No setting has this name"
+                        : "Did you mean " + String.join(" or ", meant) + "?";
+                configReader.warn(new Problem("environment variable " + name, 0, "is not read. " + advice));
+            }
+        });
+    }
+
+    private static boolean mayBeMeant(String variable) {
+        return variable.regionMatches(true, 0, "raft", 0, 4) || variable.regionMatches(true, 0, "balsa", 0, 5);
+    }
+
+    private static Set<String> variables(ConfigReader configReader) {
+        Set<String> variables = new TreeSet<>(Set.of(ENDPOINTS));
+        RenamedSettings.KNOWN
+                .with(names(configReader.known()))
+                .forEach(key -> variables.add(ConfigReader.variable(key)));
+        return variables;
+    }
+
+    /**
      * Warns of a system property that is not read, but has a name similar to one that is. It is no error, because
      * another library in the JVM may read it.
      */
-    private static void warnOfProperty(String name) {
+    private static void warnOfProperty(ConfigReader configReader, String name) {
         Set<String> known = new TreeSet<>(
                 RenamedSettings.KNOWN.with(names(ClassPath.unresolvedDefaults().getObject("raft"))));
         if (!known.contains(name) && !isInOpenSection(name)) {
             Spelling.closest(name, known)
-                    .ifPresent(meant -> LOG.warn("the system property {} is not read. Did you mean {}?", name, meant));
+                    .ifPresent(meant -> configReader.warn(
+                            new Problem("the system property " + name, 0, "is not read. Did you mean " + meant + "?")));
         }
     }
 

@@ -6,6 +6,7 @@ import io.balsa.Raft;
 import io.balsa.client.Connection;
 import io.balsa.config.ClassPath;
 import io.balsa.config.ClientConfig;
+import io.balsa.config.ConfigWarnings;
 import io.balsa.config.NodeConfig;
 import io.balsa.machine.StateMachine;
 import io.balsa.node.ConfiguredMachines;
@@ -58,6 +59,7 @@ final class RaftRuntime {
     }
 
     private static RaftRuntime startOrResume(ExtendedActorSystem system) {
+        ConfigWarnings.logStrayKeys(system.settings().config());
         Config settings = NodeConfig.withOwnName(system.settings().config().withOnlyPath("raft"));
         RaftRuntime survivor = SURVIVORS.remove(settings);
         if (survivor != null) {

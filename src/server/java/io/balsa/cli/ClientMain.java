@@ -4,6 +4,7 @@ import io.balsa.cli.offline.BackupSource;
 import io.balsa.config.ClientConfig;
 import io.balsa.config.HttpEndpoint;
 import io.balsa.config.InstalledFile;
+import io.balsa.config.Problem;
 import io.balsa.config.host.NameCache;
 import io.balsa.config.host.Preloading;
 import io.balsa.show.Answer;
@@ -17,7 +18,9 @@ import java.time.Duration;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
@@ -102,6 +105,7 @@ public final class ClientMain implements Callable<Integer>, Console, BackupSourc
     /** The prompt at which this line was typed; empty for a command line of its own. */
     private final Optional<ClientMain> prompt;
 
+    private final Set<Problem> warned = ConcurrentHashMap.newKeySet();
     private Cluster cluster;
 
     private ClientMain(TerminalContext terminalContext, Optional<ClientMain> prompt) {
@@ -253,20 +257,32 @@ public final class ClientMain implements Callable<Integer>, Console, BackupSourc
     }
 
     private ClusterAddresses fromOptions() {
+        if (endpoints != null && endpoints.isBlank()) {
+            throw Failure.usage("--endpoints is empty", "name a node, or leave the option out for the default cluster");
+        }
         Map<String, String> environment = terminalContext.environment();
         String endpointList = endpoints != null || config != null ? endpoints : endpointsIn(environment);
         if (endpointList != null && !endpointList.isBlank()) {
             if (config != null) {
-                return ClusterAddresses.parse(endpointList, ClientConfig.load(resolve(config), environment));
+                return ClusterAddresses.parse(
+                        endpointList, ClientConfig.load(resolve(config), environment, this::warn));
             }
             boolean http = HttpEndpoint.isMeant(endpointList);
             return ClusterAddresses.parse(
-                    endpointList, http ? ClientConfig.ofHttp(environment) : ClientConfig.of(environment));
+                    endpointList,
+                    http ? ClientConfig.ofHttp(environment, this::warn) : ClientConfig.of(environment, this::warn));
         }
         return config == null
                 ? ExampleCluster.orDevelopmentNode(
-                        ClusterAddresses.of(ClientConfig.load(installedConfig(), environment)))
-                : ClusterAddresses.of(ClientConfig.load(resolve(config), environment));
+                        ClusterAddresses.of(ClientConfig.load(installedConfig(), environment, this::warn)))
+                : ClusterAddresses.of(ClientConfig.load(resolve(config), environment, this::warn));
+    }
+
+    /** Prints a warning once, although each line of a prompt may read the configuration again. */
+    private void warn(Problem warning) {
+        if (warned.add(warning)) {
+            output().remark("warning: " + warning.place() + " " + warning.text());
+        }
     }
 
     private static String endpointsIn(Map<String, String> environment) {

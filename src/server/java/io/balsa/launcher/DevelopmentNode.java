@@ -1,8 +1,10 @@
 package io.balsa.launcher;
 
 import com.typesafe.config.ConfigFactory;
+import io.balsa.config.ConfigWarnings;
 import io.balsa.config.HttpSettings;
 import io.balsa.config.NodeConfig;
+import io.balsa.config.Problem;
 import io.balsa.protocol.RaftMessage;
 import java.io.File;
 import java.io.IOException;
@@ -17,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.pekko.Done;
@@ -52,6 +55,11 @@ final class DevelopmentNode {
      * @throws io.balsa.config.BadConfigException when one of them is invalid
      */
     DevelopmentNode(int port, boolean temporary, Map<String, String> environment) {
+        this(port, temporary, environment, ConfigWarnings::log);
+    }
+
+    /** Does the same, and hands over the warnings about the variables instead of logging them. */
+    DevelopmentNode(int port, boolean temporary, Map<String, String> environment, Consumer<Problem> warnings) {
         this.port = port;
         this.temporaryFolder = temporary ? Optional.of(unusedFolder()) : Optional.empty();
         String name = port == DEFAULT_PORT ? "dev" : "dev-" + port;
@@ -69,7 +77,7 @@ final class DevelopmentNode {
                 "raft.http.host",
                 HOST));
         temporaryFolder.ifPresent(folder -> settings.put("raft.data-dir", folder.toString()));
-        this.config = NodeConfig.of(ConfigFactory.parseMap(settings, "--dev"), environment);
+        this.config = NodeConfig.ofOptions(ConfigFactory.parseMap(settings, "--dev"), environment, warnings);
     }
 
     /** Returns a folder that does not exist. The node creates it when it starts. */

@@ -2,6 +2,7 @@ package io.balsa.launcher;
 
 import io.balsa.cli.UnknownOption;
 import io.balsa.config.NodeConfig;
+import io.balsa.config.Problem;
 import io.balsa.config.Settings;
 import io.balsa.measure.ProgramInfo;
 import io.balsa.show.EffectiveConfig;
@@ -70,6 +71,8 @@ final class NodeCommand implements Callable<Integer> {
             description = "Only print the effective configuration: each key, and where it is set.")
     private boolean print;
 
+    private int warnings;
+
     private NodeCommand() {}
 
     /** The version in the manifest of the jar. */
@@ -130,11 +133,19 @@ final class NodeCommand implements Callable<Integer> {
     }
 
     private DevelopmentNode developmentNode() {
-        return new DevelopmentNode(port == null ? DevelopmentNode.DEFAULT_PORT : port, temporary, System.getenv());
+        int own = port == null ? DevelopmentNode.DEFAULT_PORT : port;
+        return new DevelopmentNode(own, temporary, System.getenv(), this::warn);
+    }
+
+    private void warn(Problem warning) {
+        warnings++;
+        spec.commandLine().getErr().println("warning: " + warning.place() + " " + warning.text());
     }
 
     private NodeExitCode checkOrPrint() {
-        NodeConfig config = development ? developmentNode().config() : NodeConfig.load(NodeStarter.file(conf));
+        NodeConfig config = development
+                ? developmentNode().config()
+                : NodeConfig.load(NodeStarter.file(conf), System.getenv(), this::warn);
         if (print) {
             spec.commandLine().getOut().println(EffectiveConfig.lines(config.actorSystemConfig()));
             return NodeExitCode.OK;
@@ -155,7 +166,10 @@ final class NodeCommand implements Callable<Integer> {
         PrintWriter out = spec.commandLine().getOut();
         machines.own().forEach((name, type) -> out.println("machine " + name + ": " + type.name()));
         Settings settings = config.settings();
-        out.printf(Locale.ROOT, "%s of %s/%s: ok%n", settings.nodeId(), settings.clusterId(), settings.group());
+        String verdict =
+                warnings == 0 ? "ok" : "can start, with " + warnings + (warnings == 1 ? " warning" : " warnings");
+        out.printf(
+                Locale.ROOT, "%s of %s/%s: %s%n", settings.nodeId(), settings.clusterId(), settings.group(), verdict);
         return NodeExitCode.OK;
     }
 }

@@ -306,7 +306,7 @@ final class ArchitectureTest {
             .that()
             .resideOutsideOfPackages("io.balsa.threads", "io.balsa.spring..", "io.balsa.testkit..", "io.balsa.sim..")
             .and()
-            .haveNameNotMatching(".*\\.(ConfigFiles|RenamedSettings|SettingsReader|UnknownKeys|PekkoVersions.*)")
+            .haveNameNotMatching(".*\\.(ConfigFiles|RenamedSettings|ConfigWarnings|PekkoVersions.*)")
             .should()
             .callMethodWhere(
                     DescribedPredicate.describe("gets a logger that waits; use QueuedLogger", call -> call.getName()

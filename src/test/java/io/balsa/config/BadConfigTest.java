@@ -309,7 +309,7 @@ final class BadConfigTest {
         Files.createDirectories(data);
 
         ListAppender<ILoggingEvent> lines = new ListAppender<>();
-        Logger logger = (Logger) LoggerFactory.getLogger(SettingsReader.class);
+        Logger logger = (Logger) LoggerFactory.getLogger(ConfigWarnings.class);
         lines.start();
         logger.addAppender(lines);
         try {

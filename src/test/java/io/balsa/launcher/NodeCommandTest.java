@@ -38,6 +38,17 @@ final class NodeCommandTest {
     }
 
     @Test
+    void checkDoesNotSayOkOverASettingThatIsIgnored() throws IOException {
+        Path file = Files.writeString(
+                folder.resolve("node.conf"),
+                "raft { cluster-id = c, node-id = n, peers.n = \"127.0.0.1:7051\" }\nhttp.port = 9000\n");
+
+        assertThat(run(file.toString(), "--check")).isZero();
+        assertThat(err.toString()).startsWith("warning: ").contains("node.conf:2 http.port  is outside raft { }");
+        assertThat(out).hasToString("n of c/main: can start, with 1 warning\n");
+    }
+
+    @Test
     void everyMistakeIsReportedAndEndsWith6() throws IOException {
         Path file = Files.writeString(folder.resolve("node.conf"), "raft.node-id = n\nraft.colour = blue\n");
 

@@ -39,9 +39,39 @@ public final class FileText {
 
     /** Returns whether a line, counted from 1, has the curved quotation marks of word processors. */
     public boolean hasTypographicQuotes(int line) {
+        return TYPOGRAPHIC.matcher(line(line)).find();
+    }
+
+    /** Returns whether a line, counted from 1, has a backslash. */
+    public boolean hasBackslash(int line) {
+        return line(line).contains("\\");
+    }
+
+    /** Returns whether a comment follows a value without quotes directly, so that it may be the rest of that value. */
+    public boolean isCutOff(int line, String value) {
+        String text = line(line);
+        return (text.contains(value + "#") || text.contains(value + "//"))
+                && Pattern.compile("[=:]\\s*" + Pattern.quote(value) + "(#|//)\\S")
+                        .matcher(text)
+                        .find()
+                && !value.isEmpty();
+    }
+
+    /** Returns how often the file gives a value to a key with the same last part as this one, in any section. */
+    public long assignments(String key) {
+        return assignments(new String(bytes, StandardCharsets.UTF_8), key);
+    }
+
+    static long assignments(String text, String key) {
+        String name = key.substring(key.lastIndexOf('.') + 1);
+        return Pattern.compile(Pattern.quote(name) + "\"?\\s*[=:]")
+                .matcher(text)
+                .results()
+                .count();
+    }
+
+    private String line(int number) {
         List<String> lines = lines();
-        return line > 0
-                && line <= lines.size()
-                && TYPOGRAPHIC.matcher(lines.get(line - 1)).find();
+        return number > 0 && number <= lines.size() ? lines.get(number - 1) : "";
     }
 }

@@ -8,12 +8,10 @@ import java.io.File;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.regex.Pattern;
 
-/**
- * Finds keys that appear twice in one section of a file. HOCON silently uses the last one. Overriding a key of an
- * included file, or of an earlier section, is intended and not reported.
- */
+/** Finds keys that a file sets twice. HOCON silently uses the last value. */
 public final class RepeatedKeys {
     /** A text that does not occur in configurations. */
     private static final String MARK = "\"\uE000\"";
@@ -23,14 +21,37 @@ public final class RepeatedKeys {
     private final Map<String, Optional<ConfigDocument>> documents = new HashMap<>();
 
     /**
-     * Looks for a second value of a key in the file that its value comes from.
+     * Looks for a second value of a key in the same section of the file that its value comes from.
      *
      * @return the line of the value that HOCON ignores
      */
     public Optional<Integer> find(ConfigOrigin origin, String key) {
+        return find(origin, key, RepeatedKeys::before);
+    }
+
+    /**
+     * Looks for a second value anywhere in that file. A substitution is no second value, because {@code port =
+     * ${?PORT}} after {@code port = 1} is the usual way to give a default.
+     *
+     * @return the line of the value that HOCON ignores
+     */
+    public Optional<Integer> findInFile(ConfigOrigin origin, String key) {
+        return find(origin, key, (text, marked) -> {
+            boolean repeated = FileText.assignments(text, key) > FileText.assignments(marked, key);
+            boolean substituted = text.split("\\$\\{", -1).length > marked.split("\\$\\{", -1).length;
+            return repeated && !substituted ? Optional.of(line(text, firstChange(text, marked))) : Optional.empty();
+        });
+    }
+
+    /** @param comparison gets the text of the file before and after the library has replaced the value by the mark */
+    private Optional<Integer> find(
+            ConfigOrigin origin, String key, BiFunction<String, String, Optional<Integer>> comparison) {
         return Optional.ofNullable(origin.filename())
                 .flatMap(file -> documents.computeIfAbsent(file, RepeatedKeys::parse))
-                .flatMap(document -> find(document, key));
+                .flatMap(document -> pathIn(document, key)
+                        .flatMap(path -> comparison.apply(
+                                document.render(),
+                                document.withValueText(path, MARK).render())));
     }
 
     private static Optional<ConfigDocument> parse(String file) {
@@ -42,7 +63,7 @@ public final class RepeatedKeys {
     }
 
     /** An included file may contain only the end of the key, if another file includes it within a section. */
-    private static Optional<Integer> find(ConfigDocument document, String key) {
+    private static Optional<String> pathIn(ConfigDocument document, String key) {
         String path = key;
         while (!document.hasPath(path)) {
             int dot = path.indexOf('.');
@@ -51,7 +72,7 @@ public final class RepeatedKeys {
             }
             path = path.substring(dot + 1);
         }
-        return before(document.render(), document.withValueText(path, MARK).render());
+        return Optional.of(path);
     }
 
     /**
@@ -60,15 +81,24 @@ public final class RepeatedKeys {
      */
     private static Optional<Integer> before(String text, String marked) {
         int mark = marked.indexOf(MARK);
+        int first = firstChange(text, marked);
+        String missing = text.substring(first, text.length() - (marked.length() - mark - MARK.length()));
+        boolean repeated = first < mark || ENDS_A_VALUE.matcher(missing).find();
+        boolean elsewhere = missing.indexOf('{') >= 0 || missing.indexOf('}') >= 0;
+        return repeated && !elsewhere ? Optional.of(line(text, first)) : Optional.empty();
+    }
+
+    private static int firstChange(String text, String marked) {
+        int mark = marked.indexOf(MARK);
         int first = 0;
         while (first < mark && text.charAt(first) == marked.charAt(first)) {
             first++;
         }
-        String missing = text.substring(first, text.length() - (marked.length() - mark - MARK.length()));
-        boolean repeated = first < mark || ENDS_A_VALUE.matcher(missing).find();
-        boolean elsewhere = missing.indexOf('{') >= 0 || missing.indexOf('}') >= 0;
-        int line = 1
-                + (int) text.substring(0, first).chars().filter(c -> c == '\n').count();
-        return repeated && !elsewhere ? Optional.of(line) : Optional.empty();
+        return first;
+    }
+
+    private static int line(String text, int offset) {
+        return 1
+                + (int) text.substring(0, offset).chars().filter(c -> c == '\n').count();
     }
 }

@@ -1,7 +1,9 @@
 package io.balsa.config.file;
 
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.Locale;
 import java.util.Optional;
 
 /** Suggests a known word for a misspelled one. */
@@ -14,6 +16,20 @@ public final class Spelling {
         return known.stream()
                 .filter(other -> distance(other, word) <= most)
                 .min(Comparator.comparingInt(other -> distance(other, word)));
+    }
+
+    /** Returns whether two words differ at most in one letter, or only in the order of their letters. */
+    public static boolean isSlip(String word, String known) {
+        return Math.abs(word.length() - known.length()) <= 1
+                && (distance(word, known) <= 1
+                        || Arrays.equals(
+                                word.chars().sorted().toArray(),
+                                known.chars().sorted().toArray()));
+    }
+
+    /** Returns a key in lower case and without dashes and underscores, so that its spellings are equal. */
+    public static String letters(String key) {
+        return key.toLowerCase(Locale.ROOT).replace("-", "").replace("_", "");
     }
 
     /**

@@ -55,6 +55,21 @@ public final class UnexpandedPath {
                         : "is used literally: nothing in it is replaced. Write the whole path");
     }
 
+    /**
+     * Returns why a path seems to contain a part of the line that was not meant for it. The text completes "PATH …".
+     */
+    public static Optional<String> leftover(String path) {
+        if (path.chars().anyMatch(Character::isISOControl)) {
+            return Optional.of("has a control character: in quotes, \\t and \\n are a tab and a line feed. Write / for"
+                    + " each backslash");
+        } else if (path.matches(".*\\s(#|//|;).*|.*;")) {
+            return Optional.of("has a semicolon or a comment as a part of it. Remove that");
+        }
+        return path.matches("\".*\"")
+                ? Optional.of("has quotation marks as a part of it. Remove them")
+                : Optional.empty();
+    }
+
     /** Returns the path in HOCON: variables outside quotes, the rest within. */
     private static String hocon(String path) {
         List<String> parts = new ArrayList<>();

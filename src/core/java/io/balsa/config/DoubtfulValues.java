@@ -1,0 +1,133 @@
+package io.balsa.config;
+
+import com.typesafe.config.ConfigObject;
+import com.typesafe.config.ConfigOrigin;
+import com.typesafe.config.ConfigUtil;
+import com.typesafe.config.ConfigValue;
+import io.balsa.config.file.FileText;
+import io.balsa.config.file.RepeatedKeys;
+import io.balsa.config.file.UnexpandedPath;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+
+/**
+ * Warns of valid settings that probably do not do what was meant: a number without a unit, a key that is set twice, a
+ * value that a comment cuts off, or one that another setting turns off. Earlier versions started with all of them.
+ */
+final class DoubtfulValues {
+    private static final Pattern DURATION = Pattern.compile("\\d+ (ms|s|m|h|d)");
+    private static final Pattern SIZE = Pattern.compile("\\d+ [KMG]iB");
+    private static final Pattern NUMBER = Pattern.compile("\\d+(\\.\\d+)?");
+
+    /** A larger number without a unit is meant as bytes. */
+    private static final long SMALL_SIZE = 64 * 1024;
+
+    private final ConfigReader configReader;
+    private final RepeatedKeys repeated = new RepeatedKeys();
+    private final Map<String, FileText> files = new HashMap<>();
+
+    /** The values below {@code raft} that a person has typed, by their keys. */
+    private final SortedMap<String, ConfigValue> typed = new TreeMap<>();
+
+    private DoubtfulValues(ConfigReader configReader) {
+        this.configReader = configReader;
+        collect("raft", configReader.config().getValue("raft"));
+    }
+
+    /** Checks each value on its own. */
+    static DoubtfulValues check(ConfigReader configReader) {
+        DoubtfulValues values = new DoubtfulValues(configReader);
+        values.typed.forEach(values::checkUnit);
+        values.typed.forEach(values::checkLine);
+        return values;
+    }
+
+    /** Checks the settings that only a node reads. */
+    void checkNode(Settings settings, HttpSettings http) {
+        if (!http.enabled()) {
+            warnOfSection("raft.http.", "raft.http.enabled is off");
+        }
+        boolean asksOverHttp = HttpClientSettings.hasEndpoints(configReader.config());
+        if (!PekkoSettings.isTls(configReader.config()) && !http.access().tls() && !asksOverHttp) {
+            warnOfSection("raft.tls.", "raft.tls.enabled and raft.http.tls are off: nothing is encrypted");
+        }
+        if (settings.tracing().file().isEmpty()) {
+            warnOfSection("raft.trace.", "raft.trace.file is not set");
+        }
+        String trace = "raft.trace.file";
+        Optional.ofNullable(typed.get(trace))
+                .flatMap(value -> UnexpandedPath.leftover(text(value)))
+                .ifPresent(why -> warn(trace, why));
+    }
+
+    private void collect(String key, ConfigValue value) {
+        if (value instanceof ConfigObject section) {
+            section.forEach((name, inner) -> collect(key + "." + ConfigUtil.joinPath(name), inner));
+        } else if (isTyped(value.origin())) {
+            typed.put(key, value);
+        }
+    }
+
+    /** Programs give a {@code Duration} as a number, so their values are left out. */
+    private static boolean isTyped(ConfigOrigin origin) {
+        return !ConfigReader.isDefault(origin)
+                && (origin.filename() != null
+                        || origin.resource() != null
+                        || origin.description().startsWith("environment variable")
+                        || origin.description().startsWith("system properties"));
+    }
+
+    private void checkUnit(String key, ConfigValue value) {
+        String number = text(value).strip();
+        if (!NUMBER.matcher(number).matches() || Double.parseDouble(number) == 0 || !configReader.usable(key)) {
+            return;
+        }
+        String usual = ConfigReader.find(configReader.known().atKey("raft"), key)
+                .map(DoubtfulValues::text)
+                .orElse("");
+        if (DURATION.matcher(usual).matches()) {
+            warn(key, "has no unit, so it is " + number + " milliseconds. Write " + number + " s or " + number + " ms");
+        } else if (SIZE.matcher(usual).matches() && Double.parseDouble(number) < SMALL_SIZE) {
+            warn(key, "has no unit, so it is " + number + " bytes. Add B, KiB or MiB");
+        }
+    }
+
+    private void checkLine(String key, ConfigValue value) {
+        ConfigOrigin origin = value.origin();
+        if (origin.filename() == null || !Files.isRegularFile(Path.of(origin.filename()))) {
+            return;
+        }
+        FileText file = files.computeIfAbsent(origin.filename(), name -> FileText.of(Path.of(name)));
+        if (file.isCutOff(origin.lineNumber(), text(value))) {
+            warn(key, "ends at # or //, which begin a comment. Put the value in double quotes, or a blank after it");
+        }
+        if (file.assignments(key) > 1) {
+            repeated.findInFile(origin, key)
+                    .ifPresent(line -> warn(key, "is also set in line " + line + ", which has no effect. Remove one"));
+        }
+    }
+
+    private void warnOfSection(String section, String reason) {
+        typed.keySet().stream()
+                .filter(key -> key.startsWith(section)
+                        && !key.endsWith(".enabled")
+                        && !text(typed.get(key)).isEmpty())
+                .findFirst()
+                .ifPresent(key -> warn(key, "has no effect, because " + reason));
+    }
+
+    /** The text does not show the value, which may be a secret. */
+    private void warn(String key, String why) {
+        configReader.warn(Problem.at(typed.get(key).origin(), key + "  " + why));
+    }
+
+    private static String text(ConfigValue value) {
+        return String.valueOf(value.unwrapped());
+    }
+}

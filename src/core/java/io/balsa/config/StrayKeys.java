@@ -1,0 +1,202 @@
+package io.balsa.config;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigObject;
+import com.typesafe.config.ConfigOrigin;
+import com.typesafe.config.ConfigRenderOptions;
+import com.typesafe.config.ConfigUtil;
+import com.typesafe.config.ConfigValue;
+import io.balsa.config.file.Spelling;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Reports settings of Balsa that stand outside {@code raft}, where they have no effect: after its closing brace, under
+ * {@code Raft} or {@code balsa}, or in quotes. Such a key may also belong to a program or serve a substitution, so it
+ * gets a warning. Only a node's own file is refused, and only if the key was meant to protect the node.
+ */
+final class StrayKeys {
+    /** The settings that protect a node. Their defaults leave it open. */
+    private static final Set<String> PROTECTING =
+            Set.of("raft.http.token-file", "raft.http.tls", "raft.http.protect-reads", "raft.tls.enabled");
+
+    private static final Set<String> OFF = Set.of("", "off", "false", "no", "null");
+
+    /** Keys that many applications have for themselves. */
+    private static final Pattern COMMON =
+            Pattern.compile("[^.]*|http\\.(enabled|host|port|idle-timeout|max-connections)"
+                    + "|client\\.(timeout|endpoints|token)|tls\\.enabled");
+
+    /** The sections that the libraries of a node read. */
+    private static final Set<String> READ = Set.of("raft", "pekko", "ssl-config");
+
+    private static final Pattern SUBSTITUTION = Pattern.compile("\\$\\{\\??([^}]+)}");
+
+    private final ConfigReader configReader;
+    private final Set<String> names;
+    private final Set<String> substituted = new HashSet<>();
+
+    /** The values outside {@code raft} that are no defaults, by their paths. */
+    private final SortedMap<String, ConfigValue> outside = new TreeMap<>();
+
+    private StrayKeys(ConfigReader configReader) {
+        this.configReader = configReader;
+        this.names = UnknownKeys.names(configReader.known());
+        configReader.config().root().withoutKey("raft").forEach((key, value) -> collect(quoted(key), value));
+    }
+
+    /**
+     * Checks the file of a node.
+     *
+     * @param file the same file before it was resolved
+     */
+    static void ofNode(ConfigReader configReader, Config file) {
+        StrayKeys stray = new StrayKeys(configReader).without(file);
+        Set<String> sections = new HashSet<>(READ);
+        boolean hasOwnMachine = Stream.of("raft.state-machine", "raft.machines")
+                .anyMatch(key -> configReader.origin(key).isPresent());
+        stray.outside.forEach((path, value) -> {
+            Optional<String> meant = stray.meant(path);
+            meant.filter(key -> stray.differs(key, value)).ifPresent(key -> stray.refuseOrWarn(path, value, key));
+            boolean isUnread =
+                    meant.isEmpty() && !hasOwnMachine && value.origin().filename() != null;
+            if (isUnread && sections.add(ConfigUtil.splitPath(path).get(0))) {
+                stray.warnOfUnread(path, value);
+            }
+        });
+    }
+
+    /** Checks the file of the command line, which may be that of an application too. */
+    static void ofClient(ConfigReader configReader, Config file) {
+        StrayKeys stray = new StrayKeys(configReader).without(file);
+        stray.outside.forEach((path, value) -> stray.meant(path)
+                .filter(key -> stray.differs(key, value))
+                .ifPresent(key -> stray.warn(path, value, key)));
+    }
+
+    /** Checks the configuration of an application. A key that is also set under {@code raft} is the application's. */
+    static void ofApplication(ConfigReader configReader) {
+        StrayKeys stray = new StrayKeys(configReader);
+        stray.outside.forEach((path, value) -> stray.meant(path)
+                .filter(key -> !COMMON.matcher(path).matches()
+                        && configReader.origin(key).isEmpty())
+                .filter(key -> stray.differs(key, value))
+                .ifPresent(key -> stray.warn(path, value, key)));
+    }
+
+    private void collect(String path, ConfigValue value) {
+        ConfigOrigin origin = value.origin();
+        if (ConfigReader.isDefault(origin) || origin.description().startsWith(RequiredPekkoEntries.FILE)) {
+            return;
+        }
+        if (value instanceof ConfigObject section) {
+            section.forEach((key, inner) -> collect(path + "." + quoted(key), inner));
+        } else {
+            outside.put(path, value);
+        }
+    }
+
+    private static String quoted(String key) {
+        return ConfigUtil.joinPath(key);
+    }
+
+    /** Drops the values that the file refers to. */
+    private StrayKeys without(Config file) {
+        SUBSTITUTION
+                .matcher(file.root().render(ConfigRenderOptions.concise()))
+                .results()
+                .forEach(found -> noteSubstitution(found.group(1)));
+        outside.keySet().removeIf(path -> substituted.stream().anyMatch(used -> (path + ".").startsWith(used + ".")));
+        return this;
+    }
+
+    /** When a file is included within a section, the library puts that section before its substitutions. */
+    private void noteSubstitution(String path) {
+        substituted.add(path);
+        if (path.contains(".") && !names.contains(path)) {
+            noteSubstitution(path.substring(path.indexOf('.') + 1));
+        }
+    }
+
+    /** Returns the setting of Balsa that a path outside {@code raft} spells. */
+    private Optional<String> meant(String path) {
+        List<String> steps =
+                List.of(String.join(".", ConfigUtil.splitPath(path)).split("\\.", -1));
+        for (int step = steps.size() - 2; step >= 0; step--) {
+            if (isOwnName(steps.get(step))) {
+                return setting(steps.subList(step + 1, steps.size()));
+            }
+        }
+        boolean ofPekko = steps.get(0).equals("pekko") && !ClassPath.defaults().hasPathOrNull(path);
+        return setting(ofPekko ? steps.subList(1, steps.size()) : steps);
+    }
+
+    private static boolean isOwnName(String step) {
+        String word = step.toLowerCase(Locale.ROOT);
+        return word.equals("balsa") || Spelling.isSlip(word, "raft");
+    }
+
+    private Optional<String> setting(List<String> steps) {
+        String key = "raft." + String.join(".", steps);
+        boolean isPeer = key.matches("raft\\.(http\\.)?peers\\.[A-Za-z0-9_-]+");
+        String letters = Spelling.letters(key);
+        return isPeer
+                ? Optional.of(key)
+                : names.stream()
+                        .filter(name -> Spelling.letters(name).equals(letters) && !isSection(name))
+                        .findFirst();
+    }
+
+    private boolean isSection(String name) {
+        return ConfigReader.find(ClassPath.defaults(), name).orElse(null) instanceof ConfigObject;
+    }
+
+    private boolean differs(String key, ConfigValue value) {
+        return !ConfigReader.find(configReader.config(), key)
+                .map(StrayKeys::text)
+                .equals(Optional.of(text(value)));
+    }
+
+    private static String text(ConfigValue value) {
+        return String.valueOf(value.unwrapped());
+    }
+
+    private void refuseOrWarn(String path, ConfigValue value, String key) {
+        boolean protects = PROTECTING.contains(key) && !OFF.contains(text(value));
+        if (protects
+                && value.origin().filename() != null
+                && configReader.origin(key).isEmpty()) {
+            configReader.add(
+                    Optional.of(value.origin()),
+                    path + "  is outside raft { }, so it would not protect this node. Write " + key
+                            + "; if the line is not for Balsa, also set " + key + " to its default");
+        } else {
+            warn(path, value, key);
+        }
+    }
+
+    private void warn(String path, ConfigValue value, String key) {
+        String advice = path.startsWith("\"") ? ", without quotes" : "";
+        configReader.warn(
+                Problem.at(value.origin(), path + "  is outside raft { }, so Balsa ignores it. Write " + key + advice));
+    }
+
+    private void warnOfUnread(String path, ConfigValue value) {
+        Set<String> likely = new TreeSet<>(names);
+        likely.removeIf(name -> !name.endsWith("." + path));
+        if (likely.isEmpty()) {
+            Spelling.closest("raft." + path.replaceFirst("(?i)^(raft|balsa)\\.", ""), names)
+                    .ifPresent(likely::add);
+        }
+        String advice = likely.isEmpty() ? "Remove it" : "Did you mean " + String.join(" or ", likely) + "?";
+        configReader.warn(Problem.at(value.origin(), path + "  is outside raft { }, and nothing reads it. " + advice));
+    }
+}

@@ -1,0 +1,185 @@
+package io.balsa.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.typesafe.config.ConfigFactory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A setting that has no effect, or another one than was meant, is named with its place. */
+final class ConfigWarningsTest {
+    private static final String SOUND = "raft { cluster-id = c, node-id = n, peers.n = \"127.0.0.1:7051\" }\n";
+
+    @TempDir
+    Path folder;
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "http.token-file = tokens",
+                "http { token-file = tokens }",
+                "http.token_file = tokens",
+                "Raft.http.token-file = tokens",
+                "rfat.http.token-file = tokens",
+                "balsa.tls.enabled = on",
+                "balsa.raft.http.tls = true",
+                "\"raft.http.token-file\" = tokens",
+                "pekko { raft.tls.enabled = on }",
+                "pekko { http.token-file = tokens }"
+            })
+    void aNodeDoesNotStartWithoutTheProtectionThatItsFileNames(String line) {
+        assertThatThrownBy(() -> warnings(line))
+                .isInstanceOf(BadConfigException.class)
+                .hasMessageContainingAll("node.conf:2", "would not protect this node. Write raft.");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            value = {
+                "http.port = 9000 | 2 http.port  is outside raft { }, so Balsa ignores it. Write raft.http.port",
+                "RAFT.data-dir = x | Write raft.data-dir",
+                "\"raft.http.port\" = 9000 | Write raft.http.port, without quotes",
+                "peers.m = \"h:1\" | Write raft.peers.m",
+                "tls.enabled = on, raft.tls.enabled = off | Write raft.tls.enabled",
+                "token-file = t | nothing reads it. Did you mean raft.client.token-file or raft.http.token-file?",
+                "http.prot = 1 | Did you mean raft.http.port?",
+                "akka { a = 1, b = 2 } | 2 akka.a  is outside raft { }, and nothing reads it. Remove it",
+                "raft.client.timeout = 5 | has no unit, so it is 5 milliseconds. Write 5 s or 5 ms",
+                "raft.storage.reuse-size = 256 | has no unit, so it is 256 bytes",
+                "raft.priority = 1¶raft.priority = 2 | 3 raft.priority  is also set in line 2",
+                "raft.cluster-id = d | 2 raft.cluster-id  is also set in line 1",
+                "raft.http {¶port = 1¶host = localhost¶port = 2¶} | 5 raft.http.port  is also set in line 3",
+                "raft.data-dir = /srv//raft | raft.data-dir  ends at # or //",
+                "raft.client.token = abc#def | raft.client.token  ends at # or //",
+                "raft.tls.key-store = k.p12 | has no effect, because raft.tls.enabled and raft.http.tls are off",
+                "raft.http { enabled = off, port = 1 } | raft.http.port  has no effect, because raft.http.enabled",
+                "raft.trace.max-size = 2 MiB | because raft.trace.file is not set",
+                "raft.trace.file = \"t\"; | has a semicolon"
+            })
+    void aNodeStartsAndWarns(String lines, String expected) throws IOException {
+        assertThat(warnings(lines.replace('¶', '\n')))
+                .singleElement()
+                .asString()
+                .contains(expected);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "",
+                "data-dir = /srv, raft.data-dir = ${data-dir}/raft",
+                "my { port = 9000, other = 1 }, raft.http.port = ${my.port}, raft.priority = ${my.other}",
+                "raft.priority = 2\nraft.priority = ${?NO_SUCH_VARIABLE}",
+                "raft.state-machine = com.shop.Bank, shop.currency = EUR",
+                "raft { client.max-in-flight = 2, snapshot.max-in-flight = 3 }",
+                "raft.max-command-size = 524288, raft.verify.interval = 0",
+                "raft.data-dir = \"/srv//raft\" # a comment",
+                "pekko.loglevel = INFO, pekko.http.server.idle-timeout = 1 s"
+            })
+    void whatIsMeantGetsNoWarning(String lines) throws IOException {
+        assertThat(warnings(lines)).isEmpty();
+    }
+
+    @Test
+    void anIncludedFileIsCheckedToo() throws IOException {
+        Files.writeString(folder.resolve("more.conf"), "\nquota = 1 GiB\n");
+        Files.writeString(folder.resolve("inner.conf"), "priority = ${rank}\n");
+
+        assertThat(warnings("include \"more.conf\"\nrank = 3\nraft { include \"inner.conf\" }"))
+                .singleElement()
+                .asString()
+                .contains("more.conf:2 quota  is outside raft { }");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "raft.data-dir = \"daten\"; | has a semicolon",
+                "raft.data-dir = daten ; the disk | has a semicolon",
+                "raft.data-dir = \"C:\\temp\" | Write / for each backslash",
+                "raft.data-dir = \"C:\\data\" | write / for each backslash",
+                "raft.data-dir = C:\\data | write / for each backslash",
+                "raft.raft.http.token-file = t | unknown key"
+            })
+    void aNewNodeRefusesWhatWasNotMeant(String line, String expected) {
+        assertThatThrownBy(() -> warnings(line)).hasMessageContainingAll("node.conf:2", expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "BALSA_HTTP_TOKEN_FILE, t, Did you mean RAFT_HTTP_TOKEN_FILE?",
+        "raft.http.port, 1, Did you mean RAFT_HTTP_PORT?",
+        "RAFT_PROTECT_READS, on, Did you mean RAFT_HTTP_PROTECT_READS?",
+        "RAFT_PEERS_NUMBER_TWO, h:1, No setting has this name",
+        "RAFT_CLIENT_TIMEOUT, 5, 5 milliseconds"
+    })
+    void aVariableThatIsNotReadAsItWasMeant(String name, String value, String expected) throws IOException {
+        Map<String, String> environment = Map.of(name, value, "BALSA_FENCE", "1", "RAFT_SERVICE_HOST", "h");
+
+        assertThat(warnings("", environment)).singleElement().asString().contains(name, expected);
+    }
+
+    @Test
+    void aVariableThatAnOptionOverrides() {
+        List<Problem> warnings = new ArrayList<>();
+
+        NodeConfig.ofOptions(ConfigFactory.parseString(SOUND), Map.of("RAFT_CLUSTER_ID", "other"), warnings::add);
+
+        assertThat(warnings).singleElement().asString().contains("RAFT_CLUSTER_ID", "has no effect");
+    }
+
+    @Test
+    void aClientIsWarnedAndNeverRefused() throws IOException {
+        List<Problem> warnings = new ArrayList<>();
+
+        ClientConfig.load(file("tls.enabled = on\nshop.currency = EUR"), Map.of(), warnings::add);
+        ClientConfig.ofHttp(Map.of("RAFT_CLIENT_TIMEOUT", "5"), warnings::add);
+
+        assertThat(warnings)
+                .map(Problem::text)
+                .satisfiesExactly(
+                        first -> assertThat(first).endsWith("Write raft.tls.enabled"),
+                        second -> assertThat(second).contains("5 milliseconds"));
+    }
+
+    @Test
+    void anApplicationKeepsItsOwnKeys() {
+        String own = "http.port = 80, tls.enabled = on, data-dir = x, other.raft.node-id = m, Raft.quota = 1 GiB,"
+                + " http.token-file = t";
+        ConfigReader reader = ConfigFiles.reader(ConfigFiles.withDefaults(ConfigFactory.parseString(SOUND + own)), "");
+
+        StrayKeys.ofApplication(reader);
+
+        reader.throwIfInvalid();
+        assertThat(reader.warnings())
+                .map(warning -> warning.text().replaceFirst(" .*", ""))
+                .containsExactlyInAnyOrder("Raft.quota", "http.token-file");
+    }
+
+    private List<String> warnings(String lines) throws IOException {
+        return warnings(lines, Map.of());
+    }
+
+    private List<String> warnings(String lines, Map<String, String> environment) throws IOException {
+        List<String> warnings = new ArrayList<>();
+        NodeConfig.load(file(lines), environment, warning -> warnings.add(warning.place() + " " + warning.text()));
+        return warnings;
+    }
+
+    private Path file(String lines) throws IOException {
+        return Files.writeString(folder.resolve("node.conf"), SOUND + lines + "\n");
+    }
+}
