@@ -68,7 +68,7 @@ final class Acquisition {
     enum Patience {
         /** Only for the answer, within {@code raft.client.timeout}. */
         NONE,
-        /** For the permits too. It ends when no session can be opened. */
+        /** For the permits too. It ends when its first session cannot be opened. */
         FOR_PERMITS,
         /** For the permits, and for a cluster that does not answer. */
         FOR_CLUSTER
@@ -175,12 +175,17 @@ final class Acquisition {
     private void onNoSession(RuntimeException failure) {
         if (!(failure instanceof UnavailableException)) {
             result.completeExceptionally(failure);
-        } else if (patience == Patience.FOR_CLUSTER && !context.session().isClosed()) {
+        } else if (waitsForCluster() && !context.session().isClosed()) {
             problem = failure.getMessage();
             afterFailure(this::openSession);
         } else {
             fail(failure.getMessage());
         }
+    }
+
+    /** An outage ends the session of a waiter, and must not end its wait too. */
+    private synchronized boolean waitsForCluster() {
+        return patience == Patience.FOR_CLUSTER || (patience == Patience.FOR_PERMITS && attempt.isPresent());
     }
 
     private void join(KeptSession session) {

@@ -20,8 +20,8 @@ public final class SharedLock {
      * Waits for the lock.
      *
      * @param timeout how long to wait for the lock. The cluster has that time for its answer, but at least three
-     *     seconds or {@code raft.client.timeout}, whichever is shorter. If no session can be opened, the wait ends
-     *     after {@code raft.client.timeout}
+     *     seconds or {@code raft.client.timeout}, whichever is shorter. If no session can be opened at the beginning,
+     *     the wait ends after {@code raft.client.timeout}. A later outage does not end it
      * @throws TakenException when another owner certainly has it
      * @throws UnavailableException when the cluster does not answer in time, or the thread is interrupted. The lock is
      *     not held then

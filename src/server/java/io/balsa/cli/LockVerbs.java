@@ -101,7 +101,7 @@ final class LockVerbs {
             GuardedProgram program = GuardedProgram.of(client, command, timeToLive.get(), stopTimeout.get());
             CleanupAtExit.run(program, () -> {
                 Coordination shared = client.cluster().coordination(timeToLive.get());
-                try (Held held = acquire(shared.semaphore(name, limit))) {
+                try (Held held = acquireThroughOutages(client, shared.semaphore(name, limit))) {
                     exitCode = run(program, held);
                 } finally {
                     // Ctrl-C also ends the program itself, so the interrupt may come while the lock is being released.
@@ -115,11 +115,33 @@ final class LockVerbs {
             return exitCode;
         }
 
-        private Held acquire(SharedSemaphore semaphore) {
+        /** Without {@code --wait}, a cluster that does not answer at the beginning is reported at once. */
+        private Held acquireThroughOutages(ClientMain client, SharedSemaphore semaphore) {
+            long end = System.nanoTime() + wait.toNanos();
+            Duration left = wait;
+            for (boolean isFirst = true; true; isFirst = false) {
+                try {
+                    return acquire(semaphore, left);
+                } catch (UnavailableException outage) {
+                    left = Duration.ofNanos(end - System.nanoTime());
+                    requireTimeLeft(left, outage);
+                    reportOutage(client, Failure.of(outage), !isFirst);
+                    pause();
+                }
+            }
+        }
+
+        private void requireTimeLeft(Duration left, UnavailableException outage) {
+            if (wait.equals(UNLIMITED) || left.toMillis() <= 0) {
+                throw outage;
+            }
+        }
+
+        private Held acquire(SharedSemaphore semaphore, Duration left) {
             try {
                 return wait.isZero()
                         ? semaphore.tryAcquire(permits).orElseThrow(this::taken)
-                        : semaphore.acquire(permits, wait);
+                        : semaphore.acquire(permits, left);
             } catch (TakenException late) {
                 throw taken();
             } catch (UnavailableException failure) {

@@ -154,7 +154,12 @@ abstract class Verb implements Callable<Integer> {
         LockSupport.parkNanos(PAUSE);
     }
 
-    private static void reportOutage(ClientMain client, Failure failure, boolean isReported) {
+    /**
+     * Says that the cluster does not answer, unless that is reported already.
+     *
+     * @throws Failure when the failure is another one
+     */
+    static void reportOutage(ClientMain client, Failure failure, boolean isReported) {
         if (failure.exitCode() != ClientExitCode.UNAVAILABLE) {
             throw failure;
         }
@@ -219,8 +224,9 @@ abstract class Verb implements Callable<Integer> {
 
         private static byte[] read(ClientMain client) {
             InputStream input = client.input()
-                    .orElseThrow(
-                            () -> Failure.usage("standard input is a terminal", "client.sh put KEY --stdin < FILE"));
+                    .orElseThrow(() -> Failure.usage(
+                            client.hasOwnInput() ? "standard input is a terminal" : "standard input is this script",
+                            "client.sh put KEY --stdin < FILE"));
             try {
                 return checked(client, input.readNBytes(client.cluster().maxCommandBytes() + 1));
             } catch (IOException e) {

@@ -68,6 +68,9 @@ final class InMemoryCluster implements Cluster, NodeAdmin {
     /** The member that leads after a transfer, if it is not the one that was asked for. */
     Optional<String> winner = Optional.empty();
 
+    /** The connection for the verbs that hold something. */
+    Optional<Connection> locks = Optional.empty();
+
     /** The first session that cannot be closed, because the cluster does not answer. */
     long unclosable = Long.MAX_VALUE;
 
@@ -235,10 +238,9 @@ final class InMemoryCluster implements Cluster, NodeAdmin {
         return answer(new Applied(log.size(), machine.query(query)));
     }
 
-    /** Not available here, because it needs a connection. {@code LockVerbIT} has real nodes. */
     @Override
     public Coordination coordination(Duration timeToLive) {
-        throw new UnavailableException("there is no network");
+        return Coordination.of(locks.orElseThrow(() -> new UnavailableException("there is no network")), timeToLive);
     }
 
     @Override

@@ -116,6 +116,18 @@ final class WaitingForPermitsTest {
         assertThat(one.lock("a").acquire(LONG).isHeld()).as("the next attempt").isTrue();
     }
 
+    @Test
+    void aWaiterThatLosesItsSessionInAnOutageWaitsOn() throws InterruptedException {
+        one.lock("a").acquire(LONG);
+        CompletionStage<Held> waiting = other.lock("a").acquireAsync(LONG);
+        assertThat(cluster.isAsked(1)).isTrue();
+
+        cluster.leaveOpeningsUnanswered(2);
+        SessionLoss.cause(cluster, other);
+
+        assertThat(waiting).succeedsWithin(LONG);
+    }
+
     /** When the answer with the grant is lost, the lock stays unused until the query is over. */
     @Test
     void aThreadAsksAgainWithinAThirdOfItsTimeToLive() throws InterruptedException {
