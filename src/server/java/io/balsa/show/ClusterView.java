@@ -190,7 +190,7 @@ public record ClusterView(
         Table table = new Table(HEADINGS);
         nodes.values().forEach(node -> table.row(cells(node)));
         String title = "cluster " + cluster + "  group " + group + "  term " + term + "  leader "
-                + leader.orElse("none") + "  quorum " + quorumWord() + " (" + quorumSize() + " of " + voters() + ")"
+                + leader.orElse("none") + "  quorum " + quorumWord() + " (" + attendance() + ")"
                 + "  format level " + formatLevel();
         return Answer.of(json, title + usage() + StoreTable.usage(this), table)
                 .followedBy(StoreTable.of(this) + VersionTable.of(this) + RaisedAlarm.table(RaisedAlarm.in(this)));
@@ -225,6 +225,14 @@ public record ClusterView(
 
     private long voters() {
         return nodes.values().stream().filter(Node::isVoter).count();
+    }
+
+    /** During a change of members, a majority of the old voters and one of the new are needed, so no number is. */
+    private String attendance() {
+        long answering = answering().stream().filter(Node::isVoter).count();
+        boolean isChanging = nodes.values().stream().anyMatch(Node::isOutgoing);
+        return answering + " of " + voters() + " voters answer, "
+                + (isChanging ? "members are changing" : quorumSize() + " needed");
     }
 
     private long quorumSize() {

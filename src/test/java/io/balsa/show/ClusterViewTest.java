@@ -24,7 +24,7 @@ final class ClusterViewTest {
         ClusterView view = ClusterView.of(ASKED, Map.of("a1", leader, "a2", follower));
 
         assertThat(view.toAnswer().in(Answer.Format.TABLE)).asString().isEqualTo("""
-                cluster demo  group main  term 3  leader n1  quorum ok (2 of 3)  format level 1
+                cluster demo  group main  term 3  leader n1  quorum ok (2 of 3 voters answer, 2 needed)  format level 1
                 NODE  ROLE      VOTER  TERM  VOTED  LAST  COMMIT  APPLIED  SNAPSHOT  TRAILS  CONTACT  STATE
                 n1    leader    yes       3  n1       10      10       10         0       0     0 ms  leading
                 n2    follower  yes       3  n1       10      10       10         0       0    12 ms  replicating
@@ -106,6 +106,16 @@ final class ClusterViewTest {
     }
 
     @Test
+    void theTitleCountsTheVotersThatAnswer() {
+        Status second = status("n2", "Follower", 3, 10).peers(others("n1", "n3"));
+        Status third = status("n3", "Follower", 3, 10).peers(others("n1", "n2"));
+
+        ClusterView view = ClusterView.of(ASKED, Map.of("a1", leader, "a2", second, "a3", third));
+
+        assertThat(view.toAnswer().in(Answer.Format.TABLE)).asString().contains("(3 of 3 voters answer, 2 needed)");
+    }
+
+    @Test
     void learnsTheOtherMembersFromOneOfThem() {
         ClusterView view = ClusterView.of(Map.of("a1", "a1"), Map.of("a1", leader));
 
@@ -118,7 +128,7 @@ final class ClusterViewTest {
         ClusterView view = ClusterView.of(Map.of("a1", "a1", "a9", "a9"), Map.of("a1", leader));
 
         assertThat(view.nodes()).containsOnlyKeys("a9", "n1", "n2", "n3");
-        assertThat(view.toAnswer().in(Answer.Format.TABLE)).asString().contains("(2 of 3)");
+        assertThat(view.toAnswer().in(Answer.Format.TABLE)).asString().contains("(1 of 3 voters answer, 2 needed)");
     }
 
     @Test
@@ -130,7 +140,7 @@ final class ClusterViewTest {
         ClusterView view = ClusterView.of(ASKED, Map.of("a2", elected, "a3", removed));
 
         assertThat(view.nodes()).containsOnlyKeys("n1", "n2");
-        assertThat(view.toAnswer().in(Answer.Format.TABLE)).asString().contains("(2 of 2)");
+        assertThat(view.toAnswer().in(Answer.Format.TABLE)).asString().contains("(1 of 2 voters answer, 2 needed)");
     }
 
     @Test
