@@ -3,6 +3,7 @@ package io.balsa.typed;
 import io.balsa.machine.Encoding;
 import io.balsa.machine.SessionMachine.Origin;
 import io.balsa.typed.Handlers.WithOrigin;
+import io.balsa.typed.json.UnreadableRequest;
 import io.balsa.typed.json.Verdict;
 import io.balsa.typed.protocol.Explanation;
 import java.io.IOException;
@@ -227,7 +228,8 @@ final class RequestTable<S> {
 
     /** A codec may quote the whole request. */
     private static String firstLine(IOException failure) {
-        String line = String.valueOf(failure.getMessage()).lines().findFirst().orElse("");
+        String reason = UnreadableRequest.reason(failure).orElseGet(() -> String.valueOf(failure.getMessage()));
+        String line = reason.lines().findFirst().orElse("");
         return line.substring(0, Math.min(line.length(), LONGEST_REASON));
     }
 

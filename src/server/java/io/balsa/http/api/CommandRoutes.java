@@ -120,12 +120,8 @@ public record CommandRoutes(Gateway gateway, boolean keyValues) {
     }
 
     private static KvCommand transaction(JsonBody body, boolean inSession) {
-        List<KvCommand.Condition> conditions = body.objects("if", "key", EXPECTED).stream()
-                .map(CommandRoutes::condition)
-                .toList();
-        List<KvCommand> writes = body.objects("then", "op", "key", "value", "ttl").stream()
-                .map(write -> write(write, inSession))
-                .toList();
+        List<KvCommand.Condition> conditions = body.objects("if", CommandRoutes::condition, "key", EXPECTED);
+        List<KvCommand> writes = body.objects("then", write -> write(write, inSession), "op", "key", "value", "ttl");
         int most = KvCommand.Transaction.MAX_PARTS;
         if (writes.isEmpty() || writes.size() > most || conditions.size() > most) {
             throw HttpProblem.badRequest("txn needs 1 to " + most + " writes in then, and at most as many in if");

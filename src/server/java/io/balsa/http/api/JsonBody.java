@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.balsa.http.handler.HttpProblem;
 import io.balsa.http.handler.ProblemType;
 import io.balsa.http.handler.RoutedRequest;
+import io.balsa.show.JsonSyntax;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -19,6 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /**
  * A JSON object from the body of a request. The methods check the type of each field, and note which fields were read.
@@ -70,7 +72,10 @@ final class JsonBody {
         try {
             document = mapper.readTree(bytes);
         } catch (IOException malformed) {
-            throw HttpProblem.badRequest("the body is not valid JSON, or nested too deeply");
+            int depth = mapper.getFactory().streamReadConstraints().getMaxNestingDepth();
+            String flaw = JsonSyntax.flawIn(JsonSyntax.withoutMark(bytes), depth)
+                    .orElse("a number, a name or a text in it is too long");
+            throw HttpProblem.badRequest("the body is not valid JSON: " + flaw);
         }
         if (document == null || !document.isObject()) {
             throw HttpProblem.badRequest("the body must be an object with " + String.join(", ", fields));
@@ -174,15 +179,21 @@ final class JsonBody {
         return texts;
     }
 
-    /** Returns a list of objects without other fields than these; empty when the list is missing. */
-    List<JsonBody> objects(String field, String... fields) {
-        List<JsonBody> objects = new ArrayList<>();
+    /**
+     * Reads a list of objects without other fields than these; empty when the list is missing. A problem names the
+     * object, as in {@code then[0]}.
+     */
+    <T> List<T> objects(String field, Function<JsonBody, T> reader, String... fields) {
+        List<T> objects = new ArrayList<>();
         JsonNode list = get(field);
         require(list == null || list.isArray(), field, "a list of objects");
-        if (list != null) {
-            for (JsonNode item : list) {
-                require(item.isObject(), field, "a list of objects");
-                objects.add(of(item, fields));
+        for (int index = 0; list != null && index < list.size(); index++) {
+            String place = field + "[" + index + "]";
+            require(list.get(index).isObject(), place, "an object");
+            try {
+                objects.add(reader.apply(of(list.get(index), fields)));
+            } catch (HttpProblem problem) {
+                throw problem.within(place);
             }
         }
         return objects;

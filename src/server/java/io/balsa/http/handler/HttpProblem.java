@@ -142,6 +142,11 @@ public final class HttpProblem extends RuntimeException {
         return new HttpProblem(type, getMessage(), unknown, repeatable, OptionalLong.of(appliedIndex));
     }
 
+    /** Returns the same problem for a part of the body, such as {@code then[0]}. */
+    public HttpProblem within(String place) {
+        return new HttpProblem(type, place + ": " + getMessage(), unknown, repeatable, index);
+    }
+
     public ProblemType type() {
         return type;
     }

@@ -11,6 +11,7 @@ import io.balsa.client.delivery.Freshness;
 import io.balsa.client.delivery.Outcome.Refusal;
 import io.balsa.model.MachineAddress;
 import io.balsa.show.Answer;
+import io.balsa.show.JsonSyntax;
 import io.balsa.show.machine.MachineRefusal.Kind;
 import io.balsa.typed.EncodedClient;
 import io.balsa.typed.ReaderRequests;
@@ -68,7 +69,7 @@ public final class JsonClient {
                     "no request is called \"" + name
                             + "\": give the name of its record without package or outer class");
         }
-        byte[] fields = json.length == 0 ? "{}".getBytes(UTF_8) : json;
+        byte[] fields = json.length == 0 ? "{}".getBytes(UTF_8) : JsonSyntax.withoutMark(json);
         JsonText.flawIn(fields).ifPresent(flaw -> {
             throw new MachineRefusal(Kind.MALFORMED, "this " + name + " is not valid JSON: " + flaw);
         });

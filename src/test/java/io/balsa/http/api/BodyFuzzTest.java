@@ -48,6 +48,18 @@ final class BodyFuzzTest {
                 .hasMessageContaining("surrogate");
     }
 
+    @Test
+    void aMistakeIsNamedWithItsPlace() {
+        byte[] comma = "{\n\"key\":\"k\",\n}".getBytes(StandardCharsets.UTF_8);
+        byte[] second = "{\"add\":[{\"key\":\"k\"},{}]}".getBytes(StandardCharsets.UTF_8);
+
+        assertThatThrownBy(() -> JsonBody.parse(JsonBody.mapper(DEPTH), comma, FIELDS))
+                .hasMessage("the body is not valid JSON: line 2, column 10: remove this comma before }");
+        assertThatThrownBy(() -> JsonBody.parse(JsonBody.mapper(DEPTH), second, FIELDS)
+                        .objects("add", item -> item.text("key"), "key"))
+                .hasMessage("add[1]: key is missing");
+    }
+
     static List<byte[]> seeds() {
         return Stream.of(
                         "{\"op\":\"put\",\"key\":\"k\",\"value\":\"v\"}",
