@@ -1,6 +1,9 @@
 package io.balsa.tls;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,13 +17,38 @@ final class TextFile {
 
     private TextFile() {}
 
+    /** The file has another encoding. */
+    static final class NotUtf8 extends CharacterCodingException {
+        private static final long serialVersionUID = 1;
+
+        private final long line;
+
+        private NotUtf8(long line) {
+            this.line = line;
+        }
+
+        /** Returns the first line that is not UTF-8, counted from 1. */
+        long line() {
+            return line;
+        }
+    }
+
     /**
      * Reads all lines.
      *
-     * @throws java.nio.charset.CharacterCodingException when the file has another encoding
+     * @throws NotUtf8 when the file has another encoding
      */
     static List<String> lines(Path file) throws IOException {
-        List<String> lines = new ArrayList<>(Files.readAllLines(file, StandardCharsets.UTF_8));
+        byte[] bytes = Files.readAllBytes(file);
+        CharBuffer text = CharBuffer.allocate(bytes.length);
+        if (StandardCharsets.UTF_8
+                .newDecoder()
+                .decode(ByteBuffer.wrap(bytes), text, true)
+                .isError()) {
+            throw new NotUtf8(
+                    1 + text.flip().chars().filter(letter -> letter == '\n').count());
+        }
+        List<String> lines = new ArrayList<>(text.flip().toString().lines().toList());
         if (!lines.isEmpty() && lines.get(0).startsWith(MARK)) {
             lines.set(0, lines.get(0).substring(MARK.length()));
         }

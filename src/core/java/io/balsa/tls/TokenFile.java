@@ -9,8 +9,10 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -47,11 +49,14 @@ public final class TokenFile {
      */
     public static TokenFile read(Path file) {
         List<Token> tokens = new ArrayList<>();
+        Map<String, Integer> lineOf = new HashMap<>();
         int number = 0;
         for (String line : lines(file)) {
             number++;
-            if (!line.isBlank() && !line.startsWith("#")) {
-                tokens.add(token(file, number, line.strip()));
+            if (!line.isBlank() && !line.strip().startsWith("#")) {
+                Token token = token(file, number, line.strip());
+                warnIfRepeated(file, number, lineOf.put(HexFormat.of().formatHex(token.hash()), number));
+                tokens.add(token);
             }
         }
         if (tokens.isEmpty()) {
@@ -73,12 +78,25 @@ public final class TokenFile {
         });
     }
 
+    private static void warnIfRepeated(Path file, int line, Integer earlier) {
+        if (earlier != null) {
+            LOG.warn(
+                    "{}:{} has no effect, because line {} gives the same token to its own role and name",
+                    file,
+                    earlier,
+                    line);
+        }
+    }
+
     private static List<String> lines(Path file) {
         try {
             return TextFile.lines(file);
         } catch (NoSuchFileException absent) {
             throw new UnusableFileException(
                     KEY, file, "is not there; write it with lines of the form ROLE NAME TOKEN, see security.md");
+        } catch (TextFile.NotUtf8 other) {
+            throw new UnusableFileException(
+                    KEY, file, "is no text in UTF-8, from line " + other.line() + " on; save it in that encoding");
         } catch (IOException unreadable) {
             throw UnusableFileException.unreadable(KEY, file, unreadable);
         }
@@ -87,8 +105,7 @@ public final class TokenFile {
     private static Token token(Path file, int number, String line) {
         Matcher words = LINE.matcher(line);
         if (!words.matches()) {
-            String form =
-                    "has a line " + number + " that is not of the form ROLE NAME TOKEN, with admin, write or read";
+            String form = "has a line " + number + " that is not of the form ROLE NAME TOKEN: " + flawIn(line);
             throw new UnusableFileException(KEY, file, form);
         }
         CertificateIdentity owner = CertificateIdentity.of(words.group(1), words.group(2));
@@ -102,6 +119,18 @@ public final class TokenFile {
             throw new UnusableFileException(KEY, file, rule);
         }
         return new Token(owner, hash(words.group(3)));
+    }
+
+    /** The text shows no word of the line, because any of them may be the token. */
+    private static String flawIn(String line) {
+        String[] words = line.split("\\s+", -1);
+        if (words.length != 3) {
+            return "it has " + words.length + (words.length == 1 ? " word" : " words")
+                    + "; separate the three with blanks, and put a comment on a line of its own";
+        }
+        return words[0].matches("admin|write|read")
+                ? "the name must be 1 to 64 letters, digits, dots, dashes or underscores"
+                : "the role must be admin, write or read, in lower case";
     }
 
     /**

@@ -59,6 +59,13 @@ final class TokenFileTest {
     }
 
     @Test
+    void theCauseIsNamed() {
+        assertThatThrownBy(() -> read("  # first\nAdmin alice " + TOKEN)).hasMessageContainingAll("line 2", "the role");
+        assertThatThrownBy(() -> read("admin a/b " + TOKEN)).hasMessageContaining("the name must be");
+        assertThatThrownBy(() -> read("admin alice " + TOKEN + " # ops")).hasMessageContaining("it has 5 words");
+    }
+
+    @Test
     void aFileWithoutATokenIsRefused() {
         assertThatThrownBy(() -> read("# nobody yet\n")).hasMessageContaining("holds no token");
         assertThatThrownBy(() -> TokenFile.read(folder.resolve("nowhere"))).hasMessageContaining("is not there");
@@ -73,9 +80,9 @@ final class TokenFileTest {
 
     @Test
     void anotherEncodingIsNamed() throws IOException {
-        Path file = Files.write(folder.resolve("tokens"), "# für alle".getBytes(StandardCharsets.ISO_8859_1));
+        Path file = Files.write(folder.resolve("tokens"), "\n# für alle".getBytes(StandardCharsets.ISO_8859_1));
 
-        assertThatThrownBy(() -> TokenFile.read(file)).hasMessageContaining("is no text in UTF-8");
+        assertThatThrownBy(() -> TokenFile.read(file)).hasMessageContaining("is no text in UTF-8, from line 2 on");
     }
 
     private TokenFile read(String text) throws IOException {
