@@ -170,7 +170,7 @@ final class KeyValueVerbs {
             List<Map<String, Object>> entries = new ArrayList<>();
             Table table = new Table("KEY", "VALUE");
             for (KvReply.Pair pair : pairs(client)) {
-                table.row(Answer.readable(pair.key()), Answer.readable(pair.value()));
+                table.row(pair.key(), pair.value());
                 entries.add(ChangeLine.fields(pair));
             }
             Map<String, Object> json = new LinkedHashMap<>();

@@ -25,13 +25,11 @@ public final class ChangeLine {
     public static Answer of(KvReply.Change change) {
         Map<String, Object> json = fields(change.index(), change.value().isPresent() ? "put" : "del");
         Answer.put(json, "key", "keyEncoding", change.key());
-        String key = Answer.readable(change.key());
         if (change.value().isEmpty()) {
-            return line(json, change.index(), "del", key);
+            return line(json, change.index(), "del", change.key());
         }
         Answer.put(json, "value", "encoding", change.value().get());
-        return line(
-                json, change.index(), "put", key, Answer.readable(change.value().get()));
+        return line(json, change.index(), "put", change.key(), change.value().get());
     }
 
     /**
@@ -85,7 +83,6 @@ public final class ChangeLine {
     }
 
     private static Answer line(Map<String, Object> json, Object... cells) {
-        String row = new Table("INDEX", "OPERATION", "KEY", "VALUE").row(cells).tabbed();
-        return Answer.of(json, row.substring(0, row.length() - 1));
+        return Answer.of(json, Table.exactLine(cells), Table.visibleLine(cells));
     }
 }

@@ -8,6 +8,7 @@ import io.balsa.lock.LockCommand;
 import io.balsa.lock.LockFormatException;
 import io.balsa.lock.LockProtocol;
 import io.balsa.model.MachineAddress;
+import java.io.ByteArrayOutputStream;
 import java.lang.reflect.RecordComponent;
 import java.util.Optional;
 import java.util.StringJoiner;
@@ -19,14 +20,13 @@ import java.util.stream.Stream;
  * @param operation the first word; null for commands of unknown state machines
  * @param text an appended text as it is, otherwise words
  * @param binary whether parts of it are not text and are shown in base64
+ * @param exact the same without loss: the bytes of a text, or the words with the quotes of a shell
  */
-record CommandText(String operation, String text, boolean binary) {
+record CommandText(String operation, String text, boolean binary, byte[] exact) {
     /** The names that {@code io.balsa.coordination.CoordinationMachines} gives to its machines. */
     static final String LOCKS = LockProtocol.MACHINE;
 
     static final String KEYS = "balsa.keys";
-
-    private static final byte[] ABSENT = {};
 
     /** The name in a command that only keeps a session alive. */
     private static final String NO_MACHINE = "-";
@@ -34,37 +34,75 @@ record CommandText(String operation, String text, boolean binary) {
     /** Words that are separated by spaces. */
     private static final class Words {
         private final StringJoiner text = new StringJoiner(" ");
+        private final StringJoiner quoted = new StringJoiner(" ");
         private boolean binary;
 
         Words add(String word) {
+            return add(word, word);
+        }
+
+        private Words add(String word, String exact) {
             text.add(word);
+            quoted.add(exact);
             return this;
         }
 
         Words add(byte[] word) {
             binary |= Answer.isBinary(word);
-            return add(Answer.readable(word));
+            return add(Answer.readable(word), Escapes.quoted(word));
+        }
+
+        Words addComponent(Object component) {
+            if (component instanceof Optional<?> optional) {
+                return optional.isPresent() ? addComponent(optional.get()) : add("", "(absent)");
+            }
+            return add(
+                    component instanceof byte[] bytes
+                            ? bytes
+                            : component.toString().getBytes(UTF_8));
         }
 
         /** Adds an option with a key and its value, as in {@code --put key=value}. */
         Words add(String option, byte[] key, byte[] value) {
             binary |= Answer.isBinary(key) || Answer.isBinary(value);
-            return add(option).add(Answer.readable(key) + "=" + Answer.readable(value));
+            return add(option).add(Answer.readable(key) + "=" + Answer.readable(value), quoted(key, value));
+        }
+
+        /** An equals sign in the key is quoted, so that the first one without quotes ends the key. */
+        private static String quoted(byte[] key, byte[] value) {
+            String word = Escapes.quoted(key);
+            return (word.contains("=") && !word.endsWith("'") ? "'" + word + "'" : word) + "=" + Escapes.quoted(value);
         }
 
         CommandText of(String operation) {
-            return new CommandText(operation, text.toString(), binary);
+            return of(operation, quoted.toString().getBytes(UTF_8));
+        }
+
+        CommandText of(String operation, byte[] exact) {
+            return new CommandText(operation, text.toString(), binary, exact);
         }
     }
 
     static CommandText of(byte[] command) {
         if (!MachineAddress.isIn(command)) {
-            return of(KEYS, command).orElseGet(() -> new Words().add(command).of(null));
+            return of(KEYS, command).orElseGet(() -> new Words().add(command).of(null, command));
         }
         String machine = MachineAddress.name(command);
         byte[] content = MachineAddress.content(command);
-        return of(machine, content)
-                .orElseGet(() -> new Words().add(machine).add(content).of(null));
+        return of(machine, content).orElseGet(() -> ofOtherMachine(machine, content));
+    }
+
+    private static CommandText ofOtherMachine(String machine, byte[] content) {
+        ByteArrayOutputStream exact = new ByteArrayOutputStream();
+        exact.writeBytes((machine + " ").getBytes(UTF_8));
+        exact.writeBytes(content);
+        return new Words().add(machine).add(content).of(null, exact.toByteArray());
+    }
+
+    /** Returns the words with quotes, if {@link #text} does not show where they end or what they are. */
+    Optional<String> quoted() {
+        boolean hasWords = operation != null && !operation.equals(KvCommand.Kind.APPEND.verb());
+        return Optional.of(new String(exact, UTF_8)).filter(words -> hasWords && !words.equals(text));
     }
 
     private static Optional<CommandText> of(String machine, byte[] command) {
@@ -84,29 +122,27 @@ record CommandText(String operation, String text, boolean binary) {
     private static CommandText of(KvCommand command) {
         String verb = KvCommand.Kind.of(command).verb();
         if (command instanceof KvCommand.Append append) {
-            return new Words().add(append.text()).of(verb);
+            return new Words().add(append.text()).of(verb, append.text());
         } else if (command instanceof KvCommand.PutExpiring put) {
             String expiry = put.ttlMillis() == 0 ? "until its session ends" : "--ttl " + put.ttlMillis() + "ms";
-            return words(verb, put.key(), put.value(), expiry.getBytes(UTF_8));
+            return new Words()
+                    .add(verb)
+                    .add(put.key())
+                    .add(put.value())
+                    .add(expiry)
+                    .of(verb);
         } else if (command instanceof KvCommand.Transaction transaction) {
             return withParts(new Words().add(verb), transaction).of(verb);
         }
         try {
             Words words = new Words().add(verb);
             for (RecordComponent component : command.getClass().getRecordComponents()) {
-                words.add(word(component.getAccessor().invoke(command)));
+                words.addComponent(component.getAccessor().invoke(command));
             }
             return words.of(verb);
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException("the accessors of a public record are public", e);
         }
-    }
-
-    private static byte[] word(Object component) {
-        if (component instanceof Optional<?> optional) {
-            return optional.map(CommandText::word).orElse(ABSENT);
-        }
-        return component instanceof byte[] bytes ? bytes : component.toString().getBytes(UTF_8);
     }
 
     private static CommandText words(String operation, byte[]... more) {
@@ -136,8 +172,8 @@ record CommandText(String operation, String text, boolean binary) {
 
     private static Optional<CommandText> of(LockCommand command) {
         if (command instanceof LockCommand.Acquire acquire) {
-            String permits = acquire.name() + " " + acquire.permits() + "/" + acquire.limit();
-            return Optional.of(words("acquire", permits.getBytes(UTF_8), acquire.value()));
+            byte[] permits = (acquire.permits() + "/" + acquire.limit()).getBytes(UTF_8);
+            return Optional.of(words("acquire", acquire.name().getBytes(UTF_8), permits, acquire.value()));
         } else if (command instanceof LockCommand.Release release) {
             return Optional.of(words("release", release.name().getBytes(UTF_8)));
         } else if (command instanceof LockCommand.ReleaseFor release) {

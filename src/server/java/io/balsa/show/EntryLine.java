@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
@@ -91,14 +92,30 @@ public record EntryLine(
     }
 
     /** Adds this entry to a table with the columns of a {@link LogListing}. */
-    void addTo(Table table) {
-        table.row(entry.index(), entry.term(), kind, committed ? "yes" : "no", command);
+    void addTo(Table table, Answer.Format format) {
+        Object shown = format == Answer.Format.TEXT ? exact() : command;
+        table.row(entry.index(), entry.term(), kind, committed ? "yes" : "no", shown);
+    }
+
+    /** Returns the content for scripts, which loses no byte and no end of a word. */
+    private Object exact() {
+        return text().<Object>map(CommandText::exact).orElse(command);
+    }
+
+    private Optional<CommandText> text() {
+        return entry.payload() instanceof Payload.Command own
+                ? Optional.of(CommandText.of(own.command()))
+                : Optional.empty();
     }
 
     /** Returns this entry as an answer of its own, without headings, because more may follow. */
     public Answer toAnswer() {
-        Table row = new Table("INDEX", "TERM", "KIND", "COMMAND").row(entry.index(), entry.term(), kind, command);
-        return Answer.of(fields(), row.tabbed().stripTrailing());
+        return Answer.of(
+                fields(),
+                command.isEmpty()
+                        ? Table.exactLine(entry.index(), entry.term(), kind)
+                        : Table.exactLine(entry.index(), entry.term(), kind, exact()),
+                Table.visibleLine(entry.index(), entry.term(), kind, command).stripTrailing());
     }
 
     /**
@@ -109,13 +126,10 @@ public record EntryLine(
         EntryLine line = of(entry, false);
         Map<String, Object> json = line.fields();
         json.remove("committed");
-        String row = new Table(COLUMNS)
-                .row(entry.index(), entry.term(), entry.time(), line.kind, line.command)
-                .tabbed();
-        String cells = row.substring(0, row.length() - 1);
+        String cells = Table.visibleLine(entry.index(), entry.term(), entry.time(), line.kind, line.command);
         return Answer.of(
                 json,
-                cells,
+                Table.exactLine(entry.index(), entry.term(), entry.time(), line.kind, line.exact()),
                 String.format(Locale.ROOT, DUMP_ROW, (Object[]) cells.split("\t", -1))
                         .stripTrailing());
     }
@@ -130,6 +144,7 @@ public record EntryLine(
         if (binary) {
             fields.put("encoding", "base64");
         }
+        text().flatMap(CommandText::quoted).ifPresent(words -> fields.put("quoted", words));
         if (operation != null) {
             fields.put("operation", operation);
         }

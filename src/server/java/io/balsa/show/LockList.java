@@ -15,10 +15,10 @@ public final class LockList {
         for (LockState state : states) {
             for (LockState.Holder holder : state.holders()) {
                 String permits = holder.permits() + "/" + state.limit();
-                table.row(state.name(), "held", holder.fence(), permits, Answer.readable(holder.value()));
+                table.row(state.name(), "held", holder.fence(), permits, holder.value());
             }
             addRest(table, state, "held", state.holderCount() - state.holders().size());
-            state.waiting().forEach(value -> table.row(state.name(), "waiting", null, null, Answer.readable(value)));
+            state.waiting().forEach(value -> table.row(state.name(), "waiting", null, null, value));
             addRest(
                     table,
                     state,

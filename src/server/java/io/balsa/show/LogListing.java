@@ -58,7 +58,7 @@ public final class LogListing {
 
     private String rows(List<EntryLine> lines, boolean first) {
         table.clear();
-        lines.forEach(line -> line.addTo(table));
+        lines.forEach(line -> line.addTo(table, format));
         if (format == Answer.Format.TEXT) {
             return table.tabbed();
         }

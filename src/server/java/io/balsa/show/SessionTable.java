@@ -22,8 +22,8 @@ public final class SessionTable {
         String idle = session.idleMillis() / 1000 + "s";
         for (Holding one : session.holdings()) {
             Long fence = one.fence() == 0 ? null : one.fence();
-            String client = one.client().length == 0 ? null : Answer.readable(one.client());
-            table.row(session.id(), idle, kind(one), Answer.readable(one.name()), fence, client);
+            byte[] client = one.client().length == 0 ? null : one.client();
+            table.row(session.id(), idle, kind(one), one.name(), fence, client);
         }
         long rest = session.holdingCount() - session.holdings().size();
         if (rest > 0 || session.holdings().isEmpty()) {

@@ -1,11 +1,13 @@
 package io.balsa.show;
 
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
+import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A table. For people, columns are as wide as their widest cell, and numbers are aligned to the right. For scripts, it
@@ -17,7 +19,7 @@ public final class Table {
     private static final Pattern NUMBER = Pattern.compile("-|-?[0-9][0-9.,]*( ms)?");
 
     private final List<String> headings;
-    private final List<List<String>> rows = new ArrayList<>();
+    private final List<List<byte[]>> rows = new ArrayList<>();
     private final int[] widths;
     private final boolean[] numeric;
 
@@ -28,18 +30,32 @@ public final class Table {
         Arrays.fill(numeric, true);
     }
 
-    /** Adds a row. Null is shown as a dash, a control character as an escape sequence. */
+    /** Adds a row. A cell may be bytes. Null is shown as a dash, and a control character as {@link Escapes} says. */
     public Table row(Object... cells) {
-        List<String> row = new ArrayList<>(cells.length);
-        for (Object cell : cells) {
-            String text = cell == null ? "-" : visible(cell.toString());
-            int column = row.size();
+        List<byte[]> row = Stream.of(cells).map(Table::bytes).toList();
+        for (int column = 0; column < cells.length; column++) {
+            String text = Escapes.visible(row.get(column));
             widths[column] = Math.max(widths[column], text.length());
             numeric[column] &= NUMBER.matcher(text).matches();
-            row.add(text);
         }
         rows.add(row);
         return this;
+    }
+
+    /** Returns cells with tabs between them for scripts, without a line feed. */
+    static String exactLine(Object... cells) {
+        return Stream.of(cells).map(Table::bytes).map(Escapes::exact).collect(Collectors.joining("\t"));
+    }
+
+    /** Does the same for people. */
+    static String visibleLine(Object... cells) {
+        return Stream.of(cells).map(Table::bytes).map(Escapes::visible).collect(Collectors.joining("\t"));
+    }
+
+    private static byte[] bytes(Object cell) {
+        return cell instanceof byte[] bytes
+                ? bytes
+                : Objects.toString(cell, "-").getBytes(StandardCharsets.UTF_8);
     }
 
     /** Returns the table for people; ends with a line feed. */
@@ -49,7 +65,9 @@ public final class Table {
 
     /** Returns the rows for people, without headings. */
     public String alignedRows() {
-        return rows.stream().map(this::align).collect(Collectors.joining());
+        return rows.stream()
+                .map(row -> align(row.stream().map(Escapes::visible).toList()))
+                .collect(Collectors.joining());
     }
 
     /**
@@ -60,26 +78,9 @@ public final class Table {
         rows.clear();
     }
 
-    /** Returns the table for scripts; every row ends with a line feed. */
+    /** Returns the table for scripts, whose cells can be read back exactly; every row ends with a line feed. */
     public String tabbed() {
-        return rows.stream().map(row -> String.join("\t", row) + "\n").collect(Collectors.joining());
-    }
-
-    private static String visible(String cell) {
-        StringBuilder visible = new StringBuilder(cell.length());
-        cell.codePoints().forEach(point -> {
-            switch (point) {
-                case '\n' -> visible.append("\\n");
-                case '\r' -> visible.append("\\r");
-                case '\t' -> visible.append("\\t");
-                default ->
-                    visible.append(
-                            Character.isISOControl(point)
-                                    ? String.format(Locale.ROOT, "\\x%02x", point)
-                                    : Character.toString(point));
-            }
-        });
-        return visible.toString();
+        return rows.stream().map(row -> exactLine(row.toArray()) + "\n").collect(Collectors.joining());
     }
 
     private String align(List<String> cells) {
