@@ -5,12 +5,12 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
+import java.io.StringReader;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -42,8 +42,8 @@ final class Prompt {
     private final ClientMain client;
     private final Suggestions suggestions;
 
-    /** The exit code of the last line. */
-    private int code = ClientExitCode.OK.code();
+    /** The exit code of the last command; empty before the first. */
+    private Optional<Integer> code = Optional.empty();
 
     private Prompt(ClientMain client) {
         this.client = client;
@@ -91,49 +91,52 @@ final class Prompt {
     }
 
     /**
-     * Runs the lines of a script until one fails. Skips empty lines and those that begin with #.
+     * Runs the verbs of a script until one fails.
      *
      * @return the exit code of the program; empty when there was no verb at all
      */
     Optional<Integer> runScript(InputStream script) {
-        BufferedReader reader = new BufferedReader(new InputStreamReader(script, StandardCharsets.UTF_8));
-        Iterator<String> lines = reader.lines().iterator();
-        boolean any = false;
-        boolean more = true;
-        for (int number = 1; more && lines.hasNext(); number++) {
-            // A script from Windows may begin with a byte order mark.
-            String line = number == 1 ? lines.next().replaceFirst("^\uFEFF", "") : lines.next();
-            if (!line.isBlank() && !line.strip().startsWith("#")) {
-                any = true;
-                more = runScript(line, number);
-            }
+        ShellWords commands = new ShellWords(new BufferedReader(new InputStreamReader(script, StandardCharsets.UTF_8)));
+        run(commands);
+        if (code.filter(last -> last != ClientExitCode.OK.code()).isPresent()) {
+            client.output().remark("the script ends here, at line " + commands.line());
         }
-        return any ? Optional.of(code) : Optional.empty();
+        return code;
     }
 
-    /** Runs one line of a script. Returns true if the next line should run. */
-    private boolean runScript(String line, int number) {
-        boolean more = execute(line);
-        if (code != ClientExitCode.OK.code()) {
-            client.output().remark("the script ends here, at line " + number);
-        }
-        return more && code == ClientExitCode.OK.code();
+    /** Runs what was typed, which has several lines if it was pasted. Returns false if it was {@code exit}. */
+    boolean execute(String typed) {
+        return run(new ShellWords(new StringReader(typed)));
     }
 
-    /** Runs one line. Returns false if it was {@code exit}. */
-    boolean execute(String line) {
-        List<String> words;
+    /** Runs commands until one fails. Returns false if the last one was {@code exit}. */
+    private boolean run(ShellWords commands) {
         try {
-            words = withoutProgramName(ShellWords.of(line));
-        } catch (Failure unclosed) {
-            code = Verbs.report(client, unclosed);
+            Optional<List<String>> words = commands.next().map(Prompt::withoutProgramName);
+            while (words.isPresent() && !isExit(words.get()) && succeeds(words.get())) {
+                words = commands.next().map(Prompt::withoutProgramName);
+            }
+            boolean isLeft = words.filter(Prompt::isExit).isPresent();
+            code = isLeft ? Optional.of(ClientExitCode.OK.code()) : code;
+            return !isLeft;
+        } catch (Failure malformed) {
+            code = Optional.of(Verbs.report(client, malformed));
             return true;
         }
-        boolean ends = !words.isEmpty() && EXIT_WORDS.contains(words.get(0));
-        if (!words.isEmpty() && !ends) {
-            code = runVerb(words.toArray(String[]::new));
+    }
+
+    private boolean succeeds(List<String> words) {
+        code = Optional.of(words.isEmpty() ? ClientExitCode.OK.code() : runVerb(words.toArray(String[]::new)));
+        return code.get() == ClientExitCode.OK.code();
+    }
+
+    /** @throws Failure for {@code exit 1} and the like, after which the exit code must not be 0 */
+    private static boolean isExit(List<String> words) {
+        boolean isExit = !words.isEmpty() && EXIT_WORDS.contains(words.get(0));
+        if (isExit && words.size() > 1 && !words.subList(1, words.size()).equals(List.of("0"))) {
+            throw Failure.usage(words.get(0) + " takes no exit code", "write it alone");
         }
-        return !ends;
+        return isExit;
     }
 
     /** Removes the leading {@code client.sh}, which is in all hints and manuals. */
@@ -174,8 +177,7 @@ final class Prompt {
     }
 
     /**
-     * Returns the parser that Tab uses, which accepts incomplete lines. It has no escape characters, like
-     * {@link ShellWords}.
+     * Returns the parser that Tab uses, which accepts incomplete lines. It leaves backslashes to {@link ShellWords}.
      */
     private static DefaultParser parser() {
         DefaultParser parser = new DefaultParser();

@@ -1,67 +1,63 @@
 package io.balsa.cli;
 
+import java.io.Reader;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
-/**
- * Splits a line into words as a shell does, but without escape characters: a backslash is a backslash. Quotation marks
- * within a word are kept, so that JSON needs none around it: <code>{"a b":1}</code> is one word.
- */
+/** Splits a script into its commands, and each into words. {@link ShellWord} has the rules for quoting. */
 final class ShellWords {
-    private static final char NONE = 0;
+    /** A script from Windows may begin with it, and so may each of several scripts that were joined. */
+    private static final char BYTE_ORDER_MARK = '\uFEFF';
 
-    private final List<String> words = new ArrayList<>();
-    private final StringBuilder word = new StringBuilder();
-    private boolean inWord;
-    private boolean keepsMark;
-    private char mark = NONE;
+    private final ScriptText text;
+    private int line;
 
-    private ShellWords() {}
+    ShellWords(Reader script) {
+        this.text = new ScriptText(script);
+    }
 
     /**
-     * Returns the words of a line. Two quotation marks with nothing between them are an empty word.
+     * Reads the next command. Skips empty lines, and those that begin with #.
      *
-     * @throws Failure when a quotation mark is not closed
+     * @return its words, of which there is at least one; empty at the end of the script
+     * @throws Failure when a word is malformed or has two meanings
      */
-    static List<String> of(String line) {
-        ShellWords shellWords = new ShellWords();
-        line.chars().forEach(letter -> shellWords.read((char) letter));
-        if (shellWords.mark != NONE) {
-            throw Failure.usage(
-                    "a quotation mark is not closed",
-                    "close " + shellWords.mark + ", or put a value that contains it between marks of the other kind");
+    Optional<List<String>> next() {
+        List<String> words = new ArrayList<>();
+        while (words.isEmpty() && text.peek() != ScriptText.END) {
+            skipComment();
+            line = text.place().line();
+            readLine(words);
         }
-        shellWords.end();
-        return shellWords.words;
+        return words.isEmpty() ? Optional.empty() : Optional.of(words);
     }
 
-    private void read(char letter) {
-        if (mark == NONE && Character.isWhitespace(letter)) {
-            end();
-        } else if (mark == NONE && (letter == '"' || letter == '\'')) {
-            mark = letter;
-            keepsMark = inWord;
-            add(letter, keepsMark);
-        } else if (letter == mark) {
-            mark = NONE;
-            add(letter, keepsMark);
-        } else {
-            add(letter, true);
-        }
+    /** Returns the line in which the last command has begun. */
+    int line() {
+        return line;
     }
 
-    private void add(char letter, boolean isPartOfWord) {
-        inWord = true;
-        if (isPartOfWord) {
-            word.append(letter);
+    private void skipComment() {
+        while (text.isAtBlank() || text.peek() == BYTE_ORDER_MARK) {
+            text.skip();
+        }
+        boolean isComment = text.peek() == '#';
+        while (isComment && !text.isAtLineEnd()) {
+            text.skip();
         }
     }
 
-    private void end() {
-        if (inWord) {
-            words.add(word.toString());
+    private void readLine(List<String> words) {
+        while (!text.isAtLineEnd()) {
+            if (text.isAtBlank()) {
+                text.skip();
+            } else {
+                boolean followsOption =
+                        !words.isEmpty() && words.get(words.size() - 1).matches("--[a-z-]+");
+                new ShellWord(text, followsOption).read().ifPresent(words::add);
+            }
         }
-        word.setLength(0);
-        inWord = false;
+        text.skip();
     }
 }

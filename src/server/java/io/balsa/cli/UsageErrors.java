@@ -57,6 +57,32 @@ final class UsageErrors {
         }
     }
 
+    /**
+     * Refuses a value that was read as {@code -h}, as in {@code put k -hello}. The verb would print its help, store
+     * nothing, and exit with 0.
+     *
+     * @param inScript whether the line is one of a script, in which even {@code put k -h} is no question
+     * @throws ParameterException when there is such a value
+     */
+    static void refuseValueThatAsksForHelp(ParseResult parsed, boolean inScript) {
+        ParseResult verb = last(parsed);
+        Optional<String> word = parsed.originalArgs().stream()
+                .filter(typed -> typed.startsWith("-h") || typed.equals("--help"))
+                .findFirst();
+        boolean isValue = word.filter(typed -> !typed.matches("-h|--?help")).isPresent()
+                || (inScript && !verb.matchedPositionals().isEmpty());
+        if (verb.isUsageHelpRequested() && isValue) {
+            throw new ParameterException(
+                    verb.commandSpec().commandLine(),
+                    word.orElse("-h") + " is read as the option -h; put -- before a value that begins with a dash");
+        }
+    }
+
+    /** Returns the part of a line that belongs to its verb. */
+    static ParseResult last(ParseResult parsed) {
+        return parsed.hasSubcommand() ? last(parsed.subcommand()) : parsed;
+    }
+
     /** Returns picocli's message without its technical terms. */
     private static String plain(String message) {
         String text = message.replaceFirst("^Error: ", "")

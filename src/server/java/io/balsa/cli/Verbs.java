@@ -171,6 +171,8 @@ final class Verbs {
                 (wrong, args) -> report(client, UsageErrors.of(UnknownOption.orElse(wrong, args))));
         line.setExecutionStrategy(parsed -> {
             UsageErrors.refuseOptionsInCommand(parsed);
+            UsageErrors.refuseValueThatAsksForHelp(parsed, !client.hasOwnInput());
+            IgnoredOptions.in(parsed).forEach(option -> client.output().remark("warning: " + option));
             return new CommandLine.RunLast().execute(parsed);
         });
         line.setExecutionExceptionHandler((thrown, at, parsed) -> failed(client, thrown));

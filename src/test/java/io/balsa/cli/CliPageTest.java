@@ -32,6 +32,18 @@ final class CliPageTest {
 
     private static final String TAIL = """
 
+            ## Scripts
+
+            A script quotes its words as a shell does, so `jq @sh` and Python's `shlex.quote` can write them.
+            Quotes may span lines, and `$'…'` has escapes. No variable is replaced, and `#` begins a comment
+            only at the start of a line. JSON such as `{"a":1}` and a path such as `C:\\data` need no quotes. A
+            word with two meanings, such as `a\\\\b` or `name="x"`, ends the script with its line and column; put
+            it in single quotes.
+
+            `-o text` prints a single value byte for byte. Lists have tabs between their cells, and the escapes
+            `\\\\`, `\\t`, `\\n`, `\\r` and `\\xHH`, which bash's `printf %b` reverses. The words of a command in the
+            log are quoted; JSON has them in `quoted` if they need quotes.
+
             ## Programs under lock and elect
 
             **No process of the program outlives the lock.** When the program ends, or the client gets SIGTERM, SIGINT

@@ -171,20 +171,11 @@ final class PromptTest {
     }
 
     @Test
-    void quotesJoinWordsAndBackslashesAreLiteral() {
-        assertThat(ShellWords.of(" put k \"a b\" ")).containsExactly("put", "k", "a b");
-        assertThat(ShellWords.of("put k c:\\x")).containsExactly("put", "k", "c:\\x");
-        assertThat(ShellWords.of("cas k '' \"\"")).containsExactly("cas", "k", "", "");
-        assertThat(ShellWords.of("put k {\"a b\":1}")).containsExactly("put", "k", "{\"a b\":1}");
-        assertThat(ShellWords.of("put k \"it's\"")).containsExactly("put", "k", "it's");
-    }
-
-    @Test
     void anUnclosedQuotationMarkIsAnErrorWithAHint() {
-        assertThat(prompt.execute("put k it's")).isTrue();
+        assertThat(prompt.execute("put k 'its")).isTrue();
 
         assertThat(err.toString(StandardCharsets.UTF_8))
-                .startsWith("error: a quotation mark is not closed\nhint: close ', or ");
+                .startsWith("error: line 1, column 7: this quotation mark is not closed\nhint: close ', or ");
     }
 
     /** Hints and manuals begin each line with the name of the program. */

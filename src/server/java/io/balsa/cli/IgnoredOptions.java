@@ -1,0 +1,44 @@
+package io.balsa.cli;
+
+import io.balsa.cli.offline.BackupTools;
+import io.balsa.cli.offline.LogTools;
+import io.balsa.cli.offline.Recover;
+import java.util.List;
+import picocli.CommandLine.ParseResult;
+
+/** Finds the options that a verb accepts and does not use. Released scripts may have them, so they get a warning. */
+final class IgnoredOptions {
+    private static final List<String> OF_A_CLUSTER =
+            List.of("--endpoints", "--config", "--cluster", "--group", "--timeout");
+
+    /** The verbs that read only files. */
+    private static final List<Class<?>> OFFLINE = List.of(
+            LogTools.Dump.class,
+            LogTools.Verify.class,
+            LogTools.Repair.class,
+            BackupTools.Inspect.class,
+            BackupTools.Restore.class,
+            Recover.class);
+
+    private IgnoredOptions() {}
+
+    /** Returns a sentence for each such option of a line. */
+    static List<String> in(ParseResult parsed) {
+        ParseResult verb = UsageErrors.last(parsed);
+        Object object = verb.commandSpec().userObject();
+        if (object instanceof ElectVerb && verb.matchedPositionals().size() == 1 && verb.hasMatchedOption("--ttl")) {
+            return List.of("--ttl has no effect: without a program, elect only shows the leader");
+        }
+        boolean isOffline = OFFLINE.stream().anyMatch(type -> type.isInstance(object))
+                || (object instanceof BackupTools.Save && verb.hasMatchedOption("--data"));
+        boolean readsConfig = object instanceof BackupTools.Restore || object instanceof Recover;
+        return OF_A_CLUSTER.stream()
+                .filter(option -> isOffline && has(parsed, option) && !(readsConfig && option.equals("--config")))
+                .map(option -> option + " has no effect: this verb reads files, and asks no cluster")
+                .toList();
+    }
+
+    private static boolean has(ParseResult parsed, String option) {
+        return parsed.hasMatchedOption(option) || (parsed.hasSubcommand() && has(parsed.subcommand(), option));
+    }
+}
