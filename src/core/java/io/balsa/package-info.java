@@ -165,6 +165,8 @@
  *   an HTTP request finds its route             http.RouteTable; http.access.Authenticator checks tokens
  *   diagnose finds a problem                    show.diagnosis.Diagnosis
  *   a node is ready, or healthy                 monitor.Health, monitor.CatchUpCheck, http.monitoring.WriteCheck
+ *   a pod stops, leaves or joins again          cli.AwaitStopVerb with cli.StopRule and cli.ShrinkRule;
+ *                                               cli.AwaitVoteVerb; cli.Pod asks Kubernetes
  *   an operator verifies, refills or skips      client.ReplicaAdmin, for client.Admin, the verbs and the routes
  *   a test simulates a user's machine           testkit.Simulation, sim.machine.MachineRun, sim.replay.ReplayChecks
  *   a test checks timers, waiters and events    testkit.MachineTestKit; in a simulation sim.effects.EffectModel

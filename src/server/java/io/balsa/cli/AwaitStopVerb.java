@@ -10,19 +10,24 @@ import io.balsa.coordination.Held;
 import io.balsa.lock.LockFormatException;
 import io.balsa.lock.LockQuery;
 import io.balsa.lock.LockState;
+import io.balsa.protocol.AdminRequest.Members;
 import io.balsa.protocol.reply.AdminReply.Status;
 import io.balsa.show.Answer;
 import io.balsa.show.ClusterView;
 import io.balsa.threads.TimerThread;
 import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
- * Waits until a member may stop; {@link StopRule} decides that.
+ * Waits until a member may stop; {@link StopRule} decides that, and in a StatefulSet {@link ShrinkRule} before it.
  *
  * <p>Several members may ask at the same time. So each first acquires a lock of its own name, and the fences order
  * them. The lock is never released: it must outlast this process, until the others see that the node has stopped.
@@ -45,14 +50,26 @@ final class AwaitStopVerb extends Verb {
     @Parameters(paramLabel = "ID", description = "The member that is to stop.")
     private String id;
 
+    @Option(
+            names = "--in-stateful-set",
+            description = "The member is the pod in which this runs. Members for which its StatefulSet is to have no"
+                    + " pod are removed first, and outdated pods that are not ready and hold it up are deleted.")
+    private boolean inStatefulSet;
+
+    private final Set<String> removed = new HashSet<>();
     private Optional<Held> announcement = Optional.empty();
     private long committedBefore = Long.MAX_VALUE;
+    private long heldUpSince;
 
     @Override
     void run(ClientMain client) {
         LockVerbs.checkName(id);
+        Optional<Pod> pod = inStatefulSet
+                ? Optional.of(new Pod(KubernetesApi.ofThisPod(System.getenv()), id, client.output()::remark))
+                : Optional.empty();
         Coordination shared = client.cluster().coordination(TIME_TO_LIVE);
-        StopRule.Verdict verdict = judge(client, shared);
+        heldUpSince = System.nanoTime();
+        StopRule.Verdict verdict = step(client, shared, pod);
         Patience patience = new Patience(System.nanoTime());
         String reported = "";
         while (!patience.isOver(verdict, System.nanoTime())) {
@@ -61,24 +78,57 @@ final class AwaitStopVerb extends Verb {
                 client.output().remark(id + " waits before it stops: " + reported);
             }
             await(TimerThread.pause(INTERVAL));
-            verdict = judge(client, shared);
+            verdict = step(client, shared, pod);
         }
         client.print(Answer.of(Map.of("id", id, "reason", verdict.reason()), id + " may stop: " + verdict.reason()));
     }
 
-    private StopRule.Verdict judge(ClientMain client, Coordination shared) {
-        Map<String, Long> stopping = announce(client, shared);
+    private StopRule.Verdict step(ClientMain client, Coordination shared, Optional<Pod> pod) {
+        Optional<StatefulSet> set = pod.flatMap(Pod::statefulSet);
+        StopRule.Verdict verdict = judge(client, announce(client, shared), set);
+        if (verdict.when() != StopRule.When.NOT_YET) {
+            heldUpSince = System.nanoTime();
+        } else if (set.isPresent() && System.nanoTime() - heldUpSince >= Pod.STUCK_AFTER.toNanos()) {
+            pod.orElseThrow().replaceStuckPods(set.get());
+            heldUpSince = System.nanoTime();
+        }
+        return verdict;
+    }
+
+    private StopRule.Verdict judge(ClientMain client, Map<String, Long> stopping, Optional<StatefulSet> set) {
+        Optional<ClusterView> view = view(client);
+        if (view.isEmpty()) {
+            return set.filter(found -> found.leavesOut(id))
+                    .map(ShrinkRule::withoutLeader)
+                    .orElse(new StopRule.Verdict(StopRule.When.SOON, "no node answers"));
+        }
+        long now = view.get().leading().map(Status::commitIndex).orElse(Long.MAX_VALUE);
+        int replicas = set.map(StatefulSet::replicas).orElse(0);
+        StopRule rule = new StopRule(view.get(), Math.min(committedBefore, now), stopping, replicas);
+        committedBefore = now;
+        return set.flatMap(found -> shrink(client, new ShrinkRule(rule, found))).orElseGet(() -> rule.judge(id));
+    }
+
+    private Optional<StopRule.Verdict> shrink(ClientMain client, ShrinkRule shrinking) {
+        removed.removeIf(member -> !shrinking.set().leavesOut(member));
+        List<String> surplus = shrinking.removable(removed);
+        String words = "remove " + String.join(" ", surplus);
+        Members change = Members.removing(surplus.toArray(String[]::new));
+        if (!surplus.isEmpty() && MemberVerbs.offer(client, shrinking.rule().view(), change, words)) {
+            removed.addAll(surplus);
+        }
+        return shrinking.judge(id);
+    }
+
+    /** Returns the view of the cluster; empty when no node answers. */
+    static Optional<ClusterView> view(ClientMain client) {
         try {
-            ClusterView view = client.cluster().view();
-            long now = view.leading().map(Status::commitIndex).orElse(Long.MAX_VALUE);
-            long committed = Math.min(committedBefore, now);
-            committedBefore = now;
-            return new StopRule(view, committed, stopping).judge(id);
+            return Optional.of(client.cluster().view());
         } catch (Failure failure) {
             if (failure.exitCode() != ClientExitCode.UNAVAILABLE) {
                 throw failure;
             }
-            return new StopRule.Verdict(StopRule.When.SOON, "no node answers");
+            return Optional.empty();
         }
     }
 

@@ -32,7 +32,8 @@ final class MemberVerbs {
                 Demote.class,
                 Remove.class,
                 Replace.class,
-                AwaitStopVerb.class
+                AwaitStopVerb.class,
+                AwaitVoteVerb.class
             })
     static final class Member {}
 
@@ -218,8 +219,29 @@ final class MemberVerbs {
         return Answer.of(file.json(), text, member.id() + result);
     }
 
+    /**
+     * Asks the leader of this view for a change once, for a verb that looks at the members again afterwards.
+     *
+     * @param words the change as the arguments of {@code client.sh member}, for the remark on its outcome
+     * @return whether the leader has confirmed it
+     */
+    static boolean offer(ClientMain client, ClusterView view, Members members, String words) {
+        Optional<String> problem;
+        try {
+            problem = Verb.await(client.cluster()
+                            .nodes()
+                            .changeMembers(view.leaderAddress().orElseThrow(), members))
+                    .refusal()
+                    .map(why -> new RefusedChange(view, members).failure(why).getMessage());
+        } catch (Failure unanswered) {
+            problem = Optional.of(unanswered.getMessage());
+        }
+        client.output().remark("member " + words + ": " + problem.orElse("done"));
+        return problem.isEmpty();
+    }
+
     /** Returns the full form of the address of a new member. */
-    private static String checkedAddress(String id, String address) {
+    static String checkedAddress(String id, String address) {
         try {
             PeerAddress.parse(address);
         } catch (IllegalArgumentException invalid) {

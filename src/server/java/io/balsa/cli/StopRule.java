@@ -14,8 +14,9 @@ import java.util.function.Predicate;
  *
  * @param committed an index that was committed a moment ago; a voter without it is behind
  * @param stopping the members that are about to stop, each with its place in the order of their announcements
+ * @param replicas how many nodes are meant to run; 0 if that is unknown, or if all may be stopping for good
  */
-record StopRule(ClusterView view, long committed, Map<String, Long> stopping) {
+record StopRule(ClusterView view, long committed, Map<String, Long> stopping, int replicas) {
     /** When a member may stop. */
     enum When {
         NOW,
@@ -38,13 +39,18 @@ record StopRule(ClusterView view, long committed, Map<String, Long> stopping) {
         if (view.leading().isEmpty()) {
             return new Verdict(When.NOT_YET, view.whyNoLeader());
         }
-        List<ClusterView.Node> voters =
-                view.nodes().values().stream().filter(ClusterView.Node::isVoter).toList();
+        List<ClusterView.Node> voters = voters();
         if (voters.stream().noneMatch(voter -> voter.id().equals(id))) {
             List<String> names = voters.stream().map(ClusterView.Node::id).toList();
             return new Verdict(When.NOW, "it is none of the voters " + String.join(", ", names));
         }
-        return voters.size() == 1 ? new Verdict(When.NOW, "it is the only voter") : judgeVoter(id, voters);
+        // Further nodes may be about to get their votes.
+        When alone = replicas > 1 ? When.SOON : When.NOW;
+        return voters.size() == 1 ? new Verdict(alone, "it is the only voter") : judgeVoter(id, voters);
+    }
+
+    List<ClusterView.Node> voters() {
+        return view.nodes().values().stream().filter(ClusterView.Node::isVoter).toList();
     }
 
     private Verdict judgeVoter(String id, List<ClusterView.Node> voters) {
@@ -62,7 +68,8 @@ record StopRule(ClusterView view, long committed, Map<String, Long> stopping) {
         if (isMajority(others.size(), voters)) {
             return new Verdict(When.SOON, majorityOf(others));
         }
-        if (voters.stream().filter(StopRule::isUp).allMatch(voter -> stopping.containsKey(voter.id()))) {
+        if (replicas == 0
+                && voters.stream().filter(StopRule::isUp).allMatch(voter -> stopping.containsKey(voter.id()))) {
             return new Verdict(When.SOON, "all voters that run are about to stop");
         }
         return new Verdict(When.NOT_YET, obstacle(id, voters, others));
@@ -86,10 +93,14 @@ record StopRule(ClusterView view, long committed, Map<String, Long> stopping) {
         return count > voters.size() / 2 && voters.stream().noneMatch(ClusterView.Node::isOutgoing);
     }
 
-    /** Returns the voters that have caught up, may lead, stay, and hear enough of their kind. */
     private List<String> remaining(String id, List<ClusterView.Node> voters, Predicate<String> stays) {
+        return fit(voters, other -> !other.equals(id) && stays.test(other));
+    }
+
+    /** Returns the voters that have caught up, may lead, stay, and hear enough of their kind. */
+    List<String> fit(List<ClusterView.Node> voters, Predicate<String> stays) {
         List<ClusterView.Node> fit = voters.stream()
-                .filter(voter -> !voter.id().equals(id) && hasCaughtUp(voter))
+                .filter(this::hasCaughtUp)
                 .filter(voter -> !raises(voter, Alarm.REPLICA_SUSPENDED) && !raises(voter, Alarm.FOLDER_LOST))
                 .filter(voter -> stays.test(voter.id()))
                 .toList();
@@ -101,7 +112,7 @@ record StopRule(ClusterView view, long committed, Map<String, Long> stopping) {
                 .toList();
     }
 
-    private boolean hasCaughtUp(ClusterView.Node voter) {
+    boolean hasCaughtUp(ClusterView.Node voter) {
         return isUp(voter)
                 && voter.status().isPresent()
                 && voter.seen().map(Peer::matchIndex).orElse(0L) >= committed;
@@ -113,7 +124,7 @@ record StopRule(ClusterView view, long committed, Map<String, Long> stopping) {
                 .anyMatch(alarm -> alarm.name().equals(name));
     }
 
-    private static boolean isUp(ClusterView.Node voter) {
+    static boolean isUp(ClusterView.Node voter) {
         return voter.seen().filter(Survey::isHeard).isPresent();
     }
 
@@ -138,6 +149,9 @@ record StopRule(ClusterView view, long committed, Map<String, Long> stopping) {
                 .map(ClusterView.Node::id)
                 .filter(voter -> !voter.equals(id) && !others.contains(voter))
                 .toList();
+        if (missing.isEmpty()) {
+            return "the majority of two voters needs both. Add a third node, or run client.sh member remove for one";
+        }
         return "the majority needs it. Down, behind, cut off, without its folder or about to stop: "
                 + String.join(", ", missing)
                 + ". Bring them back, or run client.sh member remove for all that leave for good";

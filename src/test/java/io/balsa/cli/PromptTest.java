@@ -200,7 +200,8 @@ final class PromptTest {
         assertThat(offered("log ")).containsExactlyInAnyOrder("append", "show", "dump", "verify", "repair", "skip");
         assertThat(offered("put k v --")).contains("--session", "--seq", "--timeout");
         assertThat(offered("member "))
-                .containsExactlyInAnyOrder("list", "add", "promote", "demote", "remove", "replace", "await-stop");
+                .containsExactlyInAnyOrder(
+                        "list", "add", "promote", "demote", "remove", "replace", "await-stop", "await-vote");
         assertThat(offered("help member ")).contains("promote");
     }
 

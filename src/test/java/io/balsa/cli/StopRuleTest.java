@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
 /** The leader is a, and has committed index 100. */
@@ -197,11 +198,103 @@ final class StopRuleTest {
         assertThat(judge("c").when()).isEqualTo(When.NOT_YET);
     }
 
+    @Test
+    void whileAllThatRunAreToldToStopTheyWaitIfTheirStatefulSetStays() {
+        down.add("b");
+        stopping.put("a", 6L);
+
+        assertThat(rule(0).judge("c").when()).isEqualTo(When.SOON);
+        assertThat(rule(3).judge("c").when()).isEqualTo(When.NOT_YET);
+    }
+
+    @Test
+    void oneOfTwoVotersSaysWhatToDo() {
+        members = List.of("a", "c");
+
+        assertThat(judge("c").reason()).contains("Add a third node");
+    }
+
+    @Test
+    void theOnlyVoterGivesNewPodsTimeToJoin() {
+        members = List.of("a");
+
+        assertThat(rule(1).judge("a").when()).isEqualTo(When.NOW);
+        assertThat(rule(3).judge("a").when()).isEqualTo(When.SOON);
+    }
+
+    /** Here the members are the leader a, which is no pod, and pods of the StatefulSet p. */
+    @Nested
+    final class WithFewerReplicas {
+        WithFewerReplicas() {
+            members = List.of("a", "p-0", "p-1", "p-2", "p-10");
+        }
+
+        @Test
+        void noPodStopsBeforeAllThatAreLeftOutAreRemovedAlsoThoseThatAreDown() {
+            down.add("p-10");
+
+            assertThat(shrinking().removable(Set.of())).containsExactly("p-10", "p-2");
+            assertThat(List.of(when("p-1"), when("p-2"))).containsOnly(Optional.of(When.NOT_YET));
+        }
+
+        @Test
+        void afterTheRemovalTheUsualRuleHoldsForThePodsThatStay() {
+            members = List.of("a", "p-0", "p-1");
+
+            assertThat(shrinking().removable(Set.of())).isEmpty();
+            assertThat(when("p-1")).isEmpty();
+            assertThat(when("p-2")).contains(When.SOON);
+        }
+
+        @Test
+        void noMemberIsRemovedWhileThoseThatStayHaveNoMajority() {
+            down.add("p-0");
+            behind.add("p-1");
+
+            assertThat(shrinking().removable(Set.of())).isEmpty();
+            assertThat(shrinking().judge("p-2").orElseThrow().reason()).contains("p-0, p-1", "raise replicas");
+            assertThat(when("p-0")).as("a restart may repair it").isEmpty();
+        }
+
+        @Test
+        void withoutALeaderAPodThatIsLeftOutWaitsBecauseItWouldNotComeBack() {
+            down.add("a");
+
+            assertThat(shrinking().removable(Set.of())).isEmpty();
+            assertThat(when("p-2")).contains(When.NOT_YET);
+            assertThat(when("p-1")).isEmpty();
+        }
+
+        @Test
+        void aLearnerThatJoinsAgainIsRemovedOnlyWhenItHasItsVote() {
+            members = List.of("a", "p-2");
+            learners.add("p-2");
+
+            assertThat(shrinking().removable(Set.of())).containsExactly("p-2");
+            assertThat(shrinking().removable(Set.of("p-2"))).isEmpty();
+            assertThat(when("p-2")).contains(When.NOT_YET);
+            learners.clear();
+            assertThat(shrinking().removable(Set.of("p-2"))).containsExactly("p-2");
+        }
+
+        private Optional<When> when(String id) {
+            return shrinking().judge(id).map(StopRule.Verdict::when);
+        }
+
+        private ShrinkRule shrinking() {
+            return new ShrinkRule(rule(2), new StatefulSet("p", 2, Optional.empty()));
+        }
+    }
+
     private StopRule.Verdict judge(String id) {
+        return rule(0).judge(id);
+    }
+
+    private StopRule rule(int replicas) {
         Map<String, Status> answers = members.stream()
                 .filter(member -> !down.contains(member) && (leaderAnswers || !member.equals("a")))
                 .collect(Collectors.toMap(Function.identity(), this::status));
-        return new StopRule(ClusterView.of(Map.of(), answers), 100, stopping).judge(id);
+        return new StopRule(ClusterView.of(Map.of(), answers), 100, stopping, replicas);
     }
 
     private Status status(String node) {

@@ -1,0 +1,124 @@
+package io.balsa.cli;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.balsa.threads.TimerThread;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.StreamSupport;
+
+/** What the pod in which a verb runs learns from Kubernetes about its StatefulSet, and does to the other pods. */
+final class Pod {
+    /** How long a pod waits for other pods before it calls {@link #replaceStuckPods}, and between two calls. */
+    static final Duration STUCK_AFTER = Duration.ofSeconds(30);
+
+    private static final int FIRST_ATTEMPTS = 3;
+    private static final Duration PAUSE = Duration.ofSeconds(1);
+
+    private final KubernetesApi api;
+    private final String name;
+    private final Consumer<String> remarks;
+    private Optional<JsonNode> own = Optional.empty();
+    private Optional<StatefulSet> known = Optional.empty();
+    private int attempts = FIRST_ATTEMPTS;
+    private String reported = "";
+
+    Pod(KubernetesApi api, String name, Consumer<String> remarks) {
+        this.api = api;
+        this.name = name;
+        this.remarks = remarks;
+    }
+
+    /**
+     * Returns the StatefulSet of this pod; empty when that is deleted, is to have no pods, or may not be read. While
+     * Kubernetes does not answer, its last answer counts.
+     */
+    Optional<StatefulSet> statefulSet() {
+        while (!refresh() && attempts > 1) {
+            attempts--;
+            Verb.await(TimerThread.pause(PAUSE));
+        }
+        attempts = 1;
+        return known;
+    }
+
+    private boolean refresh() {
+        try {
+            own = own.isPresent() ? own : api.pod(name);
+            JsonNode owner =
+                    own.map(pod -> pod.at("/metadata/ownerReferences/0")).orElse(null);
+            known = owner == null || owner.isMissingNode()
+                    ? Optional.empty()
+                    : api.statefulSet(owner.path("name").asText())
+                            .filter(set -> set.at("/metadata/uid").equals(owner.path("uid")))
+                            .filter(set ->
+                                    !isDeleted(set) && set.at("/spec/replicas").asInt() > 0)
+                            .map(Pod::read);
+            return true;
+        } catch (IOException silent) {
+            report(silent);
+            return false;
+        }
+    }
+
+    private static StatefulSet read(JsonNode set) {
+        boolean isSeen = set.at("/status/observedGeneration").equals(set.at("/metadata/generation"));
+        return new StatefulSet(
+                set.at("/metadata/name").asText(),
+                set.at("/spec/replicas").asInt(),
+                Optional.ofNullable(set.at("/status/updateRevision").textValue())
+                        .filter(revision -> isSeen));
+    }
+
+    /** Whether this pod has the revision that all pods are to have. */
+    boolean isUpToDate(StatefulSet set) {
+        return set.revision().equals(own.map(Pod::revision));
+    }
+
+    /**
+     * Deletes the other pods that are not ready and that the rollout has yet to replace. A StatefulSet replaces its
+     * pods from the highest number down, so it never reaches a broken pod for which a higher one waits.
+     */
+    void replaceStuckPods(StatefulSet set) {
+        try {
+            for (int number = 0; number < set.replicas() && set.revision().isPresent(); number++) {
+                replaceIfStuck(set.name() + "-" + number, set.revision().get());
+            }
+        } catch (IOException silent) {
+            report(silent);
+        }
+    }
+
+    private void replaceIfStuck(String other, String revision) throws IOException {
+        Optional<JsonNode> stuck = api.pod(other)
+                .filter(pod -> !other.equals(name) && !revision(pod).equals(revision))
+                .filter(pod -> !isReady(pod) && !isDeleted(pod));
+        if (stuck.isPresent()
+                && api.deletePod(other, stuck.get().at("/metadata/uid").asText())) {
+            remarks.accept(name + " has deleted the pod " + other + ", which is outdated and not ready");
+        }
+    }
+
+    private static String revision(JsonNode pod) {
+        return pod.at("/metadata/labels/controller-revision-hash").asText();
+    }
+
+    private static boolean isDeleted(JsonNode object) {
+        return object.path("metadata").hasNonNull("deletionTimestamp");
+    }
+
+    private static boolean isReady(JsonNode pod) {
+        return StreamSupport.stream(pod.at("/status/conditions").spliterator(), false)
+                .filter(condition -> condition.path("type").asText().equals("Ready"))
+                .anyMatch(condition -> condition.path("status").asText().equals("True"));
+    }
+
+    private void report(IOException failure) {
+        if (!failure.toString().equals(reported)) {
+            reported = failure.toString();
+            remarks.accept(name + " gets no answer from the API of Kubernetes, which it needs to follow a change of"
+                    + " replicas: " + reported);
+        }
+    }
+}
