@@ -3,23 +3,32 @@
 groups:
   - name: balsa
     rules:
-      # A cluster that is down reports nothing. The first part of the expression finds targets by the label cluster that
-      # the scrape configuration gives them. The second part finds targets without it, by the values that they reported
-      # within a day.
+      # A cluster that is down reports nothing, so the expression has four parts. They find:
+      # 1. targets by the label cluster that the scrape configuration gives them;
+      # 2. targets without it, by the values that they reported within a day;
+      # 3. the pods of a StatefulSet that reported within a day, whatever their job: pods that are gone are no targets;
+      # 4. that there is no target at all.
       - alert: BalsaClusterDown
         expr: >-
-          max by (job, cluster) (up{job="balsa"}) == 0
+          max by (job, namespace, app, cluster) (up{job="balsa"}) == 0
           or
-          max by (job, cluster) (
-            up{job="balsa"} * on (job, instance) group_right () (last_over_time(raft_leader[1d]) ^ 0)
+          max by (job, namespace, app, cluster) (
+            up{job="balsa"} * on (job, instance) group_right () (last_over_time(raft_leader{pod=""}[1d]) ^ 0)
           ) == 0
+          or on (namespace, app, cluster)
+          max by (job, namespace, app, cluster) (
+            label_replace(last_over_time(raft_leader{pod!=""}[1d]), "app", "$1", "pod", "(.+)-[0-9]+")
+            unless on (namespace, app) label_replace(raft_leader, "app", "$1", "pod", "(.+)-[0-9]+")
+          )
+          or
+          absent(up{job="balsa"} or raft_leader or last_over_time(raft_leader{pod!=""}[1d]))
         for: 10s
         labels: {severity: critical}
         annotations:
-          summary: "No node of cluster {{ or $labels.cluster $labels.job }} answers"
+          summary: "No node of cluster {{ or $labels.cluster $labels.job \"balsa\" }} answers"
           description: "Nothing is read or written. Start the nodes; see their logs for why they ended."
       - alert: BalsaNoLeader
-        expr: sum by (job, cluster, group) (raft_leader) == 0
+        expr: sum by (job, namespace, app, cluster, group) (raft_leader) == 0
         for: 10s
         labels: {severity: critical}
         annotations:
@@ -32,12 +41,21 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} hears no leader"
           description: "It is cut off from the others, or they have none. Run: client.sh diagnose."
+      # The second part finds pods by the label that the Helm chart gives them. The third finds a member whose pod is no
+      # target, by the leader's report.
       - alert: BalsaNodeDown
-        expr: up{job="balsa"} == 0
+        expr: >-
+          up{job="balsa"} == 0
+          or
+          up{app_kubernetes_io_name="balsa"} == 0
+          or
+          max by (job, namespace, app, cluster, pod) (
+            label_replace(raft_peer_quiet{pod!=""} == 1 and on (job, instance) raft_leader == 1, "pod", "$1", "peer", "(.+)")
+          ) unless on (namespace, pod) up
         for: 30s
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} does not answer"
+          summary: "{{ or $labels.pod $labels.instance }} does not answer"
           description: "Start it. If a majority is down, the cluster accepts no commands."
       - alert: BalsaDiskFull
         expr: raft_storage_full == 1
@@ -59,7 +77,7 @@ groups:
           summary: "{{ $labels.instance }} knows two addresses of one member"
           description: "Complete the move, or correct raft.peers. Run: client.sh diagnose."
       - alert: BalsaMachinesDiffer
-        expr: max by (job, cluster, group) (raft_alarm{alarm="machines-differ"}) == 1
+        expr: max by (job, namespace, app, cluster, group) (raft_alarm{alarm="machines-differ"}) == 1
         for: 15m
         labels: {severity: critical}
         annotations:
@@ -79,27 +97,27 @@ groups:
           summary: "{{ $labels.instance }} has found a damaged file in its state on disk"
           description: "It replaces the file by itself. Check its disk."
       - alert: BalsaQuotaNearlyFull
-        expr: max by (job, cluster, group) (raft_alarm{alarm="quota-warning"}) == 1
+        expr: max by (job, namespace, app, cluster, group) (raft_alarm{alarm="quota-warning"}) == 1
         for: 1m
         labels: {severity: warning}
         annotations:
           summary: "The state of group {{ $labels.group }} of cluster {{ $labels.cluster }} has reached 80 % of its quota"
           description: "Delete what is not needed, or raise the quota, before writes are refused."
       - alert: BalsaSnapshotRefused
-        expr: max by (job, cluster, group) (raft_alarm{alarm="snapshot-refused"}) == 1
+        expr: max by (job, namespace, app, cluster, group) (raft_alarm{alarm="snapshot-refused"}) == 1
         for: 1m
         labels: {severity: warning}
         annotations:
           summary: 'A state of {{ $labels.cluster }} would not come back from a snapshot'
           description: 'The log grows. Run bin/client.sh diagnose.'
       - alert: BalsaQuotaExceeded
-        expr: max by (job, cluster, group) (raft_alarm{alarm="quota-exceeded"}) == 1
+        expr: max by (job, namespace, app, cluster, group) (raft_alarm{alarm="quota-exceeded"}) == 1
         labels: {severity: critical}
         annotations:
           summary: "The state of group {{ $labels.group }} of cluster {{ $labels.cluster }} has reached its quota"
           description: "Writes that add data are refused; reads and deletes work. Run: client.sh diagnose."
       - alert: BalsaSessionsFull
-        expr: max by (job, cluster, group) (raft_alarm{alarm="sessions-full"}) == 1
+        expr: max by (job, namespace, app, cluster, group) (raft_alarm{alarm="sessions-full"}) == 1
         labels: {severity: critical}
         annotations:
           summary: "Too many sessions hold something in group {{ $labels.group }} of cluster {{ $labels.cluster }}"
@@ -117,7 +135,7 @@ groups:
           summary: "{{ $labels.instance }} has started without its data"
           description: "Check that its volume is mounted. Run: client.sh diagnose."
       - alert: BalsaReplicasDiffer
-        expr: max by (job, cluster, group) (raft_alarm{alarm="replicas-differ"}) == 1
+        expr: max by (job, namespace, app, cluster, group) (raft_alarm{alarm="replicas-differ"}) == 1
         labels: {severity: critical}
         annotations:
           summary: "The replicas of group {{ $labels.group }} of cluster {{ $labels.cluster }} differ"
@@ -168,15 +186,15 @@ groups:
           description: "Administrative requests were not recorded. Repair what reads or stores its log."
       - alert: BalsaSlowDisk
         expr: >-
-          sum by (job, instance, cluster, group) (rate(raft_sync_seconds_sum[5m]))
-          / sum by (job, instance, cluster, group) (rate(raft_sync_seconds_count[5m])) > 0.1
+          sum by (job, namespace, instance, cluster, group) (rate(raft_sync_seconds_sum[5m]))
+          / sum by (job, namespace, instance, cluster, group) (rate(raft_sync_seconds_count[5m])) > 0.1
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "Syncs on {{ $labels.instance }} take {{ $value | humanizeDuration }}"
           description: "Check what else uses that disk. If a majority has slow disks, every command is slow."
       - alert: BalsaManyElections
-        expr: sum by (job, instance, cluster, group) (increase(raft_elections_total{outcome="started"}[10m])) > 3
+        expr: sum by (job, namespace, instance, cluster, group) (increase(raft_elections_total{outcome="started"}[10m])) > 3
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} starts one election after another"

@@ -331,3 +331,84 @@ tests:
             exp_annotations:
               summary: 'a1 is short of processor time'
               description: 'Raise its CPU limit, or move other programs off its machine. If its heap is nearly full, give it more.'
+
+  - name: pods that are gone are found for each cluster, also with the same id in another namespace or StatefulSet
+    interval: 1m
+    input_series:
+      - {series: 'up{job="balsa",namespace="x",app="a",pod="a-0",instance="1",cluster="c"}', values: '1x10 stale'}
+      - {series: 'up{job="balsa",namespace="y",app="a",pod="a-0",instance="2",cluster="c"}', values: '1x60'}
+      - {series: 'up{job="balsa",namespace="x",app="b",pod="b-0",instance="3",cluster="c"}', values: '1x60'}
+      - {series: 'raft_leader{job="balsa",namespace="x",app="a",pod="a-0",instance="1",cluster="c",group="main"}', values: '1x10 stale'}
+      - {series: 'raft_leader{job="balsa",namespace="y",app="a",pod="a-0",instance="2",cluster="c",group="main"}', values: '0x60'}
+      - {series: 'raft_leader{job="balsa",namespace="x",app="b",pod="b-0",instance="3",cluster="c",group="main"}', values: '1x60'}
+    alert_rule_test:
+      - {eval_time: 10m, alertname: BalsaClusterDown, exp_alerts: []}
+      - eval_time: 40m
+        alertname: BalsaClusterDown
+        exp_alerts: &gone
+          - exp_labels: {severity: critical, job: balsa, namespace: x, app: a, cluster: c}
+            exp_annotations:
+              summary: No node of cluster c answers
+              description: Nothing is read or written. Start the nodes; see their logs for why they ended.
+      - eval_time: 5m
+        alertname: BalsaNoLeader
+        exp_alerts:
+          - exp_labels: {severity: critical, job: balsa, namespace: "y", app: a, cluster: c, group: main}
+            exp_annotations:
+              summary: No node leads group main of cluster c
+              description: 'Nothing is committed until a majority of the nodes runs. Run: client.sh diagnose.'
+
+  - name: the only cluster is found once, while its pods fail and when they are gone
+    interval: 1m
+    input_series:
+      - {series: 'up{job="balsa",namespace="x",app="a",pod="a-0",instance="1",cluster="c"}', values: '1x10 0x10 stale'}
+      - {series: 'raft_leader{job="balsa",namespace="x",app="a",pod="a-0",instance="1",cluster="c",group="main"}', values: '1x10 stale'}
+    alert_rule_test:
+      - {eval_time: 15m, alertname: BalsaClusterDown, exp_alerts: *gone}
+      - {eval_time: 40m, alertname: BalsaClusterDown, exp_alerts: *gone}
+
+  - name: no node has reported within a day, and there is no target
+    interval: 1m
+    input_series:
+      - {series: 'up{job="shop",instance="1"}', values: '1x10'}
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: BalsaClusterDown
+        exp_alerts:
+          - exp_labels: {severity: critical}
+            exp_annotations:
+              summary: No node of cluster balsa answers
+              description: Nothing is read or written. Start the nodes; see their logs for why they ended.
+
+  - name: pods that Prometheus finds by their annotations have another job
+    interval: 1m
+    input_series:
+      - {series: 'up{job="pods",namespace="x",app="a",app_kubernetes_io_name="balsa",pod="a-0",instance="1"}', values: '1x10 0x10'}
+      - {series: 'up{job="pods",namespace="x",app="shop",pod="shop-0",instance="2"}', values: '0x20'}
+      - {series: 'raft_leader{job="pods",namespace="x",app="a",pod="a-0",instance="1",cluster="c",group="main"}', values: '1x10 stale'}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 10m, exp_samples: []}
+      - expr: count by (alertname, app) (ALERTS{alertstate="firing"})
+        eval_time: 15m
+        exp_samples:
+          - {labels: '{alertname="BalsaClusterDown",app="a"}', value: 1}
+          - {labels: '{alertname="BalsaNodeDown",app="a"}', value: 1}
+
+  - name: a member whose pod is no target is down, and a StatefulSet with a new address, job or cluster id is not
+    interval: 1m
+    input_series:
+      - {series: 'raft_leader{job="x/a",namespace="x",pod="a-0",instance="9",cluster="old",group="main"}', values: '1x2 stale'}
+      - {series: 'up{job="balsa",namespace="x",app="a",pod="a-0",instance="1",cluster="c"}', values: '1x20'}
+      - {series: 'up{job="balsa",namespace="x",app="a",pod="a-1",instance="2",cluster="c"}', values: '1x10 stale'}
+      - {series: 'raft_leader{job="balsa",namespace="x",app="a",pod="a-0",instance="1",cluster="c",group="main"}', values: '1x20'}
+      - {series: 'raft_peer_quiet{job="balsa",namespace="x",app="a",pod="a-0",instance="1",cluster="c",group="main",peer="a-1"}', values: '0x5 1x15'}
+    alert_rule_test:
+      - {eval_time: 9m, alertname: BalsaNodeDown, exp_alerts: []}
+      - {eval_time: 15m, alertname: BalsaClusterDown, exp_alerts: []}
+      - eval_time: 15m
+        alertname: BalsaNodeDown
+        exp_alerts:
+          - exp_labels: {severity: warning, job: balsa, namespace: x, app: a, cluster: c, pod: a-1}
+            exp_annotations:
+              summary: a-1 does not answer
+              description: Start it. If a majority is down, the cluster accepts no commands.
