@@ -26,6 +26,8 @@ metadata:
 spec:
   clusterIP: None
   publishNotReadyAddresses: true
+  # A node listens at its IPv4 address if it has one, so DNS must have that too.
+  ipFamilyPolicy: PreferDualStack
   selector: {app: shop}
   ports:
     - {name: raft, port: 7051}

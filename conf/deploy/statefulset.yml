@@ -5,6 +5,7 @@ apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
   name: balsa
+  labels: {balsa/release: balsa}
 spec:
   podSelector:
     matchLabels: {app: balsa}
@@ -20,6 +21,7 @@ apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
   name: balsa
+  labels: {balsa/release: balsa}
 spec:
   maxUnavailable: 1
   unhealthyPodEvictionPolicy: AlwaysAllow
@@ -27,56 +29,95 @@ spec:
     matchLabels: {app: balsa}
 ---
 apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: balsa
+  labels: {balsa/release: balsa}
+---
+apiVersion: v1
 kind: ConfigMap
 metadata:
   name: balsa
+  labels: {balsa/release: balsa}
 data:
+  # Keep the count equal to replicas, so that pods that lose their volumes together cannot found a second cluster.
+  count.conf: |
+    raft.discovery.count = 3
+    raft.discovery.allow-join = on
+  # Only pods of release 1.0.0 read this. The settings of the nodes are the annotation balsa/settings of the pods.
   cluster.conf: |
+    raft.discovery.count = 3
+    raft.discovery.allow-join = on
     namespace = "default"
     namespace = ${?POD_NAMESPACE}
-    # Keep this equal to replicas, so that pods that lose their volumes together cannot found a second cluster.
-    raft.discovery.count = 3
+    # Peers may use IPv4 or IPv6.
+    pekko.remote.artery.bind.hostname = "0.0.0.0"
     raft {
       cluster-id = "example"
       data-dir = "/data"
       # Each pod takes its name from its host name.
       discovery.address = "balsa-{n}.balsa."${namespace}".svc.cluster.local:7051"
-      discovery.allow-join = on
       http.host = "0.0.0.0"
       http.port = 8051
       http.anybody-on-the-network-may-do-anything = on
     }
+---
+# A pod reads replicas, and deletes an outdated pod of its StatefulSet that holds a rollout up.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: balsa
+  labels: {balsa/release: balsa}
+rules:
+  - {apiGroups: [apps], resources: [statefulsets], resourceNames: [balsa], verbs: [get]}
+  - apiGroups: [""]
+    resources: [pods]
+    resourceNames: [balsa-0, balsa-1, balsa-2, balsa-3, balsa-4, balsa-5, balsa-6]
+    verbs: [get, delete]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: balsa
+  labels: {balsa/release: balsa}
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: balsa}
+subjects: [{kind: ServiceAccount, name: "balsa"}]
 ---
 # Gives each pod a name of its own, even while it is not ready: a node is ready only after it has found its peers.
 apiVersion: v1
 kind: Service
 metadata:
   name: balsa
+  labels: {balsa/release: balsa}
 spec:
   clusterIP: None
   publishNotReadyAddresses: true
+  ipFamilyPolicy: PreferDualStack
   selector: {app: balsa}
   ports:
-    - {name: raft, port: 7051}
-    - {name: http, port: 8051}
+    - {name: raft, port: 7051, appProtocol: tcp}
+    - {name: http, port: 8051, appProtocol: http}
 ---
 # For clients: http://balsa-http:8051/ leads to any node that is ready.
 apiVersion: v1
 kind: Service
 metadata:
   name: balsa-http
+  labels: {balsa/release: balsa}
 spec:
+  ipFamilyPolicy: PreferDualStack
   selector: {app: balsa}
   ports:
-    - {name: http, port: 8051}
+    - {name: http, port: 8051, appProtocol: http}
 ---
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: balsa
+  labels: {balsa/release: balsa}
 spec:
   serviceName: balsa
-  # Before you lower this, run client.sh member remove for the pods that go. Afterwards delete their volume claims.
+  # Change raft.discovery.count in the ConfigMap with it.
   replicas: 3
   # Starts all pods at once: none is ready without the others.
   podManagementPolicy: Parallel
@@ -84,16 +125,33 @@ spec:
     matchLabels: {app: balsa}
   template:
     metadata:
-      labels: {app: balsa}
+      labels:
+        app: balsa
+        app.kubernetes.io/name: balsa
       annotations:
-        balsa/settings: "49829a5b1269842d"
-        prometheus.io/scrape: "true"
+        # The settings are part of the pod, so a node restarts with those of its own revision.
+        balsa/settings: |
+          include "count.conf"
+          namespace = "default"
+          namespace = ${?POD_NAMESPACE}
+          # Peers may use IPv4 or IPv6.
+          pekko.remote.artery.bind.hostname = "0.0.0.0"
+          raft {
+            cluster-id = "example"
+            data-dir = "/data"
+            # Each pod takes its name from its host name.
+            discovery.address = "balsa-{n}.balsa."${namespace}".svc.cluster.local:7051"
+            http.host = "0.0.0.0"
+            http.port = 8051
+            http.anybody-on-the-network-may-do-anything = on
+          }
+        kubectl.kubernetes.io/default-container: balsa
         prometheus.io/port: "8051"
         prometheus.io/scheme: http
+        prometheus.io/scrape: "true"
     spec:
       # Otherwise a Service with the name raft-http would set RAFT_HTTP_PORT, which is a setting of a node.
       enableServiceLinks: false
-      automountServiceAccountToken: false
       securityContext:
         fsGroup: 10001
         fsGroupChangePolicy: OnRootMismatch
@@ -102,6 +160,8 @@ spec:
         runAsUser: 10001
         seccompProfile:
           type: RuntimeDefault
+      automountServiceAccountToken: true
+      serviceAccountName: balsa
       # The limit for preStop.
       terminationGracePeriodSeconds: 604800
       topologySpreadConstraints:
@@ -125,9 +185,31 @@ spec:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
             capabilities: {drop: [ALL]}
-          command: [/opt/balsa/bin/node.sh, /etc/balsa/cluster.conf]
+          command:
+            - sh
+            - -c
+            - |
+              trap exit TERM
+              # No cluster is founded without the first pod.
+              while [ -e /etc/balsa/restore ] && [ "$POD_NAME" = balsa-0 ] &&
+                  ! ls "/data/$POD_NAME" 2>/dev/null | grep -qv '\.draft$'; do
+                echo "$POD_NAME waits for the Job balsa-restore. If that has failed, see its log"
+                sleep 10
+              done
+              # Brings a pod back that has left with its volume, or joins a single node. That needs a count above 1.
+              (
+                export JAVA_OPTS=-Xmx64m RAFT_ENDPOINTS="http://balsa-http:8051,$RAFT_ENDPOINTS"
+                address=$POD_NAME.balsa.$POD_NAMESPACE.svc.cluster.local:7051
+                while sleep 10; do
+                  grep -q allow-join /etc/balsa/count.conf || continue
+                  /opt/balsa/bin/client.sh member await-vote "$POD_NAME" "$address"
+                  case $? in 0 | 2) break ;; esac
+                done
+              ) &
+              # An image of 1.0.0 knows only JAVA_OPTS.
+              JAVA_OPTS=$NODE_JAVA_OPTS NODE_JAVA_OPTS= exec /opt/balsa/bin/node.sh /etc/balsa/node.conf
           env:
-            - {name: JAVA_OPTS, value: "-Xmx1g"}
+            - {name: NODE_JAVA_OPTS, value: "-Xmx1g"}
             - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
             - {name: POD_NAMESPACE, valueFrom: {fieldRef: {fieldPath: metadata.namespace}}}
             # For client.sh in this pod.
@@ -146,7 +228,9 @@ spec:
                   - -c
                   - |
                     export JAVA_OPTS=-Xmx64m RAFT_ENDPOINTS="$RAFT_ENDPOINTS,http://balsa-http:8051"
-                    ask() { /opt/balsa/bin/client.sh member await-stop "$POD_NAME" >/proc/1/fd/1 2>&1; }
+                    ask() { /opt/balsa/bin/client.sh member await-stop "$POD_NAME" "$@" >/proc/1/fd/1 2>&1; }
+                    for attempt in 1 2 3; do ! ask --in-stateful-set || exit 0; done
+                    # An image of 1.0.0 lacks that option.
                     ask || ask || ask
           # Gives the node ten minutes to read its log when it starts.
           startupProbe:
@@ -176,7 +260,12 @@ spec:
             - {name: conf, mountPath: /etc/balsa}
       volumes:
         - {name: tmp, emptyDir: {}}
-        - {name: conf, configMap: {name: balsa}}
+        - name: conf
+          projected:
+            sources:
+              - configMap: {name: balsa}
+              - downwardAPI:
+                  items: [{path: node.conf, fieldRef: {fieldPath: "metadata.annotations['balsa/settings']"}}]
   volumeClaimTemplates:
     - metadata:
         name: data

@@ -1,5 +1,7 @@
 # The name of the release names all objects: with balsa, the pods are balsa-0, balsa-1 and so on.
-# Their addresses end in svc.cluster.local; the chart supports no other cluster domain.
+# As a dependency it adds its own name or alias: shop-balsa-0. This value replaces either name; never change it later.
+# The addresses end in svc.cluster.local; the chart supports no other cluster domain.
+fullnameOverride: ""
 
 # ../Dockerfile builds it.
 image: balsa:1.1.0
@@ -7,11 +9,14 @@ image: balsa:1.1.0
 # raft.cluster-id. Change it only for a restore.
 clusterId: example
 
-# 1, 3, 5 or 7. Before you lower it, run client.sh member remove. New pods become voters by themselves, but after you
-# raise it from 1, delete the first pod: it admits no others until it has restarted.
+# 1, 3, 5 or 7. Pods join and leave the cluster by themselves.
 replicas: 3
 
-# The JVM needs memory beside its heap, and state on disk about 512 MiB more.
+# Whether the pods may read their StatefulSet, and read and delete its pods. They need that to follow replicas, and to
+# end a rollback. The Role is for an account of their own, or for pod.serviceAccountName.
+rbac: true
+
+# For the node, not for client.sh in its pod. The JVM needs memory beside its heap, and state on disk about 512 MiB more.
 javaOptions: -Xmx1g
 resources:
   requests: {cpu: 500m, memory: 2Gi}
@@ -29,11 +34,18 @@ stateOnDisk: false
 # Without it, every pod that the NetworkPolicy admits may read, write and change the members.
 tlsSecret: ""
 
-# The Secret whose key "tokens" is the raft.http.token-file. It needs tlsSecret.
+# TLS with a Secret for each pod in place of tlsSecret: balsa-0-tls and so on, and balsa-backup-tls. Each has tls.crt,
+# tls.key and ca.crt.
+certManager:
+  enabled: false
+  # Such as {name: balsa}, an Issuer with an authority for this cluster alone. With it the chart creates the Certificates.
+  issuerRef: {}
+
+# The Secret whose key "tokens" is the raft.http.token-file. It needs TLS.
 tokenSecret: ""
 
 # More settings for all nodes, as one HOCON file: --set-file config=FILE. They have priority over those of the chart.
-# Leave out cluster-id, TLS and ports, on which the probes and checks rely, and secrets: it goes into a ConfigMap.
+# Leave out cluster-id, TLS and ports, on which the probes and checks rely, and secrets: it goes into an annotation.
 config: ""
 
 # How long a pod that was told to stop keeps running while the majority needs it. The default is a week.
@@ -55,6 +67,10 @@ metrics:
   annotations: true
   # A PodMonitor for the Prometheus Operator. With TLS, tlsSecret needs authority.pem too.
   podMonitor: false
+  # A PrometheusRule with the alerts. They cover all clusters, so one release needs it.
+  prometheusRule: false
+  # The labels of those two. For kube-prometheus-stack: {release: THE NAME OF ITS RELEASE}.
+  labels: {}
 
 backup:
   # An existing PersistentVolumeClaim for the files. It turns the CronJob on. With TLS, tlsSecret needs backup.p12 too.
@@ -63,8 +79,12 @@ backup:
   # How many of the newest files stay.
   keep: 7
 
-# A file in backup.claim, for helm template --show-only with templates/inspect.yaml and templates/restore.yaml.
+# A file in backup.claim, for helm template. A Job restores it into an empty first volume, once for each clusterId.
 restore: ""
+
+# More labels and annotations for every pod, also those of Jobs.
+podLabels: {}
+podAnnotations: {}
 
 # More fields for the spec of every pod, such as imagePullSecrets, nodeSelector, tolerations or priorityClassName.
 pod:

@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
 # Checks the Helm chart without a cluster: src/test/kubernetes/chart.sh [--write]. It needs helm.
-# With --write it first generates conf/deploy/statefulset.yml from the chart.
+# With --write it first generates conf/deploy/statefulset.yml from the chart, and the chart's copy of the alerts.
 # If the distribution has been built, a node also reads the configuration that the chart gives it.
 set -euo pipefail
 cd "$(dirname "$0")/../../.."
-chart=conf/deploy/chart plain=conf/deploy/statefulset.yml
+chart=conf/deploy/chart plain=conf/deploy/statefulset.yml alerts=conf/monitoring/alerts.yml
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 
@@ -24,6 +24,7 @@ END
 
 # has TEXT...: the manifests in $work/all contain each of these.
 has() { for text; do grep -qF -- "$text" "$work/all" || fail "the manifests lack: $text"; done; }
+lacks() { for text; do ! grep -qF -- "$text" "$work/all" || fail "the manifests have: $text"; done; }
 
 # refused VALUES TEXT: helm refuses these values, and says so.
 refused() {
@@ -33,25 +34,47 @@ refused() {
 
 pods() { render "$@" | sed -n '/^  template:/,/^  volumeClaimTemplates:/p'; }
 
-[ "${1:-}" != --write ] || { generate >"$work/plain"; cp "$work/plain" $plain; }
+# A chart can read only its own files.
+copy_alerts() { echo "# Generated from $alerts."; grep -v '^ *#' $alerts; }
+
+[ "${1:-}" != --write ] || { generate >"$work/plain"; cp "$work/plain" $plain; copy_alerts >$chart/alerts.yml; }
+copy_alerts | diff -u $chart/alerts.yml - || fail "$chart/alerts.yml is out of date: run $0 --write"
 generate | diff -u $plain - || fail "$plain is out of date: run $0 --write"
 
 echo 'raft.priority = 7' >"$work/own.conf"
-everything=(--set 'replicas=5,stateOnDisk=true,tlsSecret=certs,tokenSecret=tokens,spread=required,storage.className=fast'
+released=(--set 'replicas=5,stateOnDisk=true,tlsSecret=certs,tokenSecret=tokens,spread=required,storage.className=fast'
     --set 'metrics.podMonitor=true,backup.claim=files,restore=old.backup,pod.priorityClassName=high'
     --set 'networkPolicy.from[0].ipBlock.cidr=10.0.0.0/8' --set-file "config=$work/own.conf")
+everything=("${released[@]}" --set 'metrics.prometheusRule=true,metrics.labels.release=stack,podLabels.team=a'
+    --set 'podAnnotations.mesh=b,pod.serviceAccountName=own')
+pem=(--set 'certManager.enabled=true,certManager.issuerRef.name=own,backup.claim=files,metrics.podMonitor=true')
 helm lint --strict --quiet $chart
+helm lint --strict --quiet $chart "${pem[@]}"
 helm lint --strict --quiet $chart "${everything[@]}"
 render "${everything[@]}" >"$work/all"
 has 'kind: CronJob' 'kind: Job' 'kind: PodMonitor' 'priorityClassName: high' 'cidr: 10.0.0.0/8' 'storageClassName: "fast"' \
-    'requiredDuringScheduling' 'member await-stop' 'activeDeadlineSeconds' 'inspect, /backup/old.backup'
+    'requiredDuringScheduling' 'member await-stop' 'activeDeadlineSeconds' 'inspect /backup/old.backup' \
+    'appProtocol: https' 'targetLabel: job, replacement: balsa' 'alert: BalsaClusterDown' '{{ $labels.group }}' \
+    'subjects: [{kind: ServiceAccount, name: "own"}]'
+[ "$(grep -c 'release: stack' "$work/all")" = 2 ] || fail "Prometheus would not select an object"
+[ "$(grep -cE 'team: a|mesh: b' "$work/all")" = 8 ] || fail "a pod lacks its label or its annotation"
 [ "$(grep -c 'scheme: HTTPS' "$work/all")" = 3 ] || fail "a probe does not use TLS"
 ! grep -q anybody-on-the-network "$work/all" || fail "HTTP is open in spite of TLS"
+
+render "${pem[@]}" >"$work/all"
+has urn:balsa:node:balsa-2 'secretName: balsa-backup-tls' 'name: balsa-6-tls' 'name: balsa-0-tls, key: ca.crt' 'tls.enabled = on'
+lacks urn:balsa:node:balsa-3 subPath RAFT_TLS_KEY_STORE
+render --set rbac=false >"$work/all"
+lacks 'kind: Role' serviceAccountName 'automountServiceAccountToken: true' --in-stateful-set await-vote
 
 refused replicas=2 replicas
 refused replica=3 replica
 refused tokenSecret=tokens 'needs tlsSecret'
 refused restore=old.backup 'needs backup.claim'
+refused tlsSecret=certs,certManager.enabled=true 'Remove one of them'
+refused certManager.issuerRef.name=own 'needs certManager.enabled'
+refused enabled=false condition
+refused podLabels.app=shop app
 refused pod.affinity.nodeAffinity=any affinity
 for name in 123 on a.b; do release=$name refused replicas=3 'name the release'; done
 
@@ -59,33 +82,79 @@ pods --set pod.securityContext.runAsUser=null,pod.securityContext.runAsGroup=7 >
 has 'runAsNonRoot: true' 'RuntimeDefault' 'runAsGroup: 7'
 ! grep -q 'runAsUser: [0-9]' "$work/all" || fail "runAsUser cannot be left to the platform"
 
-# A copy of the chart finds the ConfigMap of a running cluster in its values.
+# seeing FILE...: from now on, lookup finds the objects of these manifests, in a copy of the chart.
+seeing() {
+    rm -rf "$work/copy" && cp -r conf/deploy/chart "$work/copy" && chart=$work/copy
+    cat "$@" | awk -v folder="$chart" '
+        /^kind:/ { kind = $2 } /^  name:/ && !name { name = $2 } { text = text $0 "\n" }
+        /^---/ { if (name) printf "%s", text >(folder "/" kind "-" name); text = name = "" }'
+    sed -Ei 's/\(lookup "[^"]*" "([A-Za-z]*)" [^ ]* (\([^)]*\)|[^)]*)\)/(print "\1-" \2 | $.Files.Get | fromYaml)/g
+        s/:= lookup "v1" "Pod" [^ ]* (.*) }}/:= print "Pod-" \1 | $.Files.Get | fromYaml }}/' "$chart"/templates/*.yaml
+}
+
+running() { { render "$@"; echo ---; } >"$work/running"; }
+
+# ready_pod NAME IMAGE FIELDS
+ready_pod() {
+    printf 'kind: Pod\nmetadata:\n  name: %s\nspec: {containers: [{image: "%s"}], %s}\n' "$@"
+    printf 'status: {conditions: [{type: Ready, status: "True"}]}\n---\n'
+}
+
 (
-    cp -r $chart "$work/copy" && chart=$work/copy
-    sed -i 's/(lookup "v1" "ConfigMap" [^)]*)/(dict "data" (dict "cluster.conf" .Values.global.running))/' \
-        "$chart/templates/checks.yaml"
-    running() {
-        { echo 'global:'; echo '  running: |'; render --set global.running= "$@" --show-only templates/config.yaml |
-            sed 's/^/    /'; } >"$work/running"
-        cat conf/deploy/chart/values.yaml "$work/running" >"$chart/values.yaml"
-    }
-    running
-    render --set replicas=5 >/dev/null
+    running --set replicas=5
+    seeing "$work/running"
     refused clusterId=other 'it has: example, TLS false'
     refused tlsSecret=certs 'it has: example, TLS false'
-    running --set clusterId=shop-2,tlsSecret=certs
+    refused certManager.enabled=true 'it has: example, TLS false'
+    seeing "$work/running" <(ready_pod balsa-3 balsa:9.0.0 'automountServiceAccountToken: true')
+    render >/dev/null
+    refused rbac=false 'member remove balsa-3 balsa-4.'
+    seeing "$work/running" <(ready_pod balsa-3 balsa:1.0.0 'automountServiceAccountToken: true')
+    refused replicas=3 'member remove balsa-3 balsa-4.'
+    seeing "$work/running" <(ready_pod balsa-3 balsa:9.0.0 'volumes: [{configMap: {name: balsa}}]')
+    refused replicas=3 'member remove balsa-3 balsa-4.'
+    render --set replicas=5 --set-file "config=$work/own.conf" --show-only templates/config.yaml >"$work/all"
+    lacks 'priority = 7'
+    chart=conf/deploy/chart running --set clusterId=shop-2,tlsSecret=certs
+    seeing "$work/running"
     render --set clusterId=shop-2,tlsSecret=certs >/dev/null
     refused clusterId=shop-2 'it has: shop-2, TLS true'
 )
 
-[ "$(pods)" = "$(pods --set replicas=5)" ] || fail "scaling would replace the pods"
+# With --reuse-values, the templates get the defaults of the last release.
+(
+    seeing /dev/null
+    git show 819ab8e:conf/deploy/chart/values.yaml | sed "s/^image: .*/$(grep '^image: ' "$chart/values.yaml")/" >"$work/old"
+    mv "$work/old" "$chart/values.yaml"
+    generate | diff -u $plain - || fail "the values of the last release give other manifests"
+    render "${released[@]}" >/dev/null
+)
+
+# As a dependency, twice.
+(
+    mkdir -p "$work/shop/charts" && cp -r $chart "$work/shop/charts/balsa" && chart=$work/shop release=shop
+    echo '{apiVersion: v2, name: shop, version: 1.0.0, dependencies: [{name: balsa, version: "*", condition: balsa.enabled},
+        {name: balsa, version: "*", alias: jobLocks}]}' >"$chart/Chart.yaml"
+    render --set balsa.enabled=true,global.any=1 >"$work/all"
+    has 'serviceName: shop-balsa' 'serviceName: shop-joblocks' 'shop-balsa-{n}.shop-balsa.'
+    ! grep -E '(name|app): shop(}|$)' "$work/all" || fail "a dependency has the name or the selector of its parent"
+    render --set balsa.enabled=false,jobLocks.fullnameOverride=locks >"$work/all"
+    has 'serviceName: locks'
+    lacks shop-balsa shop-joblocks
+)
+
+for replicas in 1 5; do
+    [ "$(pods "${pem[@]}")" = "$(pods "${pem[@]}" --set replicas=$replicas)" ] || fail "scaling would replace the pods"
+done
 [ "$(pods)" != "$(pods --set-file "config=$work/own.conf")" ] || fail "new settings would not replace the pods"
 
 node=target/balsa-$(src/build/version.sh)/bin/node.sh
 if [ -x "$node" ]; then
-    render "${everything[@]}" | sed -n '/^  cluster.conf: |$/,/^---$/s/^    //p' >"$work/cluster.conf"
+    render "${everything[@]}" >"$work/all"
+    sed -n '/^  count.conf: |$/,/^  [^ ]/s/^    //p' "$work/all" >"$work/count.conf"
+    sed -n '/^        balsa.settings: |$/,/^        [^ ]/s/^          //p' "$work/all" >"$work/node.conf"
     POD_NAMESPACE=shop RAFT_NODE_ID=balsa-4 RAFT_TLS_KEY_STORE=k RAFT_TLS_TRUST_STORE=t RAFT_TLS_PASSWORD_FILE=p \
-        "$node" "$work/cluster.conf" --print-config >"$work/all"
-    has 'balsa-{n}.balsa.shop.svc.cluster.local:7051' 'priority = 7'
+        "$node" "$work/node.conf" --print-config >"$work/all"
+    has 'balsa-{n}.balsa.shop.svc.cluster.local:7051' 'priority = 7' 'count = 5'
 fi
 echo "chart: passed"

@@ -1,38 +1,61 @@
 {{- /* The name is part of host names, and stands in labels without quotes. */}}
-{{- $name := .Release.Name }}
+{{- $name := include "balsa.name" . }}
+{{- $namespace := .Release.Namespace }}
 {{- if not (and (regexMatch "^[a-z][a-z0-9-]{0,44}$" $name) (kindIs "string" (fromYaml (print "name: " $name)).name)) }}
-{{- fail "name the release with up to 45 letters, digits and dashes, a letter first, and no word of YAML such as on" }}
+{{- fail (printf "%s cannot name the objects: name the release, or set fullnameOverride, with up to 45 letters, digits and dashes, a letter first, and no word of YAML such as on" $name) }}
 {{- end }}
 
-{{- if and .Values.tokenSecret (not .Values.tlsSecret) }}
-{{- fail "tokenSecret needs tlsSecret, because tokens could be read on the network" }}
+{{- if eq (toString .Values.enabled) "false" }}
+{{- fail "enabled=false works only for a dependency with a condition, such as condition: balsa.enabled" }}
 {{- end }}
 
-{{- /* The rest needs a cluster. For helm template, lookup finds nothing. */}}
-{{- if and .Values.restore (lookup "v1" "ServiceAccount" .Release.Namespace "default") }}
-{{- fail "restore is only for helm template --show-only; see kubernetes.md" }}
+{{- if and .Values.tokenSecret (not (include "balsa.tls" .)) }}
+{{- fail "tokenSecret needs tlsSecret or certManager.enabled, because tokens could be read on the network" }}
 {{- end }}
 
-{{- /* A pod that is ready is a member. One that is not ready may be down or removed. */}}
-{{- $members := list }}
-{{- range $number := untilStep (int .Values.replicas) 7 1 }}
-{{- $pod := printf "%s-%d" $name $number }}
-{{- range dig "status" "conditions" list (lookup "v1" "Pod" $.Release.Namespace $pod) }}
+{{- if and .Values.tlsSecret (include "balsa.certManager" .) }}
+{{- fail "tlsSecret and certManager.enabled both name the certificates. Remove one of them" }}
+{{- end }}
+
+{{- if and (.Values.certManager).issuerRef (not (include "balsa.certManager" .)) }}
+{{- fail "certManager.issuerRef needs certManager.enabled" }}
+{{- end }}
+
+{{- /* The rest only refuses early what would wait in the cluster. For helm template, lookup finds nothing. */}}
+{{- if and .Values.restore (lookup "v1" "ServiceAccount" $namespace "default") }}
+{{- fail "restore is only for helm template; see kubernetes.md" }}
+{{- end }}
+
+{{- if and (ne $name .Release.Name) (not .Values.fullnameOverride) (not (lookup "apps/v1" "StatefulSet" $namespace $name)) }}
+{{- if dig "spec" "template" "metadata" "annotations" "balsa/settings" "" (lookup "apps/v1" "StatefulSet" $namespace .Release.Name) }}
+{{- fail (printf "this would begin an empty cluster %s beside %s. To keep that one, set fullnameOverride: %[2]s. For a second one, set fullnameOverride: %[1]s" $name .Release.Name) }}
+{{- end }}
+{{- end }}
+
+{{- /* Pods of 1.0.0, and pods without rbac, do not leave the cluster by themselves. One that is ready is a member. */}}
+{{- $surplus := list }}
+{{- $isUnguarded := false }}
+{{- $present := dig "spec" "replicas" 0 (lookup "apps/v1" "StatefulSet" $namespace $name) }}
+{{- range $number := untilStep (int .Values.replicas) (int $present) 1 }}
+{{- $surplus = append $surplus (printf "%s-%d" $name $number) }}
+{{- $pod := lookup "v1" "Pod" $namespace (last $surplus) }}
+{{- range dig "status" "conditions" list $pod }}
 {{- if and (eq .type "Ready") (eq .status "True") }}
-{{- $members = append $members $pod }}
+{{- $isOld := regexMatch `:(0\.|1\.0\.)` (first $pod.spec.containers).image }}
+{{- $isUnguarded = or $isUnguarded $isOld (not $pod.spec.automountServiceAccountToken) (not (include "balsa.rbac" $)) }}
 {{- end }}
 {{- end }}
 {{- end }}
-{{- with join " " $members }}
-{{- fail (printf "replicas=%v would stop members. If you did not mean to shrink, put the present number into your values. Otherwise first run: kubectl exec -n %s %s-0 -- /opt/balsa/bin/client.sh member remove %s. Then wait until these pods are not ready" $.Values.replicas $.Release.Namespace $name .) }}
+{{- if $isUnguarded }}
+{{- fail (printf "replicas=%v would stop members. If you did not mean to shrink, put replicas: %v into your values. Otherwise first run: kubectl exec -n %s %s-0 -- /opt/balsa/bin/client.sh member remove %s. Then wait until these pods are not ready, repeat this command, and delete their volume claims" .Values.replicas $present $namespace $name (join " " $surplus)) }}
 {{- end }}
 
-{{- /* Nodes with and without TLS, or of two clusters, cannot talk. One pod after the other would drop out. */}}
-{{- $running := dig "data" "cluster.conf" "" (lookup "v1" "ConfigMap" .Release.Namespace $name) }}
+{{- /* Nodes with and without TLS, or of two clusters, cannot talk. The rollout would stop at its first pod. */}}
+{{- $running := dig "data" "cluster.conf" "" (lookup "v1" "ConfigMap" $namespace $name) }}
 {{- with regexReplaceAll `(#|//).*` $running "" }}
 {{- $id := regexReplaceAll `^cluster-id[ =:"]+` (regexFind `cluster-id[ =:"]+[\w.-]+` .) "" }}
 {{- $tls := regexMatch `tls\W+enabled\W+(on|true|yes)` . }}
-{{- if or (ne $id $.Values.clusterId) (eq $tls (empty $.Values.tlsSecret)) }}
+{{- if or (ne $id $.Values.clusterId) (eq $tls (empty (include "balsa.tls" $))) }}
 {{- fail (printf "clusterId and the use of TLS cannot change while the cluster runs (it has: %s, TLS %t). Keep them, as with --reuse-values. To turn TLS on or off, run helm uninstall and helm install: the volumes stay" $id $tls) }}
 {{- end }}
 {{- end }}

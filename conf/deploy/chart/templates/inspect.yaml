@@ -1,21 +1,14 @@
-{{- /* No part of a release: it reads every byte of a backup, before a restore deletes the present data. */}}
-{{- if .Values.restore -}}
+{{- /* Reads every byte of a backup, before the operator deletes the present data for a restore. */}}
+{{- if .Values.restore }}
+{{- $script := printf "/opt/balsa/bin/client.sh backup inspect /backup/%s" .Values.restore -}}
 apiVersion: batch/v1
 kind: Job
 metadata:
-  name: {{ .Release.Name }}-inspect
+  name: {{ include "balsa.name" . }}-inspect
   namespace: {{ quote .Release.Namespace }}
+  labels: { {{- include "balsa.label" . -}} }
 spec:
   backoffLimit: 0
   template:
-    spec:
-      {{- include "balsa.pod" . | nindent 6 }}
-      restartPolicy: Never
-      containers:
-        - name: inspect
-          {{- include "balsa.container" . | nindent 10 }}
-          {{- include "balsa.jobResources" . | nindent 10 }}
-          command: [/opt/balsa/bin/client.sh, backup, inspect, /backup/{{ .Values.restore }}]
-          volumeMounts: [{name: backup, mountPath: /backup}]
-      volumes: [{name: backup, persistentVolumeClaim: {claimName: {{ quote .Values.backup.claim }}}}]
+    {{- include "balsa.job" (dict "root" . "name" "inspect" "script" $script) | nindent 4 }}
 {{- end }}

@@ -1,17 +1,41 @@
+{{- $name := include "balsa.name" . }}
+{{- $labels := merge (dict "balsa/release" $name) (.Values.metrics.labels | default dict) }}
 {{- if .Values.metrics.podMonitor }}
 apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
 metadata:
-  name: {{ .Release.Name }}
+  name: {{ $name }}
+  labels:
+    {{- toYaml $labels | nindent 4 }}
 spec:
   selector:
-    matchLabels: {app: {{ .Release.Name }}}
+    matchLabels: {app: {{ $name }}}
+  podTargetLabels: [app]
   podMetricsEndpoints:
     - port: http
       scheme: {{ include "balsa.scheme" . }}
-      {{- with .Values.tlsSecret }}
+      # The alerts find the targets by these labels, also while no pod answers.
+      relabelings:
+        - {targetLabel: job, replacement: balsa}
+        - {targetLabel: cluster, replacement: {{ quote .Values.clusterId }}}
+      {{- if include "balsa.tls" . }}
       tlsConfig:
-        serverName: {{ $.Release.Name }}-http
+        serverName: {{ $name }}-http
+        {{- with .Values.tlsSecret }}
         ca: {secret: {name: {{ quote . }}, key: authority.pem}}
+        {{- else }}
+        ca: {secret: {name: {{ $name }}-0-tls, key: ca.crt}}
+        {{- end }}
       {{- end }}
+{{- end }}
+{{- if .Values.metrics.prometheusRule }}
+---
+apiVersion: monitoring.coreos.com/v1
+kind: PrometheusRule
+metadata:
+  name: {{ $name }}
+  labels:
+    {{- toYaml $labels | nindent 4 }}
+spec:
+  {{- .Files.Get "alerts.yml" | fromYaml | toYaml | nindent 2 }}
 {{- end }}

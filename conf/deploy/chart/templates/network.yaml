@@ -1,39 +1,46 @@
+{{- $name := include "balsa.name" . }}
+{{- $scheme := include "balsa.scheme" . -}}
 # Gives each pod a name of its own, even while it is not ready: a node is ready only after it has found its peers.
 apiVersion: v1
 kind: Service
 metadata:
-  name: {{ .Release.Name }}
+  name: {{ $name }}
+  labels: { {{- include "balsa.label" . -}} }
 spec:
   clusterIP: None
   publishNotReadyAddresses: true
-  selector: {app: {{ .Release.Name }}}
+  ipFamilyPolicy: PreferDualStack
+  selector: {app: {{ $name }}}
   ports:
-    - {name: raft, port: 7051}
-    - {name: http, port: 8051}
+    - {name: raft, port: 7051, appProtocol: tcp}
+    - {name: http, port: 8051, appProtocol: {{ $scheme }}}
 ---
-# For clients: {{ include "balsa.scheme" . }}://{{ .Release.Name }}-http:8051/ leads to any node that is ready.
+# For clients: {{ $scheme }}://{{ $name }}-http:8051/ leads to any node that is ready.
 apiVersion: v1
 kind: Service
 metadata:
-  name: {{ .Release.Name }}-http
+  name: {{ $name }}-http
+  labels: { {{- include "balsa.label" . -}} }
 spec:
-  selector: {app: {{ .Release.Name }}}
+  ipFamilyPolicy: PreferDualStack
+  selector: {app: {{ $name }}}
   ports:
-    - {name: http, port: 8051}
+    - {name: http, port: 8051, appProtocol: {{ $scheme }}}
 {{- if .Values.networkPolicy.enabled }}
 ---
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
-  name: {{ .Release.Name }}
+  name: {{ $name }}
+  labels: { {{- include "balsa.label" . -}} }
 spec:
   podSelector:
-    matchLabels: {app: {{ .Release.Name }}}
+    matchLabels: {app: {{ $name }}}
   policyTypes: [Ingress]
   ingress:
     - from:
         - podSelector:
-            matchLabels: {app: {{ .Release.Name }}}
+            matchLabels: {app: {{ $name }}}
         - podSelector:
             matchLabels: {balsa-client: "true"}
         {{- with .Values.networkPolicy.from }}

@@ -1,12 +1,14 @@
-{{- $name := .Release.Name }}
+{{- $name := include "balsa.name" . }}
+{{- $rbac := include "balsa.rbac" . }}
 {{- $scheme := include "balsa.scheme" . -}}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: {{ $name }}
+  labels: { {{- include "balsa.label" . -}} }
 spec:
   serviceName: {{ $name }}
-  # Before you lower this, run client.sh member remove for the pods that go. Afterwards delete their volume claims.
+  # Change raft.discovery.count in the ConfigMap with it.
   replicas: {{ .Values.replicas }}
   # Starts all pods at once: none is ready without the others.
   podManagementPolicy: Parallel
@@ -14,16 +16,25 @@ spec:
     matchLabels: {app: {{ $name }}}
   template:
     metadata:
-      labels: {app: {{ $name }}}
+      labels:
+        {{- $labels := merge (dict "app" $name) (.Values.podLabels | default dict) (dict "app.kubernetes.io/name" "balsa") }}
+        {{- toYaml $labels | nindent 8 }}
       annotations:
-        balsa/settings: {{ include "balsa.settings" . | sha256sum | trunc 16 | quote }}
+        # The settings are part of the pod, so a node restarts with those of its own revision.
+        balsa/settings: |
+          include "count.conf"
+          {{- include "balsa.settings" . | nindent 10 }}
+        {{- $annotations := dict "kubectl.kubernetes.io/default-container" "balsa" }}
         {{- if .Values.metrics.annotations }}
-        prometheus.io/scrape: "true"
-        prometheus.io/port: "8051"
-        prometheus.io/scheme: {{ $scheme }}
+        {{- $_ := merge $annotations (dict "prometheus.io/scrape" "true" "prometheus.io/port" "8051" "prometheus.io/scheme" $scheme) }}
         {{- end }}
+        {{- toYaml (merge dict (.Values.podAnnotations | default dict) $annotations) | nindent 8 }}
     spec:
       {{- include "balsa.pod" . | nindent 6 }}
+      automountServiceAccountToken: {{ not (empty $rbac) }}
+      {{- if and $rbac (not (.Values.pod).serviceAccountName) }}
+      serviceAccountName: {{ $name }}
+      {{- end }}
       # The limit for preStop.
       terminationGracePeriodSeconds: {{ int .Values.maxStopSeconds }}
       topologySpreadConstraints:
@@ -50,15 +61,39 @@ spec:
       containers:
         - name: balsa
           {{- include "balsa.container" . | nindent 10 }}
-          command: [/opt/balsa/bin/node.sh, /etc/balsa/cluster.conf]
+          command:
+            - sh
+            - -c
+            - |
+              trap exit TERM
+              # No cluster is founded without the first pod.
+              while [ -e /etc/balsa/restore ] && [ "$POD_NAME" = {{ $name }}-0 ] &&
+                  ! ls "/data/$POD_NAME" 2>/dev/null | grep -qv '\.draft$'; do
+                echo "$POD_NAME waits for the Job {{ $name }}-restore. If that has failed, see its log"
+                sleep 10
+              done
+              {{- if $rbac }}
+              # Brings a pod back that has left with its volume, or joins a single node. That needs a count above 1.
+              (
+                export JAVA_OPTS=-Xmx64m RAFT_ENDPOINTS="{{ $scheme }}://{{ $name }}-http:8051,$RAFT_ENDPOINTS"
+                address=$POD_NAME.{{ $name }}.$POD_NAMESPACE.svc.cluster.local:7051
+                while sleep 10; do
+                  grep -q allow-join /etc/balsa/count.conf || continue
+                  /opt/balsa/bin/client.sh member await-vote "$POD_NAME" "$address"
+                  case $? in 0 | 2) break ;; esac
+                done
+              ) &
+              {{- end }}
+              # An image of 1.0.0 knows only JAVA_OPTS.
+              JAVA_OPTS=$NODE_JAVA_OPTS NODE_JAVA_OPTS= exec /opt/balsa/bin/node.sh /etc/balsa/node.conf
           env:
-            - {name: JAVA_OPTS, value: {{ quote .Values.javaOptions }}}
+            - {name: NODE_JAVA_OPTS, value: {{ quote .Values.javaOptions }}}
             - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
             - {name: POD_NAMESPACE, valueFrom: {fieldRef: {fieldPath: metadata.namespace}}}
             # For client.sh in this pod.
             - {name: RAFT_ENDPOINTS, value: "{{ $scheme }}://$(POD_NAME).{{ $name }}.$(POD_NAMESPACE).svc.cluster.local:8051"}
-            {{- if .Values.tlsSecret }}
-            {{- include "balsa.certificate" "$(POD_NAME)" | nindent 12 }}
+            {{- if include "balsa.tls" . }}
+            {{- include "balsa.certificate" (list . "$(POD_NAME)") | trim | nindent 12 }}
             {{- end }}
           ports:
             - {name: raft, containerPort: 7051}
@@ -74,7 +109,11 @@ spec:
                   - -c
                   - |
                     export JAVA_OPTS=-Xmx64m RAFT_ENDPOINTS="$RAFT_ENDPOINTS,{{ $scheme }}://{{ $name }}-http:8051"
-                    ask() { /opt/balsa/bin/client.sh member await-stop "$POD_NAME" >/proc/1/fd/1 2>&1; }
+                    ask() { /opt/balsa/bin/client.sh member await-stop "$POD_NAME" "$@" >/proc/1/fd/1 2>&1; }
+                    {{- if $rbac }}
+                    for attempt in 1 2 3; do ! ask --in-stateful-set || exit 0; done
+                    # An image of 1.0.0 lacks that option.
+                    {{- end }}
                     ask || ask || ask
           # Gives the node ten minutes to read its log when it starts.
           startupProbe:
@@ -98,7 +137,7 @@ spec:
             - {name: data, mountPath: /data}
             - {name: tmp, mountPath: /tmp}
             - {name: conf, mountPath: /etc/balsa}
-            {{- if .Values.tlsSecret }}
+            {{- if include "balsa.tls" . }}
             - {name: tls, mountPath: /etc/balsa-tls}
             {{- end }}
             {{- if .Values.tokenSecret }}
@@ -106,7 +145,24 @@ spec:
             {{- end }}
       volumes:
         - {name: tmp, emptyDir: {}}
-        - {name: conf, configMap: {name: {{ $name }}}}
+        - name: conf
+          projected:
+            sources:
+              - configMap: {name: {{ $name }}}
+              - downwardAPI:
+                  items: [{path: node.conf, fieldRef: {fieldPath: "metadata.annotations['balsa/settings']"}}]
+        {{- if include "balsa.certManager" . }}
+        # All pods have one template, and it must not change with replicas.
+        - name: tls
+          projected:
+            sources:
+              {{- range until 7 }}
+              - secret:
+                  name: {{ $name }}-{{ . }}-tls
+                  optional: true
+                  items: {{ include "balsa.pemFiles" (printf "%s-%d" $name .) }}
+              {{- end }}
+        {{- end }}
         {{- with .Values.tlsSecret }}
         - {name: tls, secret: {secretName: {{ quote . }}}}
         {{- end }}
@@ -124,6 +180,7 @@ apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
   name: {{ $name }}
+  labels: { {{- include "balsa.label" . -}} }
 spec:
   maxUnavailable: 1
   unhealthyPodEvictionPolicy: AlwaysAllow

@@ -70,7 +70,9 @@ final class DeploymentTest {
     @Test
     void thePodsOfTheStatefulSetAreTheFounders() throws IOException {
         String yaml = Files.readString(FOLDER.resolve("statefulset.yml"));
-        Config shared = ConfigFactory.parseString(yaml.replaceFirst("(?s).*cluster.conf: \\|\n(.*?)\n---\n.*", "$1"));
+        String count = yaml.replaceFirst("(?s).*count.conf: \\|\n(.*?)\n  \\S.*", "$1");
+        String settings = yaml.replaceFirst("(?s).*balsa/settings: \\|\n(.*?)\n {8}\\S.*", "$1");
+        Config shared = ConfigFactory.parseString(settings.replace("include \"count.conf\"", count));
 
         assertThat(yaml)
                 .contains("kind: StatefulSet\nmetadata:\n  name: balsa\n", "serviceName: balsa\n", "replicas: 3\n")

@@ -1,0 +1,226 @@
+# Generated from conf/monitoring/alerts.yml.
+groups:
+  - name: balsa
+    rules:
+      - alert: BalsaClusterDown
+        expr: >-
+          max by (job, namespace, app, cluster) (up{job="balsa"}) == 0
+          or
+          max by (job, namespace, app, cluster) (
+            up{job="balsa"} * on (job, instance) group_right () (last_over_time(raft_leader{pod=""}[1d]) ^ 0)
+          ) == 0
+          or on (namespace, app, cluster)
+          max by (job, namespace, app, cluster) (
+            label_replace(last_over_time(raft_leader{pod!=""}[1d]), "app", "$1", "pod", "(.+)-[0-9]+")
+            unless on (namespace, app) label_replace(raft_leader, "app", "$1", "pod", "(.+)-[0-9]+")
+          )
+          or
+          absent(up{job="balsa"} or raft_leader or last_over_time(raft_leader{pod!=""}[1d]))
+        for: 10s
+        labels: {severity: critical}
+        annotations:
+          summary: "No node of cluster {{ or $labels.cluster $labels.job \"balsa\" }} answers"
+          description: "Nothing is read or written. Start the nodes; see their logs for why they ended."
+      - alert: BalsaNoLeader
+        expr: sum by (job, namespace, app, cluster, group) (raft_leader) == 0
+        for: 10s
+        labels: {severity: critical}
+        annotations:
+          summary: "No node leads group {{ $labels.group }} of cluster {{ $labels.cluster }}"
+          description: "Nothing is committed until a majority of the nodes runs. Run: client.sh diagnose."
+      - alert: BalsaLeaderUnknown
+        expr: raft_leader_known == 0
+        for: 30s
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} hears no leader"
+          description: "It is cut off from the others, or they have none. Run: client.sh diagnose."
+      - alert: BalsaNodeDown
+        expr: >-
+          up{job="balsa"} == 0
+          or
+          up{app_kubernetes_io_name="balsa"} == 0
+          or
+          max by (job, namespace, app, cluster, pod) (
+            label_replace(raft_peer_quiet{pod!=""} == 1 and on (job, instance) raft_leader == 1, "pod", "$1", "peer", "(.+)")
+          ) unless on (namespace, pod) up
+        for: 30s
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ or $labels.pod $labels.instance }} does not answer"
+          description: "Start it. If a majority is down, the cluster accepts no commands."
+      - alert: BalsaDiskFull
+        expr: raft_storage_full == 1
+        labels: {severity: critical}
+        annotations:
+          summary: "The disk of {{ $labels.instance }} has no room for more of the log"
+          description: "Free space in its raft.data-dir. The node continues by itself."
+      - alert: BalsaFolderLost
+        expr: raft_alarm{alarm="folder-lost"} == 1
+        labels: {severity: critical}
+        annotations:
+          summary: "Files of the data folder of {{ $labels.instance }} have vanished"
+          description: "It takes no entries. Before you stop any node, run: client.sh backup save FILE."
+      - alert: BalsaAddressDiffers
+        expr: raft_alarm{alarm="address-differs"} == 1
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} knows two addresses of one member"
+          description: "Complete the move, or correct raft.peers. Run: client.sh diagnose."
+      - alert: BalsaMachinesDiffer
+        expr: max by (job, namespace, app, cluster, group) (raft_alarm{alarm="machines-differ"}) == 1
+        for: 15m
+        labels: {severity: critical}
+        annotations:
+          summary: "The nodes of {{ $labels.cluster }} have different state machines"
+          description: "Start all with the same ones. Run: client.sh diagnose."
+      - alert: BalsaStoreFull
+        expr: raft_alarm{alarm="store-full"} == 1
+        labels: {severity: critical}
+        annotations:
+          summary: "The disk of {{ $labels.instance }} has too little room for the state on disk"
+          description: "It takes no entries. Free space in its raft.data-dir. The node continues by itself."
+      - alert: BalsaStoreDamaged
+        expr: raft_store_damages > 0 unless raft_store_damages == raft_store_damages offset 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has found a damaged file in its state on disk"
+          description: "It replaces the file by itself. Check its disk."
+      - alert: BalsaQuotaNearlyFull
+        expr: max by (job, namespace, app, cluster, group) (raft_alarm{alarm="quota-warning"}) == 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The state of group {{ $labels.group }} of cluster {{ $labels.cluster }} has reached 80 % of its quota"
+          description: "Delete what is not needed, or raise the quota, before writes are refused."
+      - alert: BalsaSnapshotRefused
+        expr: max by (job, namespace, app, cluster, group) (raft_alarm{alarm="snapshot-refused"}) == 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: 'A state of {{ $labels.cluster }} would not come back from a snapshot'
+          description: 'The log grows. Run bin/client.sh diagnose.'
+      - alert: BalsaQuotaExceeded
+        expr: max by (job, namespace, app, cluster, group) (raft_alarm{alarm="quota-exceeded"}) == 1
+        labels: {severity: critical}
+        annotations:
+          summary: "The state of group {{ $labels.group }} of cluster {{ $labels.cluster }} has reached its quota"
+          description: "Writes that add data are refused; reads and deletes work. Run: client.sh diagnose."
+      - alert: BalsaSessionsFull
+        expr: max by (job, namespace, app, cluster, group) (raft_alarm{alarm="sessions-full"}) == 1
+        labels: {severity: critical}
+        annotations:
+          summary: "Too many sessions hold something in group {{ $labels.group }} of cluster {{ $labels.cluster }}"
+          description: "No other session can take a lock. Run: client.sh diagnose."
+      - alert: BalsaOtherHistory
+        expr: raft_alarm{alarm="other-history"} == 1
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} refuses a node whose log belongs to another history"
+          description: "Two clusters may be serving. Delete no data folder. Run: client.sh diagnose."
+      - alert: BalsaEmptyFolder
+        expr: raft_alarm{alarm="empty-folder"} == 1
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has started without its data"
+          description: "Check that its volume is mounted. Run: client.sh diagnose."
+      - alert: BalsaReplicasDiffer
+        expr: max by (job, namespace, app, cluster, group) (raft_alarm{alarm="replicas-differ"}) == 1
+        labels: {severity: critical}
+        annotations:
+          summary: "The replicas of group {{ $labels.group }} of cluster {{ $labels.cluster }} differ"
+          description: "Nodes may give different answers. Run: client.sh verify."
+      - alert: BalsaReplicaSuspended
+        expr: raft_alarm{alarm="replica-suspended"} == 1
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} is suspended: its state differs from that of the majority, or is damaged"
+          description: "It answers no reads and does not lead. Run: client.sh diagnose."
+      - alert: BalsaPoisonCommand
+        expr: raft_alarm{alarm="poison-command"} == 1
+        labels: {severity: critical}
+        annotations:
+          summary: "The state machine of {{ $labels.instance }} fails on a committed command"
+          description: "It applies nothing until the code is fixed or the command is skipped. Run: client.sh diagnose."
+      - alert: BalsaCertificateExpiring
+        expr: raft_alarm{alarm="certificate-expiring"} == 1
+        labels: {severity: warning}
+        annotations:
+          summary: "A certificate that {{ $labels.instance }} depends on expires soon"
+          description: "Renew it. Run client.sh diagnose to see which one it is, and when it ends."
+      - alert: BalsaCertificateExpired
+        expr: raft_alarm{alarm="certificate-expired"} == 1
+        labels: {severity: critical}
+        annotations:
+          summary: "A certificate that {{ $labels.instance }} depends on has expired"
+          description: "New connections may fail. The node's log names it. Replace the file; no restart is needed."
+      - alert: BalsaReloadRefused
+        expr: raft_alarm{alarm="reload-refused"} == 1
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} refuses a changed file with keys or tokens"
+          description: "It uses the old content, and would not start again. Run: client.sh diagnose."
+      - alert: BalsaLogHangs
+        expr: raft_logging_blocked_seconds > 30
+        labels: {severity: warning}
+        annotations:
+          summary: "The log of {{ $labels.instance }} takes no lines"
+          description: "The node goes on, and will drop lines. Repair what reads or stores its log."
+      - alert: BalsaAuditLinesDropped
+        expr: increase(raft_logging_dropped_lines_total{kind="audit"}[1h]) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has dropped lines of its audit log"
+          description: "Administrative requests were not recorded. Repair what reads or stores its log."
+      - alert: BalsaSlowDisk
+        expr: >-
+          sum by (job, namespace, instance, cluster, group) (rate(raft_sync_seconds_sum[5m]))
+          / sum by (job, namespace, instance, cluster, group) (rate(raft_sync_seconds_count[5m])) > 0.1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Syncs on {{ $labels.instance }} take {{ $value | humanizeDuration }}"
+          description: "Check what else uses that disk. If a majority has slow disks, every command is slow."
+      - alert: BalsaManyElections
+        expr: sum by (job, namespace, instance, cluster, group) (increase(raft_elections_total{outcome="started"}[10m])) > 3
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} starts one election after another"
+          description: "Nodes do not hear each other, or raft.election-timeout is too short for this network."
+      - alert: BalsaFollowerLags
+        expr: raft_peer_lag_entries > 100000
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.peer }} is {{ $value }} entries behind"
+          description: "Its disk or its network is too slow, or it is down. Watch: client.sh replication."
+      - alert: BalsaApplyLags
+        expr: raft_apply_lag_entries > 10000
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The state machine of {{ $labels.instance }} is {{ $value }} entries behind"
+          description: "It applies more slowly than the cluster commits; reads there are late or refused."
+      - alert: BalsaCompactionLags
+        expr: raft_store_compaction_bytes > clamp(raft_store_table_bytes, 2 ^ 30, 2 ^ 35)
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "The engine of {{ $labels.instance }} is far behind with rewriting its files"
+          description: "Writes will slow down. Write less, or give it a faster disk or more raft.store.memory."
+      - alert: BalsaHeartbeatsLate
+        expr: rate(raft_heartbeats_late_total[5m]) > 0.1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} nearly lost its leader several times"
+          description: "The leader or the network stalls: a busy machine, long pauses of the JVM, a lossy link."
+      - alert: BalsaShortOfCpu
+        expr: rate(raft_processor_checks_late_total[2m]) / rate(raft_processor_checks_total[2m]) >= 0.2
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} is short of processor time"
+          description: "Raise its CPU limit, or move other programs off its machine. If its heap is nearly full, give it more."

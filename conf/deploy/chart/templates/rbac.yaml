@@ -1,0 +1,31 @@
+{{- if include "balsa.rbac" . }}
+{{- $name := include "balsa.name" . }}
+{{- if not (.Values.pod).serviceAccountName -}}
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: {{ $name }}
+  labels: { {{- include "balsa.label" . -}} }
+---
+{{ end -}}
+# A pod reads replicas, and deletes an outdated pod of its StatefulSet that holds a rollout up.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: {{ $name }}
+  labels: { {{- include "balsa.label" . -}} }
+rules:
+  - {apiGroups: [apps], resources: [statefulsets], resourceNames: [{{ $name }}], verbs: [get]}
+  - apiGroups: [""]
+    resources: [pods]
+    resourceNames: [{{ range until 7 }}{{ if . }}, {{ end }}{{ $name }}-{{ . }}{{ end }}]
+    verbs: [get, delete]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: {{ $name }}
+  labels: { {{- include "balsa.label" . -}} }
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ $name }}}
+subjects: [{kind: ServiceAccount, name: {{ (.Values.pod).serviceAccountName | default $name | quote }}}]
+{{- end }}
