@@ -25,6 +25,7 @@ import io.balsa.show.diagnosis.PortCheck;
 import io.balsa.threads.TimerThread;
 import io.balsa.tls.TlsProbe;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.URI;
 import java.net.URL;
 import java.time.Duration;
@@ -47,6 +48,9 @@ final class RemoteCluster implements Cluster {
     private static final Duration STEP_TIMEOUT = Duration.ofSeconds(1);
 
     private static final int UNUSED_KEY_BYTES = 16;
+
+    /** The name of an HTTP endpoint may stand for many nodes, and each that is silent costs time. */
+    private static final int MOST_ADDRESSES_TRIED = 5;
 
     private final ClusterAddresses clusterAddresses;
     private volatile boolean hasKeyValues;
@@ -179,7 +183,10 @@ final class RemoteCluster implements Cluster {
         }
         try {
             URL url = URI.create(address).toURL();
-            return PortCheck.accepts(url.getHost(), url.getPort() < 0 ? url.getDefaultPort() : url.getPort());
+            int port = url.getPort() < 0 ? url.getDefaultPort() : url.getPort();
+            return Addresses.findAll(url.getHost()).stream()
+                    .limit(MOST_ADDRESSES_TRIED)
+                    .anyMatch(host -> PortCheck.accepts(host.getHostAddress(), port));
         } catch (IOException | IllegalArgumentException malformed) {
             return false;
         }
@@ -237,7 +244,19 @@ final class RemoteCluster implements Cluster {
                 + ": behind NAT or in a container use --endpoints http://" + server.host() + ":"
                 + HttpSettings.beside(server.port()) + ", or set pekko.remote.artery.canonical.hostname to where"
                 + " nodes can dial this client; and name the node as raft.peers does";
-        return HostName.isLoopback(host) ? Optional.empty() : Optional.of(reason);
+        return sharedName(server).or(() -> HostName.isLoopback(host) ? Optional.empty() : Optional.of(reason));
+    }
+
+    /** At its own port a node takes only messages that are addressed to its name in {@code raft.peers}. */
+    private static Optional<String> sharedName(PeerAddress server) {
+        List<InetAddress> all = Addresses.findAll(server.bareHost());
+        long count = all.stream()
+                .filter(one -> one.getAddress().length == all.get(0).getAddress().length)
+                .count();
+        return Optional.of(server.host() + " has " + count + " addresses, and a name for several nodes works only over"
+                        + " HTTP: use --endpoints http://" + server.host() + ":" + HttpSettings.beside(server.port())
+                        + ", or name each node as raft.peers does")
+                .filter(hint -> count > 1);
     }
 
     @Override

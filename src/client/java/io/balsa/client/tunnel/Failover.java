@@ -6,6 +6,7 @@ import io.balsa.config.HttpClientSettings;
 import io.balsa.protocol.Request;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.ClientReply;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -47,7 +48,6 @@ public final class Failover extends Endpoint {
     private static final int MOST_DOUBLINGS = 4;
 
     private final NodeSearch search;
-    private final int endpoints;
     private final Runnable onChange;
 
     /**
@@ -84,8 +84,7 @@ public final class Failover extends Endpoint {
      */
     public Failover(HttpClientSettings settings, Target target, TunnelSocket.Listener listener, Runnable onChange) {
         super("tunnel");
-        this.search = new NodeSearch(settings, listener);
-        this.endpoints = settings.endpoints().size();
+        this.search = new NodeSearch(settings, listener, InetAddress::getAllByName);
         this.target = target;
         this.onChange = onChange;
     }
@@ -279,7 +278,7 @@ public final class Failover extends Endpoint {
         // A node without a leader may be cut off from the others. So the search goes on at once, and the other nodes
         // get a moment to greet before this one is sent requests.
         leaderlessSince = now - silenceLimit();
-        usableFrom = endpoints > 1 ? now + SILENCE / 2 : now;
+        usableFrom = search.addresses() > 1 ? now + SILENCE / 2 : now;
         use(Optional.of(socket));
     }
 

@@ -3,6 +3,7 @@ package io.balsa.client.tunnel;
 import io.balsa.client.delivery.Outcome.Refusal;
 import io.balsa.config.HttpClientSettings;
 import io.balsa.config.HttpEndpoint;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -20,7 +21,7 @@ import java.util.stream.Collectors;
 /**
  * Opens tunnels to the endpoints in turn. It tries the next endpoint as soon as an attempt has failed. It also starts
  * the next attempt in parallel when one is slow, because a paused node accepts connections and says nothing. After each
- * round it pauses for longer.
+ * round it pauses for longer. Each attempt looks the name of its endpoint up again, and takes its next address.
  */
 final class NodeSearch {
     /**
@@ -49,12 +50,19 @@ final class NodeSearch {
 
     private final HttpClientSettings settings;
     private final TunnelSocket.Listener listener;
+    private final TunnelSocket.LookUp<InetAddress[]> names;
     private final Deque<TunnelSocket> attempts = new ArrayDeque<>();
     private final Set<TunnelSocket> running = ConcurrentHashMap.newKeySet();
-    private final Map<HttpEndpoint, ConnectFailure> failures = new HashMap<>();
+    private final Map<HttpEndpoint, EndpointFailures> failures = new HashMap<>();
+
+    /** How many addresses the name of each endpoint had at its last attempt. */
+    private final Map<HttpEndpoint, Integer> addressCounts = new HashMap<>();
 
     /** The endpoint to begin with. It is random, so that clients with the same list spread over the nodes. */
     private final int first = ThreadLocalRandom.current().nextInt(1 << 16);
+
+    /** Clients with the same name begin at different addresses. */
+    private final int firstAddress = ThreadLocalRandom.current().nextInt(1 << 16);
 
     private int next;
     private int tried;
@@ -62,7 +70,8 @@ final class NodeSearch {
     private int refused;
     private long due = System.nanoTime();
 
-    NodeSearch(HttpClientSettings settings, TunnelSocket.Listener listener) {
+    NodeSearch(HttpClientSettings settings, TunnelSocket.Listener listener, TunnelSocket.LookUp<InetAddress[]> names) {
+        this.names = names;
         this.settings = settings;
         this.listener = listener;
     }
@@ -78,7 +87,12 @@ final class NodeSearch {
         }
         List<HttpEndpoint> endpoints = settings.endpoints();
         HttpEndpoint endpoint = endpoints.get(Math.floorMod(first + next, endpoints.size()));
-        TunnelSocket socket = new TunnelSocket(endpoint, settings.credentials(), listener, next / endpoints.size());
+        int round = next / endpoints.size();
+        TunnelSocket socket = new TunnelSocket(
+                endpoint,
+                settings.credentials(),
+                listener,
+                host -> HostAddresses.choose(names.of(host), firstAddress, round));
         next++;
         tried++;
         due = now + (HEAD_START << (attempts.size() + givenUp));
@@ -97,10 +111,23 @@ final class NodeSearch {
      */
     void settle(TunnelSocket socket, Optional<ConnectFailure> failure, long now) {
         attempts.remove(socket);
-        failures.compute(socket.endpoint(), (endpoint, before) -> failure.orElse(null));
-        int size = settings.endpoints().size();
+        socket.dialled()
+                .ifPresent(known ->
+                        addressCounts.put(socket.endpoint(), known.family().size()));
+        failure.ifPresentOrElse(
+                why -> failures.computeIfAbsent(socket.endpoint(), any -> new EndpointFailures())
+                        .add(socket.dialled(), why),
+                () -> failures.remove(socket.endpoint()));
+        int size = addresses();
         long pause = tried % size == 0 ? SHORTEST_PAUSE << Math.min(tried / size, MOST_DOUBLINGS) : 0;
         due = now + pause / 2 + ThreadLocalRandom.current().nextLong(pause / 2 + 1);
+    }
+
+    /** Returns how many addresses all endpoints have. A name counts as one until it has been tried. */
+    int addresses() {
+        return settings.endpoints().stream()
+                .mapToInt(endpoint -> addressCounts.getOrDefault(endpoint, 1))
+                .sum();
     }
 
     /**
@@ -140,12 +167,12 @@ final class NodeSearch {
                 .toArray(CompletableFuture<?>[]::new));
     }
 
-    /** Lists the endpoints, each with its latest failure. */
+    /** Lists the endpoints, each with its latest failures. */
     @Override
     public String toString() {
         return settings.endpoints().stream()
                 .map(endpoint -> failures.containsKey(endpoint)
-                        ? endpoint + " (" + failures.get(endpoint).getMessage() + ")"
+                        ? endpoint + " (" + failures.get(endpoint) + ")"
                         : endpoint.toString())
                 .collect(Collectors.joining(", "));
     }

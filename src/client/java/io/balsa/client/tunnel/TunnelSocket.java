@@ -11,11 +11,11 @@ import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ProtocolException;
 import java.net.Proxy;
 import java.net.Socket;
+import java.net.UnknownHostException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -48,7 +48,7 @@ public final class TunnelSocket {
     private final HttpEndpoint endpoint;
     private final ClientCredentials credentials;
     private final Listener listener;
-    private final int turn;
+    private final LookUp<HostAddresses> choice;
     private final Socket socket = new Socket(Proxy.NO_PROXY);
     private final Queue<Frame> outbox = new ConcurrentLinkedQueue<>();
     private final AtomicReference<byte[]> ping = new AtomicReference<>();
@@ -61,6 +61,7 @@ public final class TunnelSocket {
     private volatile boolean closing;
     private volatile Thread writer;
     private volatile long heardAt;
+    private volatile Optional<HostAddresses> dialled = Optional.empty();
 
     /** Receives the events of a socket, on the socket's own threads. */
     public interface Listener {
@@ -74,14 +75,20 @@ public final class TunnelSocket {
         void onWorkRequested();
     }
 
+    /** Looks up a host name, which may take long. */
+    interface LookUp<T> {
+        T of(String host) throws UnknownHostException;
+    }
+
     /**
-     * @param turn the round of the search, which chooses among the addresses of a host name
+     * @param choice chooses among the addresses of a host name
      */
-    TunnelSocket(HttpEndpoint endpoint, ClientCredentials credentials, Listener listener, int turn) {
+    TunnelSocket(
+            HttpEndpoint endpoint, ClientCredentials credentials, Listener listener, LookUp<HostAddresses> choice) {
         this.endpoint = endpoint;
         this.credentials = credentials;
         this.listener = listener;
-        this.turn = turn;
+        this.choice = choice;
     }
 
     void open() {
@@ -90,6 +97,11 @@ public final class TunnelSocket {
 
     HttpEndpoint endpoint() {
         return endpoint;
+    }
+
+    /** Returns the address of this tunnel; empty until its name has been looked up. */
+    Optional<HostAddresses> dialled() {
+        return dialled;
     }
 
     /** Returns when bytes have last arrived, by {@link System#nanoTime}. */
@@ -179,7 +191,9 @@ public final class TunnelSocket {
     }
 
     private InputStream connect(ClientCredentials.Shown shown) throws IOException {
-        connectInTurn(InetAddress.getAllByName(HostName.bare(endpoint.host())));
+        HostAddresses addresses = choice.of(HostName.bare(endpoint.host()));
+        dialled = Optional.of(addresses);
+        socket.connect(new InetSocketAddress(addresses.chosen(), endpoint.port()), CONNECT_TIMEOUT_MILLIS);
         socket.setTcpNoDelay(true);
         socket.setSoTimeout(CONNECT_TIMEOUT_MILLIS);
         Socket line = endpoint.secure() ? encrypted(shown.sockets()) : socket;
@@ -192,15 +206,6 @@ public final class TunnelSocket {
         writer = thread;
         thread.start();
         return in;
-    }
-
-    /**
-     * Connects to one address of the host. A name may stand for several nodes, so each round of the search takes the
-     * next address.
-     */
-    private void connectInTurn(InetAddress[] addresses) throws IOException {
-        InetAddress address = addresses[Math.floorMod(turn, addresses.length)];
-        socket.connect(new InetSocketAddress(address, endpoint.port()), CONNECT_TIMEOUT_MILLIS);
     }
 
     /**

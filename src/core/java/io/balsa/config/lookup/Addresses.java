@@ -76,6 +76,20 @@ public final class Addresses {
         return !find(List.of(host)).isEmpty();
     }
 
+    /** Returns all addresses of a host; none if it cannot be resolved within {@link #LOOK_UP}. */
+    public static List<InetAddress> findAll(String host) {
+        CompletableFuture<List<InetAddress>> lookUp = CompletableFuture.supplyAsync(() -> all(host), Addresses::run);
+        return TimerThread.completeAfter(lookUp, List.of(), LOOK_UP).join();
+    }
+
+    private static List<InetAddress> all(String host) {
+        try {
+            return List.of(InetAddress.getAllByName(host));
+        } catch (UnknownHostException unknown) {
+            return List.of();
+        }
+    }
+
     /** Runs a look-up on a daemon thread, because it cannot be interrupted and must not keep the process alive. */
     private static void run(Runnable lookUp) {
         OwnThreads.named("look-up").newThread(lookUp).start();

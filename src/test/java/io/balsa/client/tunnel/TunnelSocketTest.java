@@ -173,7 +173,8 @@ final class TunnelSocketTest implements TunnelSocket.Listener {
 
     private void connect(String scheme) throws IOException {
         HttpEndpoint endpoint = HttpEndpoint.parse(scheme + "://localhost:" + port.getLocalPort());
-        client = new TunnelSocket(endpoint, credentials, this, 0);
+        client = new TunnelSocket(
+                endpoint, credentials, this, host -> HostAddresses.choose(InetAddress.getAllByName(host), 0, 0));
         client.open();
         line = port.accept();
         line.setSoTimeout((int) LIMIT.toMillis());

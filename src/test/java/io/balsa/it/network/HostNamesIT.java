@@ -2,9 +2,13 @@ package io.balsa.it.network;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.typesafe.config.ConfigFactory;
+import io.balsa.Raft;
 import io.balsa.it.fixture.NamedNodes;
 import io.balsa.it.fixture.Ports;
 import io.balsa.it.fixture.Shell;
+import io.balsa.it.fixture.Waiting;
+import io.balsa.kv.KeyValueMachine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -59,6 +63,30 @@ final class HostNamesIT {
 
         assertThat(result.code()).isEqualTo(3);
         assertThat(result.err()).contains("hint: neither the hosts file nor a name server knows n1.test");
+    }
+
+    @Test
+    void aClientSaysThatANameForSeveralNodesNeedsHttp(@TempDir Path folder) throws Exception {
+        hosts(folder, "127.0.0.1 localhost all.test\n127.0.0.2 all.test");
+        int port = Ports.free();
+        String settings = """
+                raft { cluster-id = names, node-id = n1, data-dir = "%s", peers.n1 = "127.0.0.1:%s", warmup = off }
+                """.formatted(folder.resolve("data"), port);
+        try (Raft raft = Raft.start(ConfigFactory.parseString(settings), new KeyValueMachine())) {
+            Waiting.served(() -> raft.admin().status());
+
+            Shell.Result result = Shell.run(
+                    Map.of("JAVA_OPTS", "-Djdk.net.hosts.file=" + folder.resolve("hosts")),
+                    Shell.HOME.resolve("bin/client.sh").toString(),
+                    "--endpoints",
+                    "all.test:" + port,
+                    "--timeout",
+                    "1s",
+                    "get",
+                    "k");
+
+            assertThat(result.err()).contains("all.test has 2 addresses", "--endpoints http://all.test:");
+        }
     }
 
     private static NamedNodes nodes(Path folder, String... names) throws IOException {
