@@ -10,6 +10,7 @@ import io.balsa.LowLevel;
 import io.balsa.config.file.UnexpandedPath;
 import io.balsa.model.HostName;
 import io.balsa.model.NodeId;
+import io.balsa.model.Platform;
 import io.balsa.tls.CertificateIdentity;
 import io.balsa.tls.KeyFiles;
 import io.balsa.tls.TlsFiles;
@@ -96,6 +97,9 @@ public final class PekkoSettings {
         }
         if (ActorSystemCheck.isCluster(complete) && isOfFile(complete, UNTRUSTED)) {
             complete = complete.withValue(UNTRUSTED, ConfigValueFactory.fromAnyRef(false, PROVIDER));
+        }
+        if (Platform.isWindows() && isOfFile(complete, TICK)) { // Pekko refuses a shorter tick there
+            complete = complete.withValue(TICK, ConfigValueFactory.fromAnyRef(LONGEST_TICK + " ms", "Windows"));
         }
         // Handshakes take long, and the files of keys and tokens may be on a disk that hangs.
         boolean mayWait = isSwitchedOn(config, HTTPS) || !isDefault(config, "raft.http.token-file");

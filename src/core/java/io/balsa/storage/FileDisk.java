@@ -8,8 +8,8 @@ import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
@@ -43,12 +43,18 @@ public final class FileDisk implements Disk {
     private static final Set<Path> LOCKED = ConcurrentHashMap.newKeySet();
 
     private final Path folder;
+    private final FileNames names;
     private Optional<Lock> reserved = Optional.empty();
     private volatile Optional<HeldLock> held = Optional.empty();
 
     /** Creates the folder only when it is first written to. */
     public FileDisk(Path folder) {
+        this(folder, FileNames.ofThisSystem());
+    }
+
+    FileDisk(Path folder, FileNames names) {
         this.folder = folder.toAbsolutePath().normalize();
+        this.names = names;
     }
 
     @Override
@@ -58,7 +64,10 @@ public final class FileDisk implements Disk {
             return List.of();
         }
         try (Stream<Path> files = Files.list(path)) {
-            return files.map(file -> file.getFileName().toString()).sorted().toList();
+            return files.filter(file -> !names.isDeleted(file))
+                    .map(file -> file.getFileName().toString())
+                    .sorted()
+                    .toList();
         }
     }
 
@@ -96,15 +105,20 @@ public final class FileDisk implements Disk {
     @Override
     public void rename(String from, String to) throws IOException {
         try {
-            Files.move(folder.resolve(from), folder.resolve(to), StandardCopyOption.ATOMIC_MOVE);
+            names.move(folder.resolve(from), folder.resolve(to));
         } catch (IOException e) {
             throw detectFull(e, 0);
         }
     }
 
+    /** Returns whether {@link #rename} is atomic also when the file that it replaces is open. */
+    boolean replacesOpenFiles() {
+        return names.replacesOpenFiles();
+    }
+
     @Override
     public void delete(String name) throws IOException {
-        Files.delete(folder.resolve(name));
+        names.delete(folder.resolve(name));
     }
 
     @Override
@@ -125,7 +139,7 @@ public final class FileDisk implements Disk {
 
     @Override
     public void forceDir(String dir) throws IOException {
-        sync(folder.resolve(dir));
+        names.sync(folder.resolve(dir));
     }
 
     /**
@@ -148,6 +162,7 @@ public final class FileDisk implements Disk {
     }
 
     private Lock acquire() throws IOException {
+        names.requireAllowed(folder);
         makeFolder(folder);
         Path real = folder.toRealPath();
         if (!LOCKED.add(real)) {
@@ -157,6 +172,7 @@ public final class FileDisk implements Disk {
         try {
             lock = lock(real);
             lock.ifPresent(HeldLock::allocate);
+            lock.ifPresent(taken -> names.removeLeftovers(real));
             held = lock;
             return lock.orElseThrow(this::inUse);
         } finally {
@@ -193,6 +209,9 @@ public final class FileDisk implements Disk {
         if (Files.isDirectory(path)) {
             return;
         }
+        if (path.getParent() == null) {
+            throw new NoSuchFileException(path.toString(), null, "there is no such drive");
+        }
         makeFolder(path.getParent());
         try {
             Files.createDirectory(path, OwnerOnly.folder());
@@ -202,13 +221,7 @@ public final class FileDisk implements Disk {
             }
             // Another node that shares the parent folder may create it at the same time.
         }
-        sync(path.getParent());
-    }
-
-    private static void sync(Path dir) throws IOException {
-        try (FileChannel channel = FileChannel.open(dir, StandardOpenOption.READ)) {
-            channel.force(true);
-        }
+        FileNames.ofThisSystem().sync(path.getParent());
     }
 
     /**
@@ -241,7 +254,7 @@ public final class FileDisk implements Disk {
         Path probe = folder.resolve(PROBE);
         try {
             Files.write(probe, new byte[bytes]);
-            sync(probe);
+            names.sync(probe);
             return true;
         } catch (IOException full) {
             return false;
@@ -253,7 +266,7 @@ public final class FileDisk implements Disk {
     private boolean canSync() {
         try {
             Files.setLastModifiedTime(folder, FileTime.from(Instant.now()));
-            sync(folder);
+            names.sync(folder);
             return true;
         } catch (IOException broken) {
             return false;

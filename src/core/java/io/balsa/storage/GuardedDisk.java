@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
  *
  * <p>The first miss makes the folder <em>lost</em> for the rest of the process. From then on no name is created or
  * changed, because the path may lead to another folder or disk: such calls fail as on a full disk. The known files can
- * still be read, which is all that a backup needs. Any thread may use this class.
+ * still be read, which is all that a backup needs; Windows cannot keep them so. Any thread may use this class.
  */
 public final class GuardedDisk implements Disk {
     /**
@@ -173,11 +173,13 @@ public final class GuardedDisk implements Disk {
 
     /**
      * Begins to guard a file, if a restart needs it. A segment is not held open here, because the log does that itself.
+     * On Windows no file is, because it could not be replaced then.
      */
     private void learn(String name) throws IOException {
         if (NEEDED.matcher(name).matches()) {
             try {
-                known.put(name, new KnownFile(folder.resolve(name), !name.startsWith(LOG)));
+                boolean hold = !name.startsWith(LOG) && disk.replacesOpenFiles();
+                known.put(name, new KnownFile(folder.resolve(name), hold));
             } catch (NoSuchFileException gone) {
                 lose(name + " is gone");
                 throw refusal();

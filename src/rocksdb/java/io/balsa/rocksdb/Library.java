@@ -1,6 +1,7 @@
 package io.balsa.rocksdb;
 
 import io.balsa.model.OwnerOnly;
+import io.balsa.model.Platform;
 import io.balsa.storage.FolderRefusedException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -26,8 +27,13 @@ final class Library {
     /**
      * Unpacks the library into a folder, under a fixed name. In the folder for temporary files each killed process
      * would leave a copy, so that one is used only when the other may not hold programs.
+     *
+     * <p>Windows deletes no library that is loaded, so a test could not remove its data folder. There the library has a
+     * fixed place among the user's own temporary files.
      */
-    static synchronized void load(Path folder) {
+    static synchronized void load(Path inDataFolder) {
+        Path folder =
+                Platform.isWindows() ? Path.of(System.getProperty("java.io.tmpdir"), "balsa-rocksdb") : inDataFolder;
         List<Throwable> failures = new ArrayList<>();
         for (Optional<Path> place : List.of(Optional.of(folder), Optional.<Path>empty())) {
             try {

@@ -1,6 +1,7 @@
 package io.balsa.cli;
 
 import io.balsa.model.OwnerOnly;
+import io.balsa.model.Platform;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,7 +27,9 @@ final class HistoryFile {
             if (!Files.isRegularFile(file)) {
                 return Optional.empty();
             }
-            Files.setPosixFilePermissions(file, OWNER_ONLY);
+            if (!Platform.isWindows()) { // there the user's folder is closed to others
+                Files.setPosixFilePermissions(file, OWNER_ONLY);
+            }
         } catch (IOException | UnsupportedOperationException refused) {
             return Optional.empty();
         }

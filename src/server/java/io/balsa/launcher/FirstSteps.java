@@ -4,6 +4,7 @@ import io.balsa.cli.ExampleCluster;
 import io.balsa.config.NodeConfig;
 import io.balsa.http.HttpServer;
 import io.balsa.model.PeerAddress;
+import io.balsa.model.Platform;
 import io.balsa.trace.RaftEvent;
 import java.nio.file.Path;
 import java.util.Map;
@@ -59,7 +60,7 @@ record FirstSteps(NodeConfig config, boolean keepsData, Path home, Map<String, S
         String endpoints = ExampleCluster.leadsTo(address, home, environment)
                 ? ""
                 : " --endpoints " + PeerAddress.parse(address).hostAndPort();
-        String client = program("bin/client.sh") + endpoints;
+        String client = (Platform.isWindows() ? windowsClient() : program("bin/client.sh")) + endpoints;
         String http = "http://" + config.http().host() + ":" + config.http().port() + "/";
         return """
 
@@ -80,9 +81,20 @@ record FirstSteps(NodeConfig config, boolean keepsData, Path home, Map<String, S
                         keepsData ? "kept for the next start" : "deleted when the node stops");
     }
 
+    /** Returns the path of the client as cmd.exe reads it. */
+    private String windowsClient() {
+        String path =
+                isAtHome() ? "bin\\client.cmd" : home.resolve("bin/client.cmd").toString();
+        return path.matches("[\\w\\\\:.-]+") ? path : '"' + path + '"';
+    }
+
+    private boolean isAtHome() {
+        return home.toAbsolutePath().equals(Path.of("").toAbsolutePath());
+    }
+
     /** Returns the path of a program as a shell reads it; a short one if the node was started in its installation. */
     private String program(String name) {
-        if (home.toAbsolutePath().equals(Path.of("").toAbsolutePath())) {
+        if (isAtHome()) {
             return name;
         }
         String path = home.resolve(name).toString();

@@ -33,7 +33,7 @@ public record EntryLine(
     private static final String DUMP_ROW = "%10s  %6s  %12s  %-13s  %s";
 
     /** The headings for entries that were {@link #dumped}; ends with a line feed. */
-    public static final String DUMP_HEADINGS = String.format(Locale.ROOT, DUMP_ROW + "%n", (Object[]) COLUMNS);
+    public static final String DUMP_HEADINGS = String.format(Locale.ROOT, DUMP_ROW, (Object[]) COLUMNS) + "\n";
 
     /**
      * Returns the lines for a block of entries. An entry of a kind that only a newer version knows is shown with its

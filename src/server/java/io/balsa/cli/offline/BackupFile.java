@@ -1,5 +1,6 @@
 package io.balsa.cli.offline;
 
+import io.balsa.model.Platform;
 import io.balsa.storage.StorageException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -94,7 +95,9 @@ record BackupFile(Path path, Type type) {
     }
 
     private static Type requirePipe(Path path) throws IOException {
-        if (Files.isDirectory(path) || ((int) Files.getAttribute(path, "unix:mode") & TYPE_BITS) != PIPE_BITS) {
+        if (Platform.isWindows()
+                || Files.isDirectory(path)
+                || ((int) Files.getAttribute(path, "unix:mode") & TYPE_BITS) != PIPE_BITS) {
             throw OfflineFailure.usage(
                     path + " is a folder or a device", "name a file or a pipe, or give - for the standard stream");
         }

@@ -1,6 +1,7 @@
 package io.balsa.cli.offline;
 
 import io.balsa.model.OwnerOnly;
+import io.balsa.model.Platform;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
@@ -24,7 +25,7 @@ record DraftFile(Path path, FileChannel channel) implements AutoCloseable {
         path.toFile().deleteOnExit(); // after a signal
         FileChannel channel = FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE);
         try {
-            channel.lock();
+            channel.lock(Platform.LOCKED_BYTE, 1, false);
         } catch (IOException noLocks) {
             // Then no other job gets the lock either, and none removes the draft.
         }
@@ -53,7 +54,9 @@ record DraftFile(Path path, FileChannel channel) implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        try (channel) {
+        try {
+            channel.close(); // first, because Windows refuses to delete an open file twice
+        } finally {
             Files.deleteIfExists(path);
         }
     }

@@ -5,11 +5,9 @@ import io.balsa.storage.Disk;
 import io.balsa.storage.FileDisk;
 import io.balsa.storage.StorageException;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.stream.Stream;
 
 /**
@@ -49,9 +47,7 @@ final class DraftFolder {
         try {
             Files.deleteIfExists(target);
             Files.move(draft, target, StandardCopyOption.ATOMIC_MOVE);
-            try (FileChannel parent = FileChannel.open(target.getParent(), StandardOpenOption.READ)) {
-                parent.force(true);
-            }
+            new FileDisk(target.getParent()).forceDir("");
         } catch (IOException e) {
             throw new StorageException("cannot give the folder " + draft + " its name", e);
         }
