@@ -9,6 +9,7 @@ import io.balsa.LowLevel;
 import io.balsa.client.delivery.Freshness;
 import io.balsa.config.HttpClientSettings;
 import io.balsa.config.JarVersions;
+import io.balsa.config.ModulePath;
 import io.balsa.protocol.AdminRequest.Members;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.AdminReply;
@@ -75,6 +76,7 @@ public final class Connection implements BalsaClient, AutoCloseable {
         if (!HttpClientSettings.hasEndpoints(config)) {
             return Transport.Actors.find().open(config);
         }
+        ModulePath.requireForClient();
         HttpClientSettings settings = HttpClientSettings.of(config);
         return HttpTransport.open(settings, new Target(settings.clusterId(), settings.group()));
     }
@@ -91,9 +93,11 @@ public final class Connection implements BalsaClient, AutoCloseable {
     @LowLevel
     public static Connection open(List<String> endpoints, Target target, Config configuration) {
         JarVersions.requireEqual();
-        return HttpClientSettings.hasHttp(endpoints)
-                ? HttpTransport.open(HttpClientSettings.of(endpoints, configuration), target)
-                : Transport.Actors.find().open(endpoints, target, configuration);
+        if (!HttpClientSettings.hasHttp(endpoints)) {
+            return Transport.Actors.find().open(endpoints, target, configuration);
+        }
+        ModulePath.requireForClient();
+        return HttpTransport.open(HttpClientSettings.of(endpoints, configuration), target);
     }
 
     @Override

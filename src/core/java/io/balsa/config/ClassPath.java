@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import io.balsa.InternalApi;
+import io.balsa.config.system.IncompatibleLibrariesException;
 import io.balsa.config.system.PekkoVersions;
 import java.util.List;
 import java.util.Map;
@@ -85,6 +86,7 @@ public final class ClassPath {
     /** Returns the same defaults without resolving references. The library caches them. */
     static Config unresolvedDefaults() {
         JarVersions.requireEqual();
+        requireModules();
         PekkoVersions.requireSupported();
         ClassLoader loader = loader();
         try {
@@ -93,6 +95,13 @@ public final class ClassPath {
             requireLibraries(ConfigFactory.parseResources(loader, REFERENCE)); // the files refer to each other
             throw unresolved;
         }
+    }
+
+    /** Call it before any class is used that has a logger. */
+    static void requireModules() {
+        ModulePath.problemOfCore().ifPresent(problem -> {
+            throw new IncompatibleLibrariesException(problem);
+        });
     }
 
     private static Config requireLibraries(Config defaults) {

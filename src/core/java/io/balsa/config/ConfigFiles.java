@@ -16,7 +16,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -24,7 +23,6 @@ import org.slf4j.LoggerFactory;
  * the file with its includes, and every {@code reference.conf}.
  */
 final class ConfigFiles {
-    private static final Logger LOG = LoggerFactory.getLogger(ConfigFiles.class);
     private static final String SERVICE_LINK = "the environment variable {} = {} is ignored: Kubernetes sets it for a"
             + " Service of that name. enableServiceLinks: false in the pod's spec keeps such variables away";
 
@@ -56,6 +54,7 @@ final class ConfigFiles {
 
     /** Adds every {@code reference.conf} to a configuration and resolves it. */
     static Config withDefaults(Config config) {
+        ClassPath.requireModules();
         try {
             return checkSections(RenamedSettings.KNOWN.replace(
                     config.withFallback(ClassPath.unresolvedDefaults()).resolve()));
@@ -120,7 +119,7 @@ final class ConfigFiles {
             String name = ConfigReader.variable(key);
             String value = environment.get(name);
             if (value != null && ServiceLinks.isOne(name, value)) {
-                LOG.warn(SERVICE_LINK, name, value);
+                LoggerFactory.getLogger(ConfigFiles.class).warn(SERVICE_LINK, name, value);
             } else if (value != null) {
                 layer = layer.withFallback(ConfigFactory.parseMap(Map.of(key, value), "environment variable " + name));
             }

@@ -9,7 +9,8 @@ import scala.util.Properties;
 
 /**
  * Pekko is too old or lacks what Balsa calls, a protection that depends on Pekko's internals has failed its self-test,
- * or a library on the class path lacks a class or method that another one needs. The message has the versions.
+ * a library lacks a class or method that another one needs, or a modular program lacks a module. The message has the
+ * versions or the modules.
  */
 @LowLevel
 public final class IncompatibleLibrariesException extends IllegalStateException {
@@ -19,7 +20,9 @@ public final class IncompatibleLibrariesException extends IllegalStateException 
             + " for one Scala (all artifacts end in _2.13, or with balsa-pekko_3 all in _3), and the Jackson of that"
             + " Pekko or a newer one";
 
-    IncompatibleLibrariesException(String message) {
+    /** Creates the exception with a message that says what to do. */
+    @InternalApi
+    public IncompatibleLibrariesException(String message) {
         super(message);
     }
 
