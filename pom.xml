@@ -45,6 +45,8 @@
     <last.release>${maven.multiModuleProjectDirectory}/src/test/resources/released/819ab8e</last.release>
     <maven.compiler.release>17</maven.compiler.release>
     <skipTests>false</skipTests>
+    <!-- Whether bin/cds.sh is left out, which prepares the tests with processes. -->
+    <cds.skip>${skipTests}</cds.skip>
 
     <scala.binary.version>2.13</scala.binary.version>
     <pekko.version>1.7.1</pekko.version>
@@ -367,6 +369,8 @@
             <artifactId>spotless-maven-plugin</artifactId>
             <inherited>false</inherited>
             <configuration>
+              <!-- Git takes care of line endings: see .gitattributes. -->
+              <lineEndings>PRESERVE</lineEndings>
               <java>
                 <includes>
                   <include>src/*/java/**/*.java</include>
@@ -469,6 +473,19 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+    <!-- The tests with processes need a shell and signals. src/test/pom.xml chooses among the others. -->
+    <profile>
+      <id>windows</id>
+      <activation>
+        <os>
+          <family>windows</family>
+        </os>
+      </activation>
+      <properties>
+        <cds.skip>true</cds.skip>
+        <skipITs>true</skipITs>
+      </properties>
     </profile>
     <!-- mvn test -Pquick: without the checks of format and limits, and longer tests (see src/test/pom.xml). -->
     <profile>

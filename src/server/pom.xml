@@ -126,7 +126,7 @@
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-antrun-plugin</artifactId>
             <executions>
-              <!-- The manual for the distribution, which has no sources: links to them become plain text. -->
+              <!-- The manual for the distribution, which has no sources: links to them become plain text, and Maven is left out. -->
               <execution>
                 <id>manual</id>
                 <phase>prepare-package</phase>
@@ -140,7 +140,9 @@
                       <filterchain>
                         <tokenfilter>
                           <filetokenizer/>
-                          <replaceregex pattern="!\[[^]]*\]\(src/[^)]*\)\n\n" replace="" flags="g"/>
+                          <replaceregex pattern="!\[[^]]*\]\(src/[^)]*\)\r?\n\r?\n" replace="" flags="g"/>
+                          <replaceregex pattern=", and Maven\. Clone this.*?first use\." replace=". Start a node in this folder." flags="s"/>
+                          <replaceregex pattern="\*\*Test\.\*\*.*\r?\n\r?\n" replace=""/>
                           <replaceregex pattern="target/balsa-[^/]*/lib" replace="lib" flags="g"/>
                           <replaceregex pattern="\]\(src/site/markdown/" replace="](manual/" flags="g"/>
                           <replaceregex pattern="\[([^]]+)\]\(src/[^)]*\)" replace="\1" flags="g"/>
@@ -209,7 +211,7 @@
                   <goal>exec</goal>
                 </goals>
                 <configuration>
-                  <skip>${skipTests}</skip>
+                  <skip>${cds.skip}</skip>
                   <async>true</async>
                   <executable>${distribution}/bin/cds.sh</executable>
                   <commandlineArgs>--if-missing</commandlineArgs>

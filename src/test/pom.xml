@@ -265,7 +265,7 @@
               <goal>exec</goal>
             </goals>
             <configuration>
-              <skip>${skipTests}</skip>
+              <skip>${cds.skip}</skip>
               <executable>${distribution}/bin/cds.sh</executable>
               <commandlineArgs>--if-missing</commandlineArgs>
             </configuration>
@@ -419,6 +419,28 @@
                 </configuration>
               </execution>
             </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- Many other tests use the permissions, links or programs of Linux. -->
+    <profile>
+      <id>windows</id>
+      <activation>
+        <os>
+          <family>windows</family>
+        </os>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <includes>
+                <include>io/balsa/paper/*Test.java</include>
+              </includes>
+            </configuration>
           </plugin>
         </plugins>
       </build>
