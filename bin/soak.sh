@@ -46,7 +46,7 @@ verify() {
     shift
     step "$name" mvn -B -ntp -Psoak -pl src/test -am -Dspotless.check.skip -Dcheckstyle.skip -DfailIfNoTests=false \
         -Dsurefire.failIfNoSpecifiedTests=false -Dbalsa.browser=required -Dbalsa.namespaces=required \
-        -Dbalsa.pekko-versions=required -Dbalsa.loop-devices=required "$@" verify
+        -Dbalsa.pekko-versions=required -Dbalsa.loop-devices=required -Dbalsa.windows=required "$@" verify
 }
 
 # longer CLASSES PROPERTY...: runs classes with these system properties; their Javadoc explains them.
@@ -80,6 +80,7 @@ bugs() {
 tests() {
     step pekko-versions src/test/pekko-versions/fetch.sh
     verify tests -Dgroups=soak
+    longer WindowsIT
 }
 
 rounds() {

@@ -137,7 +137,9 @@ public final class ClientMain implements Callable<Integer>, Console, BackupSourc
             LoggerFactory.getILoggerFactory();
         }
         ClientMain client = ClientMain.of(TerminalContext.ofProcess());
-        int code = Verbs.execute(client, args);
+        int code = WindowsConsole.changedArguments()
+                .map(changed -> Verbs.report(client, changed))
+                .orElseGet(() -> Verbs.execute(client, args));
         client.close();
         LogQueue.shared().flush();
         // All work is done. halt skips the shutdown hooks, which would only wait for connections to close.

@@ -35,8 +35,9 @@ record TerminalContext(
 
     /** Returns the context of this process, as {@code bin/client.sh} started it. */
     static TerminalContext ofProcess() {
-        boolean stdinIsTerminal = Boolean.getBoolean("balsa.stdin.terminal");
-        boolean stdoutIsTerminal = Boolean.getBoolean("balsa.stdout.terminal");
+        boolean console = WindowsConsole.isAttached();
+        boolean stdinIsTerminal = console || Boolean.getBoolean("balsa.stdin.terminal");
+        boolean stdoutIsTerminal = console || Boolean.getBoolean("balsa.stdout.terminal");
         boolean stdoutIsPipe = Boolean.getBoolean("balsa.stdout.pipe");
         Output output = new Output(
                 new FileOutputStream(FileDescriptor.out),

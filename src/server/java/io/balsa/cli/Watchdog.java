@@ -1,5 +1,6 @@
 package io.balsa.cli;
 
+import io.balsa.model.Platform;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.net.URI;
@@ -8,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * A process that ends a program when this client is killed or crashes. It is a shell that reads from a pipe, which the
@@ -19,14 +21,27 @@ final class Watchdog implements AutoCloseable {
 
     private final Process shell;
 
+    /** Does the work of the shell on Windows, where the JVM therefore runs from the beginning. */
+    static final class WithoutShell {
+        private WithoutShell() {}
+
+        public static void main(String... args) throws IOException {
+            String first = new String(System.in.readAllBytes(), StandardCharsets.US_ASCII);
+            ProgramProcesses.main(Stream.concat(Stream.of(args), first.lines()).toArray(String[]::new));
+        }
+    }
+
     /** Starts the shell; in a session of its own if it can, so that it survives a SIGKILL for the client's group. */
     Watchdog(String mark, Duration grace) throws IOException {
         List<String> line = new ArrayList<>();
-        CallerContext.tool("setsid").ifPresent(line::add);
-        line.addAll(List.of("/bin/sh", "-c", SCRIPT, "balsa-watchdog"));
+        if (!Platform.isWindows()) {
+            CallerContext.tool("setsid").ifPresent(line::add);
+            line.addAll(List.of("/bin/sh", "-c", SCRIPT, "balsa-watchdog"));
+        }
+        Class<?> main = Platform.isWindows() ? WithoutShell.class : ProgramProcesses.class;
         line.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         line.addAll(List.of("-Xmx64m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp", ownJar()));
-        line.addAll(List.of(ProgramProcesses.class.getName(), mark, Long.toString(grace.toMillis())));
+        line.addAll(List.of(main.getName(), mark, Long.toString(grace.toMillis())));
         ProcessBuilder builder = new ProcessBuilder(line);
         // The user's flags, such as a larger heap or an agent, could keep this JVM from starting.
         List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS").forEach(builder.environment()::remove);

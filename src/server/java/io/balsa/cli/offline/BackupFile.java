@@ -120,7 +120,8 @@ record BackupFile(Path path, Type type) {
     }
 
     private static boolean holdsDescriptors(Path folder) throws IOException {
-        return Files.isDirectory(folder)
+        return !Platform.isWindows()
+                && Files.isDirectory(folder)
                 && Files.isDirectory(DESCRIPTORS)
                 && folder.toRealPath().equals(DESCRIPTORS.toRealPath());
     }
