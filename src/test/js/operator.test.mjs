@@ -92,11 +92,10 @@ test('a list that cannot be read again is stale, and one that may no longer be r
   assert.equal(listing.page, null);
 });
 
-test('a refusal is reported although the next node is dead, and the id of a session keeps all digits', async () => {
-  await assert.rejects(answering({ a: [401, '{"code":"unauthenticated"}'] }).ask('/'), isDenied);
-  const body = String.raw`{"sessions":[{"session":9007199254740993,"name":"{\"session\":1}"}]}`;
-  assert.deepEqual(await answering({ c: [200, body] }).ask('/'),
-    { sessions: [{ session: '9007199254740993', name: '{"session":1}' }] });
+test('a refusal is reported although the next node is dead, unless another node answers', async () => {
+  const a = [401, '{"code":"unauthenticated"}'];
+  await assert.rejects(answering({ a }).ask('/'), isDenied);
+  assert.deepEqual(await answering({ a, c: [200, '{"ok":true}'] }).ask('/'), { ok: true });
 });
 
 test('a prefix survives the address', () => {

@@ -51,7 +51,9 @@ export class Diagnosis {
   shown(picture, now) {
     const alarms = raised(picture);
     if (!this.report) {
-      const verdict = this.failure ? `There is no diagnosis. ${this.failure.message}.` : 'Looking for problems…';
+      const verdict = this.failure
+        ? `There is no diagnosis. ${this.failure.message}. Next: run bin/client.sh diagnose.`
+        : 'Looking for problems…';
       return { ...ofAlarms(alarms), verdict };
     }
     const critical = CRITICAL.concat(alarms.filter((alarm) => alarm.critical).map(({ name }) => name));

@@ -43,13 +43,15 @@ async function showWhole(listed, nodes) {
   byId('value').textContent = '';
   say(byId('about'), 'Reading…');
   byId('whole').showModal();
-  const [about, text] = await readWhole(listed, nodes).then(({ value, encoding }) => {
+  const [about, text, isHex = false] = await readWhole(listed, nodes).then(({ value, encoding }) => {
     const all = bytes(value, encoding);
-    return encoding ? [`${size(all.length)}, binary, in hexadecimal`, hex(all)] : [size(all.length), lines(value)];
+    const length = size(all.length);
+    return encoding ? [`${length}, binary, in hexadecimal`, hex(all), true] : [length, lines(value)];
   }, (failure) => [`The value cannot be read. ${failure.message}.`, '']);
   if (wanted === turn) {
     say(byId('about'), about);
     byId('value').textContent = text;
+    byId('value').classList.toggle('hex', isHex);
   }
 }
 

@@ -13,6 +13,10 @@ const MOST_LOCKS = 20;
 const LEVEL_WITH_LOCKS = 3;
 
 const TIMEOUT_MS = 1800;
+
+/** When no node has reported in time, the nodes or the network may only be slow. */
+const PATIENT_MS = 6000;
+
 const PAGES = 3;
 export const WINDOW = 40;
 const NEVER = '0-0';
@@ -129,7 +133,7 @@ export class Live {
     this.every(LOAD_MS, () => isShown() && this.locks());
   }
 
-  /** Returns for how many seconds no node has answered; 0 if one answers. */
+  /** Returns for how many seconds no node has reported the status; 0 if one does. */
   silent() {
     const seconds = Math.floor((Date.now() - this.answered) / 1000);
     return seconds > 3 ? seconds : 0;
@@ -236,7 +240,8 @@ export class Live {
 
   async status() {
     const asked = Date.now();
-    const status = await this.nodes.ask('/api/v1/status').catch((failure) => {
+    const timeout = this.silent() ? PATIENT_MS : TIMEOUT_MS;
+    const status = await this.nodes.ask('/api/v1/status', { timeout }).catch((failure) => {
       this.refused = isDenied(failure);
       throw failure;
     });

@@ -83,16 +83,13 @@ function whyLost(picture) {
       ? 'The cluster does not know this token. Enter another one, or none.'
       : 'To see this cluster you need the role read. Enter a token, or use a certificate.';
   }
-  return `No node has answered for ${duration(1000 * live.silent())}. Before that: ${sentence(picture)}`;
+  return `No node has reported for ${duration(1000 * live.silent())}. Before that: ${sentence(picture)}`;
 }
 
 /** Returns why keys, locks and sessions cannot be read; empty if they can, or if only a request would tell. */
 function obstacle(picture) {
-  if (live.refused || !picture.status) {
-    return '';
-  }
-  const leaderless = 'That needs a leader, and no node leads. The overview says what to do';
-  return live.silent() ? 'No node answers' : picture.leader() ? '' : leaderless;
+  const known = picture.status && !live.refused && !live.silent();
+  return known && !picture.leader() ? 'That needs a leader, and no node leads. The overview says what to do' : '';
 }
 
 function drawOverview(picture) {

@@ -5,9 +5,6 @@ const TIMEOUT_MS = 1800;
 /** The problems for which every node would give the same answer. */
 const FINAL = ['bad-request', 'forbidden', 'other-machine', 'unsupported'];
 
-/** The ids of sessions have 64 bits, and a number of JavaScript would round them. No text in JSON can match this. */
-const SESSION_ID = /([{,]"session":)(-?\d+)/g;
-
 /** Returns true if a request has failed for want of a role. */
 export const isDenied = (failure) => ['unauthenticated', 'forbidden'].includes(failure?.code);
 
@@ -58,7 +55,7 @@ export class Nodes {
     let problem = null;
     for (const address of this.candidates()) {
       try {
-        const answer = JSON.parse((await this.text(address, path, options)).replace(SESSION_ID, '$1"$2"'));
+        const answer = JSON.parse(await this.text(address, path, options));
         this.asking = address;
         return answer;
       } catch (failure) {

@@ -28,7 +28,7 @@ export const SESSIONS = {
   name: 'sessions', path: '/api/v1/sessions', role: 'admin', polls: false, hasPrefix: false, field: 'sessions',
   id: ({ session }) => session, note,
   columns: [
-    { title: 'session', of: ({ session }) => session },
+    { title: 'session', of: ({ session }) => String(session) },
     { title: 'holds', of: ({ holdings, holdingCount }) => ({ holdings, holdingCount }), draw: drawHoldings },
     { title: 'idle', of: ({ idleMs }) => duration(idleMs) },
     { title: 'time to live', of: ({ ttlMs }) => duration(ttlMs) },
