@@ -134,7 +134,8 @@ final class DashboardIT {
         nodes.stop(3);
         try {
             awaitSentence("No node leads, and nothing can be written: 1 of 3 answers");
-            assertThat(browser.text("trouble")).contains("That needs a leader", "This list is stale");
+            Waiting.await("the list says why it is stale", () -> browser.text("trouble")
+                    .matches(".*That needs a leader.*This list is stale.*"));
             assertThat(browser.text("rows")).contains("kept");
             browser.go(page(1) + "#/");
             Waiting.await("the findings", () -> browser.text("raised").startsWith("no-quorum on cluster"));
