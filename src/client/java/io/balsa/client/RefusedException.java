@@ -1,5 +1,6 @@
 package io.balsa.client;
 
+import io.balsa.InternalApi;
 import io.balsa.LowLevel;
 import io.balsa.client.delivery.Outcome;
 
@@ -15,7 +16,9 @@ public final class RefusedException extends RuntimeException {
         this.refusal = refusal;
     }
 
-    static RefusedException tooOld() {
+    /** Returns the refusal of a request that needs a newer format level. */
+    @InternalApi
+    public static RefusedException tooOld() {
         return new RefusedException(
                 Outcome.Refusal.UNSUPPORTED,
                 "a node of the cluster is too old for this, has never run, or holds back the format of the others:"

@@ -5,9 +5,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.balsa.Applied;
 import io.balsa.client.KeptSession;
 import io.balsa.client.MachineClient;
+import io.balsa.client.RefusedException;
 import io.balsa.kv.KvCommand;
 import io.balsa.kv.KvQuery;
 import io.balsa.kv.KvReply;
+import io.balsa.model.FormatLevel;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Map;
@@ -37,7 +39,26 @@ final class KeyClient {
 
     Operation<KvReply> submit(KvCommand command) {
         byte[] encoded = command.encode();
-        return Operation.write(context.ofProgram(), () -> keys.submit(encoded)).map(KeyClient::checked);
+        return Operation.write(context.ofProgram(), () -> keys.submit(encoded)).map(applied -> {
+            if (isTooNew(command, applied)) {
+                throw RefusedException.tooOld();
+            }
+            return checked(applied);
+        });
+    }
+
+    /** The machine has one status for a command that it does not know yet, and for one with an empty key. */
+    private static boolean isTooNew(KvCommand command, Applied applied) {
+        return KvCommand.Kind.levelOf(command) >= FormatLevel.FIFTH
+                && Decoding.trusted(() -> KvReply.decode(applied.reply())).status() == KvReply.Status.MALFORMED
+                && !hasEmptyKey(command);
+    }
+
+    private static boolean hasEmptyKey(KvCommand command) {
+        return command instanceof KvCommand.Transaction transaction
+                ? transaction.writes().stream().anyMatch(KeyClient::hasEmptyKey)
+                        || transaction.conditions().stream().anyMatch(condition -> condition.key().length == 0)
+                : command.key().length == 0;
     }
 
     /** Submits a command in the session of this process, so that the value can end with it. */

@@ -67,7 +67,7 @@ public final class SharedMap {
         return scanning().start();
     }
 
-    /** Stores a value that stays until it is replaced or removed. */
+    /** Stores a value that stays until it is replaced or removed, also if the one before it would have expired. */
     public void put(String key, String value) {
         putting(key, value).await();
     }
@@ -120,7 +120,7 @@ public final class SharedMap {
         return Registration.of(keys, whileAlive(key, value)).start();
     }
 
-    /** Stores a value if the key has none. Returns whether it was stored. */
+    /** Stores a value that stays, if the key has none. Returns whether it was stored. */
     public boolean putIfAbsent(String key, String value) {
         return replacing(key, Optional.empty(), value).await();
     }
@@ -130,7 +130,12 @@ public final class SharedMap {
         return replacing(key, Optional.empty(), value).start();
     }
 
-    /** Replaces a value if it is as expected. Returns whether it was replaced. */
+    /**
+     * Replaces a value if it is as expected. Returns whether it was replaced.
+     *
+     * <p>The new value <b>stays for ever</b>, also if the old one had a time to live or would have ended with its
+     * program. {@link #replaceKeepingExpiry(String, String, String)} keeps that.
+     */
     public boolean replace(String key, String expected, String value) {
         return replacing(key, Optional.of(expected), value).await();
     }
@@ -138,6 +143,36 @@ public final class SharedMap {
     /** Does {@link #replace} without blocking. */
     public CompletionStage<Boolean> replaceAsync(String key, String expected, String value) {
         return replacing(key, Optional.of(expected), value).start();
+    }
+
+    /**
+     * Replaces a value if it is as expected. The new value ends when the old one would have: at the same time, with the
+     * same program, or never. Returns whether it was replaced.
+     *
+     * <p>When a value of {@link #register} is lost, the one that was registered comes back.
+     *
+     * @throws io.balsa.client.RefusedException while a node of the cluster is older than version 1.1
+     */
+    public boolean replaceKeepingExpiry(String key, String expected, String value) {
+        return keepingExpiry(key, Optional.of(expected), value).await();
+    }
+
+    /** Does {@link #replaceKeepingExpiry(String, String, String)} without blocking. */
+    public CompletionStage<Boolean> replaceKeepingExpiryAsync(String key, String expected, String value) {
+        return keepingExpiry(key, Optional.of(expected), value).start();
+    }
+
+    /**
+     * Does {@link #replaceKeepingExpiry(String, String, String)} whatever the present value is. Returns false, and
+     * stores nothing, if the key has none.
+     */
+    public boolean replaceKeepingExpiry(String key, String value) {
+        return keepingExpiry(key, Optional.empty(), value).await();
+    }
+
+    /** Does {@link #replaceKeepingExpiry(String, String)} without blocking. */
+    public CompletionStage<Boolean> replaceKeepingExpiryAsync(String key, String value) {
+        return keepingExpiry(key, Optional.empty(), value).start();
     }
 
     /** Removes a value. Returns whether there was one. */
@@ -218,6 +253,13 @@ public final class SharedMap {
     private Operation<Boolean> replacing(String key, Optional<String> expected, String value) {
         return keys.submit(
                         new KvCommand.CompareAndSet(bytes(key), expected.map(KeyClient::bytes), KeyClient.bytes(value)))
+                .map(KvReply::isOk);
+    }
+
+    /** @param expected empty when any value may be replaced */
+    private Operation<Boolean> keepingExpiry(String key, Optional<String> expected, String value) {
+        KvCommand.PutKeepingExpiry put = new KvCommand.PutKeepingExpiry(bytes(key), KeyClient.bytes(value));
+        return keys.submit(expected.map(KeyClient::bytes).map(put::ifEquals).orElse(put))
                 .map(KvReply::isOk);
     }
 

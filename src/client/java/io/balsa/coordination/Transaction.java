@@ -35,7 +35,7 @@ public final class Transaction {
         return this;
     }
 
-    /** Stores a value. */
+    /** Stores a value that stays, also if the one before it would have expired. */
     public Transaction put(String key, String value) {
         writes.add(new KvCommand.Put(KeyClient.bytes(key), KeyClient.bytes(value)));
         return this;
@@ -45,6 +45,14 @@ public final class Transaction {
     public Transaction put(String key, String value, Duration timeToLive) {
         writes.add(
                 new KvCommand.PutExpiring(KeyClient.bytes(key), KeyClient.millis(timeToLive), KeyClient.bytes(value)));
+        return this;
+    }
+
+    /**
+     * Requires that a key has a value, and replaces it; see {@link SharedMap#replaceKeepingExpiry(String, String)}.
+     */
+    public Transaction replaceKeepingExpiry(String key, String value) {
+        writes.add(new KvCommand.PutKeepingExpiry(KeyClient.bytes(key), KeyClient.bytes(value)));
         return this;
     }
 

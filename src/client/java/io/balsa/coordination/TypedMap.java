@@ -16,6 +16,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -99,21 +100,36 @@ public final class TypedMap<V> {
     /**
      * Replaces a value if it is as expected. It reads the stored text first, because another program may have written
      * the same value with other blanks or more fields.
+     *
+     * <p>The new value <b>stays for ever</b>, also if the old one would have expired; see {@link SharedMap#replace}.
      */
     public boolean replace(String key, V expected, V value) {
         String text = encode(value);
-        return texts.get(key)
-                .filter(meaning(key, expected))
-                .map(found -> texts.replace(key, found, text))
-                .orElse(false);
+        return ifMeaning(key, expected, found -> texts.replace(key, found, text));
     }
 
     public CompletionStage<Boolean> replaceAsync(String key, V expected, V value) {
         String text = encode(value);
-        Predicate<String> asExpected = meaning(key, expected);
-        return texts.getAsync(key).thenCompose(stored -> stored.filter(asExpected)
-                .map(found -> texts.replaceAsync(key, found, text))
-                .orElseGet(() -> CompletableFuture.completedFuture(false)));
+        return ifMeaningAsync(key, expected, found -> texts.replaceAsync(key, found, text));
+    }
+
+    /** Does {@link #replace}, but the new value ends when the old one would have. */
+    public boolean replaceKeepingExpiry(String key, V expected, V value) {
+        String text = encode(value);
+        return ifMeaning(key, expected, found -> texts.replaceKeepingExpiry(key, found, text));
+    }
+
+    public CompletionStage<Boolean> replaceKeepingExpiryAsync(String key, V expected, V value) {
+        String text = encode(value);
+        return ifMeaningAsync(key, expected, found -> texts.replaceKeepingExpiryAsync(key, found, text));
+    }
+
+    public boolean replaceKeepingExpiry(String key, V value) {
+        return texts.replaceKeepingExpiry(key, encode(value));
+    }
+
+    public CompletionStage<Boolean> replaceKeepingExpiryAsync(String key, V value) {
+        return texts.replaceKeepingExpiryAsync(key, encode(value));
     }
 
     public boolean remove(String key) {
@@ -138,6 +154,19 @@ public final class TypedMap<V> {
 
     public CompletionStage<Watch> watchAllAsync(Consumer<Change<V>> listener) {
         return texts.watchAllAsync(decoding(listener));
+    }
+
+    /** Passes the stored text to {@code replacement} if it means the expected value. */
+    private boolean ifMeaning(String key, V expected, Function<String, Boolean> replacement) {
+        return texts.get(key).filter(meaning(key, expected)).map(replacement).orElse(false);
+    }
+
+    private CompletionStage<Boolean> ifMeaningAsync(
+            String key, V expected, Function<String, CompletionStage<Boolean>> replacement) {
+        Predicate<String> asExpected = meaning(key, expected);
+        return texts.getAsync(key).thenCompose(stored -> stored.filter(asExpected)
+                .map(replacement)
+                .orElseGet(() -> CompletableFuture.completedFuture(false)));
     }
 
     private Predicate<String> meaning(String key, V expected) {

@@ -78,7 +78,7 @@ public sealed interface KvCommand {
     /**
      * Stores a value that is removed later, by itself. Answered with {@link KvReply.Written}. Another {@link Put},
      * {@link PutExpiring}, {@link CompareAndSet} or {@link Delete} of the key replaces the value together with its
-     * expiry; an {@link Increment} keeps the expiry.
+     * expiry; an {@link Increment} and a {@link PutKeepingExpiry} keep the expiry.
      *
      * <p>Known from format level 3 on; {@code MALFORMED} before.
      *
@@ -93,6 +93,25 @@ public sealed interface KvCommand {
     }
 
     /**
+     * Replaces a value, which ends when the present one would have: at the same time, with the same session, or never.
+     * Answered with {@link KvReply.Written}, or with {@code NOT_FOUND} when the key has no value, so that a key which
+     * has just expired does not come back for ever.
+     *
+     * <p>Known from format level 5 on; {@code MALFORMED} before.
+     */
+    record PutKeepingExpiry(byte[] key, byte[] value) implements KvCommand {
+        /** Returns the command that does this only if the present value is as expected; else {@code MISMATCH}. */
+        public KvCommand ifEquals(byte[] expected) {
+            return new Transaction(List.of(new Condition(key, Optional.of(expected))), List.of(this));
+        }
+
+        @Override
+        public byte[] encode() {
+            return Kind.PUT_KEEPING_EXPIRY.begin().bytes(key).rest(value);
+        }
+    }
+
+    /**
      * Does several writes at one index if all conditions hold. Answered with {@link KvReply.Written}; or with {@code
      * MISMATCH}, and then it has changed nothing.
      *
@@ -100,7 +119,8 @@ public sealed interface KvCommand {
      *
      * @param conditions at most {@link #MAX_PARTS}
      * @param writes at most {@link #MAX_PARTS}, done in this order. Each one is a {@link Put}, a {@link PutExpiring},
-     *     or a {@link Delete}, which may be of a key without a value; {@code MALFORMED} with any other command
+     *     a {@link Delete}, which may be of a key without a value, or a {@link PutKeepingExpiry}, which adds the
+     *     condition that its key has a value; {@code MALFORMED} with any other command
      */
     record Transaction(List<Condition> conditions, List<KvCommand> writes) implements KvCommand {
         /** Largest number of conditions, and of writes. */
@@ -131,7 +151,10 @@ public sealed interface KvCommand {
             byte kind = new ByteReader<>(bytes, MalformedException::new)
                     .afterVersion()
                     .octet();
-            if (kind != Kind.PUT.number && kind != Kind.PUT_EXPIRING.number && kind != Kind.DELETE.number) {
+            if (kind != Kind.PUT.number
+                    && kind != Kind.PUT_EXPIRING.number
+                    && kind != Kind.DELETE.number
+                    && kind != Kind.PUT_KEEPING_EXPIRY.number) {
                 throw new MalformedException("a command of kind " + kind + " in a transaction");
             }
             return KvCommand.decode(bytes);
@@ -166,7 +189,8 @@ public sealed interface KvCommand {
         INCREMENT(4, FormatLevel.FIRST, "incr", Increment.class),
         APPEND(5, FormatLevel.FIRST, "append", Append.class),
         PUT_EXPIRING(6, FormatLevel.THIRD, "put", PutExpiring.class),
-        TRANSACTION(7, FormatLevel.THIRD, "txn", Transaction.class);
+        TRANSACTION(7, FormatLevel.THIRD, "txn", Transaction.class),
+        PUT_KEEPING_EXPIRY(8, FormatLevel.FIFTH, "put", PutKeepingExpiry.class);
 
         private static final Kind[] ALL = values();
 
@@ -189,6 +213,17 @@ public sealed interface KvCommand {
                 }
             }
             throw new IllegalStateException("KvCommand.Kind has no constant for " + command.getClass());
+        }
+
+        /** Returns the first format level at which the machine knows a command and all its parts. */
+        public static int levelOf(KvCommand command) {
+            int level = of(command).level;
+            if (command instanceof Transaction transaction) {
+                for (KvCommand write : transaction.writes()) {
+                    level = Math.max(level, of(write).level);
+                }
+            }
+            return level;
         }
 
         /** Returns the first format level at which the machine applies the command. */
@@ -228,6 +263,7 @@ public sealed interface KvCommand {
             case INCREMENT -> new Increment(in.bytes(), in.number());
             case APPEND -> new Append(in.rest());
             case PUT_EXPIRING -> new PutExpiring(in.bytes(), in.number(), in.rest());
+            case PUT_KEEPING_EXPIRY -> new PutKeepingExpiry(in.bytes(), in.rest());
             case TRANSACTION -> Transaction.read(in);
         };
     }

@@ -115,7 +115,7 @@ public final class KeyValueMachine
     @Override
     public boolean mayGrow(long session, byte[] command) {
         try {
-            return KvGrowth.mayGrow(state, KvCommand.decode(command));
+            return KvGrowth.mayGrow(state, known(command));
         } catch (MalformedException e) {
             return false;
         }
@@ -137,7 +137,7 @@ public final class KeyValueMachine
     @Override
     public boolean mayHold(long session, byte[] command) {
         try {
-            return KvGrowth.mayHold(KvCommand.decode(command));
+            return KvGrowth.mayHold(known(command));
         } catch (MalformedException e) {
             return false;
         }
@@ -303,6 +303,18 @@ public final class KeyValueMachine
         return query instanceof KvQuery.Changes changes && changes.fault() == Status.OK
                 ? () -> !isKnown(changes) || state.changes().isReady(changes)
                 : () -> true;
+    }
+
+    /**
+     * Decodes a command for a quota. A node of 1.0.0 cannot decode one of level 5, so no quota refuses it there, and
+     * all nodes must give the same reply.
+     */
+    private KvCommand known(byte[] bytes) throws MalformedException {
+        KvCommand command = KvCommand.decode(bytes);
+        if (KvCommand.Kind.levelOf(command) > Math.max(formatLevel, FormatLevel.FOURTH)) {
+            throw new MalformedException("a command of a later format level");
+        }
+        return command;
     }
 
     private boolean isKnown(KvQuery query) {

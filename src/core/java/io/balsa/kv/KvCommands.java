@@ -29,13 +29,14 @@ final class KvCommands {
      * @return the encoded reply
      */
     byte[] apply(Origin origin, KvCommand command, byte[] encoded) {
-        Kind kind = Kind.of(command);
-        Status fault = kind.level() <= formatLevel ? faultOf(command, origin.session()) : Status.MALFORMED;
+        Status fault = Kind.levelOf(command) <= formatLevel ? faultOf(command, origin.session()) : Status.MALFORMED;
         if (fault != Status.OK) {
             return KvReply.bytes(fault);
         }
-        return switch (kind) {
+        return switch (Kind.of(command)) {
             case PUT, PUT_EXPIRING -> written(write(origin, command), encoded);
+            case PUT_KEEPING_EXPIRY ->
+                isPossible(command) ? written(write(origin, command), encoded) : KvReply.bytes(Status.NOT_FOUND);
             case DELETE ->
                 state.remove(origin.index(), command.key()) ? written(false, encoded) : KvReply.bytes(Status.NOT_FOUND);
             case COMPARE_AND_SET -> compareAndSet(origin, (KvCommand.CompareAndSet) command, encoded);
@@ -46,7 +47,8 @@ final class KvCommands {
     }
 
     private byte[] transaction(Origin origin, KvCommand.Transaction transaction, byte[] encoded) {
-        if (!transaction.conditions().stream().allMatch(this::holds)) {
+        if (!transaction.conditions().stream().allMatch(this::holds)
+                || !transaction.writes().stream().allMatch(this::isPossible)) {
             return KvReply.bytes(Status.MISMATCH);
         }
         boolean created = false;
@@ -61,6 +63,12 @@ final class KvCommands {
         return Arrays.equals(present, condition.expected().orElse(null));
     }
 
+    /** Only a key that has a value has an expiry to keep. */
+    private boolean isPossible(KvCommand write) {
+        return !(write instanceof KvCommand.PutKeepingExpiry)
+                || state.get(write.key()).isPresent();
+    }
+
     /** Does a write that may be part of a transaction. Returns whether its key is new. */
     private boolean write(Origin origin, KvCommand command) {
         if (command instanceof KvCommand.Put put) {
@@ -71,6 +79,10 @@ final class KvCommands {
                     ? Expiry.with(origin.session(), put.key())
                     : Expiry.after(put.ttlMillis(), origin.time(), put.key());
             return state.put(origin.index(), expiry, put.value());
+        }
+        if (command instanceof KvCommand.PutKeepingExpiry put) {
+            // An earlier write of the same transaction may have removed the key.
+            return isPossible(put) && state.replace(origin.index(), put.key(), put.value());
         }
         if (command instanceof KvCommand.Delete delete) {
             state.remove(origin.index(), delete.key());

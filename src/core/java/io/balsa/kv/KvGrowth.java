@@ -15,7 +15,15 @@ final class KvGrowth {
             return state.get(command.key()).isEmpty();
         }
         Map<ByteBuffer, Long> after = new HashMap<>();
-        writes(command).forEach(write -> after.put(ByteBuffer.wrap(write.key()), bytesAfter(write)));
+        Map<ByteBuffer, Boolean> expires = new HashMap<>();
+        for (KvCommand write : writes(command)) {
+            ByteBuffer key = ByteBuffer.wrap(write.key());
+            boolean expiresAfter = write instanceof KvCommand.PutKeepingExpiry
+                    ? expires.getOrDefault(key, state.expiries().has(write.key()))
+                    : write instanceof KvCommand.PutExpiring;
+            expires.put(key, expiresAfter);
+            after.put(key, bytesAfter(write) + (expiresAfter ? KvSizes.ofExpiry(write.key()) : 0));
+        }
         long growth = 0;
         for (Map.Entry<ByteBuffer, Long> key : after.entrySet()) {
             growth += key.getValue() - state.usedBytes(key.getKey().array());
@@ -33,13 +41,14 @@ final class KvGrowth {
         return command instanceof KvCommand.Transaction transaction ? transaction.writes() : List.of(command);
     }
 
-    /** Returns the size of the key of a write after that write. */
+    /** Returns the size of the key of a write after that write, without its expiry. */
     private static long bytesAfter(KvCommand write) {
         byte[] key = write.key();
         return switch (KvCommand.Kind.of(write)) {
             case PUT -> KvSizes.ofPair(key, ((KvCommand.Put) write).value());
             case COMPARE_AND_SET -> KvSizes.ofPair(key, ((KvCommand.CompareAndSet) write).value());
-            case PUT_EXPIRING -> KvSizes.ofPair(key, ((KvCommand.PutExpiring) write).value()) + KvSizes.ofExpiry(key);
+            case PUT_EXPIRING -> KvSizes.ofPair(key, ((KvCommand.PutExpiring) write).value());
+            case PUT_KEEPING_EXPIRY -> KvSizes.ofPair(key, ((KvCommand.PutKeepingExpiry) write).value());
             case DELETE, APPEND -> 0;
             case INCREMENT, TRANSACTION -> throw new IllegalStateException("no single write: " + write);
         };

@@ -131,6 +131,8 @@ record CommandText(String operation, String text, boolean binary, byte[] exact) 
                     .add(put.value())
                     .add(expiry)
                     .of(verb);
+        } else if (command instanceof KvCommand.PutKeepingExpiry put) {
+            return new Words().add(verb).add(put.key()).add(put.value()).add("--keep-ttl").of(verb);
         } else if (command instanceof KvCommand.Transaction transaction) {
             return withParts(new Words().add(verb), transaction).of(verb);
         }
@@ -161,6 +163,8 @@ record CommandText(String operation, String text, boolean binary, byte[] exact) 
                 words.add("--put", put.key(), put.value());
             } else if (write instanceof KvCommand.PutExpiring put) {
                 words.add("--put", put.key(), put.value());
+            } else if (write instanceof KvCommand.PutKeepingExpiry put) {
+                words.add("--put-keep-ttl", put.key(), put.value());
             } else if (write instanceof KvCommand.Delete delete) {
                 words.add("--delete").add(delete.key());
             } else {

@@ -31,6 +31,8 @@ final class KvCodecTest {
             new KvCommand.Increment(KEY, Long.MIN_VALUE),
             new KvCommand.Append(VALUE),
             new KvCommand.PutExpiring(KEY, Long.MAX_VALUE, VALUE),
+            new KvCommand.PutKeepingExpiry(KEY, VALUE),
+            new KvCommand.PutKeepingExpiry(KEY, VALUE).ifEquals(KEY),
             new KvCommand.Transaction(List.of(), List.of()),
             new KvCommand.Transaction(
                     List.of(
@@ -108,6 +110,7 @@ final class KvCodecTest {
         for (KvCommand command : COMMANDS) {
             boolean allowed = command instanceof KvCommand.Put
                     || command instanceof KvCommand.PutExpiring
+                    || command instanceof KvCommand.PutKeepingExpiry
                     || command instanceof KvCommand.Delete;
             byte[] encoded = new KvCommand.Transaction(List.of(), List.of(command)).encode();
             assertThat(isMalformed(() -> KvCommand.decode(encoded)))

@@ -69,12 +69,21 @@ final class KvModel {
         }
     }
 
-    private static boolean isAllowed(Origin origin, KvCommand write) {
+    private boolean isAllowed(Origin origin, KvCommand write) {
+        if (write instanceof KvCommand.PutKeepingExpiry) {
+            return pairs.containsKey(text(write.key()));
+        }
         return !(write instanceof KvCommand.PutExpiring put && put.ttlMillis() == 0 && origin.session() == 0);
     }
 
     private void write(Origin origin, KvCommand write) {
         String key = text(write.key());
+        if (write instanceof KvCommand.PutKeepingExpiry put) {
+            if (pairs.containsKey(key)) {
+                store(origin.index(), key, text(put.value()));
+            }
+            return;
+        }
         expiries.remove(key);
         if (write instanceof KvCommand.Put put) {
             store(origin.index(), key, text(put.value()));

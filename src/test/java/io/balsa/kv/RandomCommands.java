@@ -47,7 +47,8 @@ final class RandomCommands {
     }
 
     private KvCommand write() {
-        return switch (random.nextInt(4)) {
+        return switch (random.nextInt(5)) {
+            case 2 -> new KvCommand.PutKeepingExpiry(key(), value());
             case 0 -> new KvCommand.Delete(key());
             case 1 -> new KvCommand.PutExpiring(key(), Math.max(0, random.nextInt(150) - 50), value());
             default -> new KvCommand.Put(key(), value());

@@ -47,6 +47,23 @@ final class TypedMapTest {
     }
 
     @Test
+    void onlyReplaceKeepingExpiryLetsAValueEndWithItsProgram(TestInfo test) {
+        try (Coordination program = Coordination.of(NODE.cluster().client())) {
+            TypedMap<User> own = program.map(test.getDisplayName()).as(User.class);
+            List.of("compared", "any", "replaced").forEach(key -> own.register(key, ANN));
+
+            assertThat(own.replaceKeepingExpiry("compared", BOB, BOB)).isFalse();
+            assertThat(own.replaceKeepingExpiry("compared", ANN, BOB)).isTrue();
+            assertThat(own.replaceKeepingExpiry("any", BOB)).isTrue();
+            assertThat(own.replaceKeepingExpiry("absent", BOB)).isFalse();
+            assertThat(own.replace("replaced", ANN, BOB)).isTrue();
+            assertThat(users.entries()).isEqualTo(Map.of("compared", BOB, "any", BOB, "replaced", BOB));
+        }
+
+        assertThat(users.entries()).containsOnlyKeys("replaced");
+    }
+
+    @Test
     void valuesAreStoredAsJson() {
         users.put("ann", ANN);
 

@@ -70,7 +70,7 @@ public record CommandRoutes(Gateway gateway, boolean keyValues) {
         String op = body.text("op");
         KvCommand command =
                 switch (kind(op)) {
-                    case PUT, PUT_EXPIRING ->
+                    case PUT, PUT_EXPIRING, PUT_KEEPING_EXPIRY ->
                         body.has(EXPECTED)
                                 ? compareAndSet(body, inSession)
                                 : value(body, inSession).command();
@@ -157,7 +157,7 @@ public record CommandRoutes(Gateway gateway, boolean keyValues) {
                 number(applied);
                 yield Optional.empty();
             }
-            case PUT, PUT_EXPIRING, DELETE, COMPARE_AND_SET, TRANSACTION -> {
+            case PUT, PUT_EXPIRING, PUT_KEEPING_EXPIRY, DELETE, COMPARE_AND_SET, TRANSACTION -> {
                 KvReplies.written(applied, command.encode());
                 yield Optional.empty();
             }

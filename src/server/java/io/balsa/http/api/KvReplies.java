@@ -29,7 +29,11 @@ final class KvReplies {
                         ProblemType.NOT_A_NUMBER,
                         "the value is not a 64-bit integer, or the sum would not fit into one");
             case TOO_LARGE -> throw HttpProblem.badRequest("the key is too long");
-            case MALFORMED -> throw HttpProblem.of(ProblemType.OTHER_MACHINE, "the node does not know this command");
+            case MALFORMED ->
+                throw HttpProblem.of(
+                        ProblemType.OTHER_MACHINE,
+                        "the node does not know this command; upgrade all nodes, and remove"
+                                + " raft.format-level from their configuration");
         };
     }
 

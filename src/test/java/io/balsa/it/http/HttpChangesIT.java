@@ -148,6 +148,20 @@ final class HttpChangesIT {
     }
 
     @Test
+    void aWriteKeepsTheExpiryOnlyIfItAsksForThat() throws Exception {
+        String listing = "/api/v1/kv?prefix=kept&maxValueBytes=2";
+        assertProblem(nodes.put(1, KV + "kept?ttl=keep", "none"), 404, "no-such-key");
+        Answer first = nodes.put(1, KV + "kept?ttl=1h", "one");
+
+        Answer second = nodes.put(2, KV + "kept?ttl=keep", "second", "If-Match", first.header("ETag"));
+
+        assertThat(nodes.get(3, listing).text())
+                .containsPattern("\"value\":\"se\",\"valueBytes\":6,\"ttlMs\":3\\d{6}}");
+        nodes.put(2, KV + "kept", "3", "If-Match", second.header("ETag"));
+        assertThat(nodes.get(3, listing).text()).contains("\"value\":\"3\"}");
+    }
+
+    @Test
     void aValueEndsWithItsSession() throws Exception {
         long session = session("");
         String key = session + ":1";
