@@ -163,6 +163,7 @@
  *                                               forged sender
  *   bin/node.sh runs a user's machine           launcher.NodeMachines; show.machine.JsonClient sends it JSON
  *   an HTTP request finds its route             http.RouteTable; http.access.Authenticator checks tokens
+ *   keys are exported or imported               cli.bulk has the overview; cli.bulk.Export, cli.bulk.Import
  *   diagnose finds a problem                    show.diagnosis.Diagnosis
  *   a node is ready, or healthy                 monitor.Health, monitor.CatchUpCheck, http.monitoring.WriteCheck
  *   a pod stops, leaves or joins again          cli.AwaitStopVerb with cli.StopRule and cli.ShrinkRule;

@@ -2,6 +2,7 @@ package io.balsa.cli;
 
 import io.balsa.Applied;
 import io.balsa.Consistency;
+import io.balsa.cli.bulk.PrefixDeletion;
 import io.balsa.client.delivery.Freshness;
 import io.balsa.coordination.Decoding;
 import io.balsa.kv.KvCommand;
@@ -27,9 +28,14 @@ final class KeyValueVerbs {
     /** The verbs of this file, in the order of the help. */
     static final List<Class<?>> ALL = List.of(Put.class, Get.class, Del.class, Cas.class, Incr.class, Scan.class);
 
+    private static final String KEEP_TTL = "The new value ends when the old one would have.";
+
     private KeyValueVerbs() {}
 
-    @Command(name = "put", aliases = "set", description = "Sets the value of a key.")
+    @Command(
+            name = "put",
+            aliases = "set",
+            description = "Sets the value of a key, for ever unless an option says otherwise.")
     static final class Put extends Verb {
         @Parameters(index = "0", paramLabel = "KEY")
         private String key;
@@ -47,17 +53,30 @@ final class KeyValueVerbs {
                 description = "Removes the key after TIME, as in 10s or 30d, unless it is set again before.")
         private Optional<Duration> timeToLive = Optional.empty();
 
+        @Option(names = "--keep-ttl", description = KEEP_TTL + " Exit code 1 when there is none.")
+        private boolean keepsExpiry;
+
         @Mixin
         private SessionVerbs.SessionOptions sessionOptions;
 
         @Override
         void run(ClientMain client) {
             byte[] name = key(key);
-            byte[] bytes = source.of(client, value);
-            KvCommand command = timeToLive.isPresent()
+            if (keepsExpiry && timeToLive.isPresent()) {
+                throw Failure.usage(
+                        "--ttl sets a new time to live, and --keep-ttl keeps the old one", "give one of them");
+            }
+            KvCommand command = command(name, source.of(client, value));
+            client.print(AppliedCommand.submit(client, sessionOptions, command).toAnswer());
+        }
+
+        private KvCommand command(byte[] name, byte[] bytes) {
+            if (keepsExpiry) {
+                return new KvCommand.PutKeepingExpiry(name, bytes);
+            }
+            return timeToLive.isPresent()
                     ? new KvCommand.PutExpiring(name, timeToLive.get().toMillis(), bytes)
                     : new KvCommand.Put(name, bytes);
-            client.print(AppliedCommand.submit(client, sessionOptions, command).toAnswer());
         }
     }
 
@@ -87,7 +106,7 @@ final class KeyValueVerbs {
     @Command(
             name = "del",
             aliases = {"delete", "rm"},
-            description = "Removes a key; exit code 1 when it is not there.")
+            description = "Removes a key; exit code 1 when it is not there. With --prefix: all that begin with KEY.")
     static final class Del extends Verb {
         @Parameters(paramLabel = "KEY")
         private String key;
@@ -95,10 +114,40 @@ final class KeyValueVerbs {
         @Mixin
         private SessionVerbs.SessionOptions sessionOptions;
 
+        @Option(names = "--prefix", description = "Removes all keys that begin with KEY, in steps, and says how many.")
+        private boolean isPrefix;
+
+        @Option(names = "--dry-run", description = "With --prefix: only counts the keys.")
+        private boolean dryRun;
+
+        @Option(names = "--all", description = "With --prefix: allows the empty KEY, with which all keys begin.")
+        private boolean mayBeAll;
+
         @Override
         void run(ClientMain client) {
-            client.print(AppliedCommand.submit(client, sessionOptions, new KvCommand.Delete(key(key)))
-                    .toAnswer());
+            if (isPrefix) {
+                deletePrefix(client);
+            } else if (dryRun || mayBeAll) {
+                throw Failure.usage("--dry-run and --all are for a prefix", "add --prefix; nothing was deleted");
+            } else {
+                client.print(AppliedCommand.submit(client, sessionOptions, new KvCommand.Delete(key(key)))
+                        .toAnswer());
+            }
+        }
+
+        private void deletePrefix(ClientMain client) {
+            if (key.isEmpty() && !mayBeAll) {
+                throw Failure.usage(
+                        "the prefix is empty, as an unset variable of the shell is; nothing was deleted",
+                        "to delete every key: client.sh del --prefix --all ''");
+            }
+            if (sessionOptions.isGiven()) {
+                throw Failure.usage("--session is for one command, and --prefix sends many", "leave out --session");
+            }
+            BulkVerbs.onKeys(client, keys -> {
+                PrefixDeletion deletion = new PrefixDeletion(keys, client.output(), bytes(key));
+                client.print(dryRun ? deletion.count() : deletion.run());
+            });
         }
     }
 
@@ -113,14 +162,19 @@ final class KeyValueVerbs {
         @Parameters(index = "2", paramLabel = "NEW")
         private String value;
 
+        @Option(names = "--keep-ttl", description = KEEP_TTL + " Without this, it stays for ever.")
+        private boolean keepsExpiry;
+
         @Mixin
         private SessionVerbs.SessionOptions sessionOptions;
 
         @Override
         void run(ClientMain client) {
             byte[] name = key(key);
-            Optional<byte[]> old = Optional.of(value(client, expected));
-            KvCommand command = new KvCommand.CompareAndSet(name, old, value(client, value));
+            byte[] old = value(client, expected);
+            KvCommand command = keepsExpiry
+                    ? new KvCommand.PutKeepingExpiry(name, value(client, value)).ifEquals(old)
+                    : new KvCommand.CompareAndSet(name, Optional.of(old), value(client, value));
             client.print(AppliedCommand.submit(client, sessionOptions, command).toAnswer());
         }
     }

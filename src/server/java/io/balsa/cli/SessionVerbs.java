@@ -118,6 +118,10 @@ final class SessionVerbs {
             private long sequence;
         }
 
+        boolean isGiven() {
+            return pair != null;
+        }
+
         /** @throws Failure when the options name no command of a session */
         void check() {
             if (pair != null && (pair.session < 1 || pair.sequence < 1)) {

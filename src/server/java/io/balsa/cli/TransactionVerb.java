@@ -30,8 +30,14 @@ final class TransactionVerb extends Verb {
     @Option(names = "--if-absent", paramLabel = "KEY", description = "The key must have no value.")
     private List<String> absent = List.of();
 
-    @Option(names = "--put", paramLabel = "KEY=VALUE", description = "Sets the value of a key.")
+    @Option(names = "--put", paramLabel = "KEY=VALUE", description = "Sets the value of a key, for ever.")
     private List<String> put = List.of();
+
+    @Option(
+            names = "--put-keep-ttl",
+            paramLabel = "KEY=VALUE",
+            description = "The key must have a value; the new one ends when that would have.")
+    private List<String> putKeepingExpiry = List.of();
 
     @Option(names = "--delete", paramLabel = "KEY", description = "Removes a key if it has a value.")
     private List<String> delete = List.of();
@@ -62,6 +68,10 @@ final class TransactionVerb extends Verb {
         for (String typed : put) {
             Pair pair = Pair.of(client, "--put", typed);
             writes.add(new KvCommand.Put(pair.key(), pair.value()));
+        }
+        for (String typed : putKeepingExpiry) {
+            Pair pair = Pair.of(client, "--put-keep-ttl", typed);
+            writes.add(new KvCommand.PutKeepingExpiry(pair.key(), pair.value()));
         }
         delete.forEach(key -> writes.add(new KvCommand.Delete(key(key))));
         check(conditions.size(), writes);

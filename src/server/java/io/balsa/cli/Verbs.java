@@ -24,7 +24,11 @@ final class Verbs {
     /** All verbs, in the order of the help. */
     private static final List<Class<?>> VERBS = Stream.<List<Class<?>>>of(
                     KeyValueVerbs.ALL,
-                    List.of(TransactionVerb.class, WatchVerb.class),
+                    List.of(
+                            TransactionVerb.class,
+                            WatchVerb.class,
+                            BulkVerbs.ExportVerb.class,
+                            BulkVerbs.ImportVerb.class),
                     List.of(MachineVerbs.Send.class, MachineVerbs.Query.class, ReaderVerbs.class),
                     List.of(LockVerbs.Lock.class, LockVerbs.Locks.class, LockVerbs.Break.class, ElectVerb.class),
                     List.of(LogVerbs.class, LogVerbs.Subscribe.class, SnapshotVerbs.class),

@@ -19,8 +19,8 @@
  *       scripts may use.
  * </ol>
  *
- * <p>The packages below: {@code offline} (verbs for data folders and backups) and {@code local} (clusters of processes
- * on this machine, and {@code bin/demo.sh}).
+ * <p>The packages below: {@code offline} (verbs for data folders and backups), {@code bulk} (export, import, and
+ * deleting a prefix) and {@code local} (clusters of processes on this machine, and {@code bin/demo.sh}).
  */
 @InternalApi
 package io.balsa.cli;

@@ -125,14 +125,9 @@ record CommandText(String operation, String text, boolean binary, byte[] exact) 
             return new Words().add(append.text()).of(verb, append.text());
         } else if (command instanceof KvCommand.PutExpiring put) {
             String expiry = put.ttlMillis() == 0 ? "until its session ends" : "--ttl " + put.ttlMillis() + "ms";
-            return new Words()
-                    .add(verb)
-                    .add(put.key())
-                    .add(put.value())
-                    .add(expiry)
-                    .of(verb);
+            return ofPut(verb, put.key(), put.value(), expiry);
         } else if (command instanceof KvCommand.PutKeepingExpiry put) {
-            return new Words().add(verb).add(put.key()).add(put.value()).add("--keep-ttl").of(verb);
+            return ofPut(verb, put.key(), put.value(), "--keep-ttl");
         } else if (command instanceof KvCommand.Transaction transaction) {
             return withParts(new Words().add(verb), transaction).of(verb);
         }
@@ -151,6 +146,10 @@ record CommandText(String operation, String text, boolean binary, byte[] exact) 
         Words words = new Words().add(operation);
         Stream.of(more).forEach(words::add);
         return words.of(operation);
+    }
+
+    private static CommandText ofPut(String verb, byte[] key, byte[] value, String expiry) {
+        return new Words().add(verb).add(key).add(value).add(expiry).of(verb);
     }
 
     private static Words withParts(Words words, KvCommand.Transaction transaction) {

@@ -114,6 +114,7 @@ final class ArchitectureTest {
                             "typed",
                             "measure")),
             Map.entry("cli.offline", List.of("config", "kv", "storage", "show")),
+            Map.entry("cli.bulk", List.of("cli.offline", "kv", "protocol", "show")),
             Map.entry("http.handler", List.of("client", "config", "coordination", "kv", "protocol", "show", "tls")),
             Map.entry("http.access", List.of("http.handler", "config", "tls")),
             Map.entry("http.socket", List.of("http.handler", "config", "tls")),

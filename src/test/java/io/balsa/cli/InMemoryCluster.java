@@ -71,6 +71,8 @@ final class InMemoryCluster implements Cluster, NodeAdmin {
     /** The connection for the verbs that hold something. */
     Optional<Connection> locks = Optional.empty();
 
+    int maxCommandBytes = 1000;
+
     /** The first session that cannot be closed, because the cluster does not answer. */
     long unclosable = Long.MAX_VALUE;
 
@@ -79,6 +81,8 @@ final class InMemoryCluster implements Cluster, NodeAdmin {
     private final ScriptedMembers scripted = new ScriptedMembers();
     private Optional<RuntimeException> disturbance = Optional.empty();
     private RuntimeException failure;
+    private RuntimeException commandFailure;
+    private int commandsLeft = Integer.MAX_VALUE;
     private Optional<String> obstacle = Optional.empty();
     private boolean led = true;
     private long viewsUntilElected = Long.MAX_VALUE;
@@ -129,6 +133,12 @@ final class InMemoryCluster implements Cluster, NodeAdmin {
     /** Makes every further request fail. */
     void fail(RuntimeException withThis) {
         this.failure = withThis;
+    }
+
+    /** Makes commands fail after so many more. Queries are still answered. */
+    void failCommandsAfter(int commands, RuntimeException withThis) {
+        this.commandsLeft = commands;
+        this.commandFailure = withThis;
     }
 
     /** Sets the reason why no member answers. */
@@ -205,6 +215,9 @@ final class InMemoryCluster implements Cluster, NodeAdmin {
         }
         if (silent) {
             return new CompletableFuture<>();
+        }
+        if (commandsLeft-- <= 0) {
+            return CompletableFuture.failedFuture(commandFailure);
         }
         String pair = session + "/" + (session == 0 ? log.size() : sequence);
         return CompletableFuture.completedFuture(answered.computeIfAbsent(pair, fresh -> {
@@ -420,7 +433,7 @@ final class InMemoryCluster implements Cluster, NodeAdmin {
 
     @Override
     public int maxCommandBytes() {
-        return 1000;
+        return maxCommandBytes;
     }
 
     @Override

@@ -39,6 +39,22 @@ final class KeyValueVerbsTest {
     }
 
     @Test
+    void aValueKeepsItsTimeToLiveOnRequest() {
+        clientProcess.run("put", "k", "1", "--ttl", "1m");
+        clientProcess.run("put", "k", "2", "--keep-ttl");
+        clientProcess.run("cas", "k", "2", "3", "--keep-ttl");
+        clientProcess.run("txn", "--if", "k=3", "--put-keep-ttl", "k=4");
+
+        assertThat(clientProcess.run("cas", "k", "2", "5", "--keep-ttl").code()).isEqualTo(1);
+        assertThat(clientProcess.run("put", "absent", "v", "--keep-ttl").code()).isEqualTo(1);
+        assertThat(clientProcess
+                        .run("put", "k", "6", "--keep-ttl", "--ttl", "1s")
+                        .code())
+                .isEqualTo(2);
+        assertThat(clientProcess.run("export").text()).contains("{\"key\":\"k\",\"value\":\"4\",\"ttlMs\":60000}");
+    }
+
+    @Test
     void jsonStandsAloneOnStandardOutput() {
         assertThat(clientProcess.run("-o", "json", "put", "k", "v").text()).isEqualTo("{\"ok\":true,\"index\":2}\n");
         assertThat(clientProcess.run("get", "k", "-o", "json").text())

@@ -1,5 +1,6 @@
 package io.balsa.cli.offline;
 
+import io.balsa.InternalApi;
 import io.balsa.model.OwnerOnly;
 import io.balsa.model.Platform;
 import java.io.IOException;
@@ -15,11 +16,12 @@ import java.nio.file.StandardOpenOption;
  * A new file under a name of its own, so that several jobs can save into one folder. It is locked while it is open. So
  * the next job can tell the draft of a killed job, and removes it.
  */
-record DraftFile(Path path, FileChannel channel) implements AutoCloseable {
+@InternalApi
+public record DraftFile(Path path, FileChannel channel) implements AutoCloseable {
     private static final String PREFIX = ".balsa-backup-";
     private static final String SUFFIX = ".tmp";
 
-    static DraftFile in(Path folder) throws IOException {
+    public static DraftFile in(Path folder) throws IOException {
         removeAbandoned(folder);
         Path path = Files.createTempFile(folder, PREFIX, SUFFIX, OwnerOnly.file());
         path.toFile().deleteOnExit(); // after a signal

@@ -56,6 +56,19 @@ final class HttpVerbsIT {
     }
 
     @Test
+    void exportImportAndDeletingAPrefix() throws Exception {
+        Path file = folder.resolve("keys.json");
+        new Session(ClientKind.HTTP).run(0, "txn --put out/a=grüße --put out/b=2");
+        compare(UnaryOperator.identity(), session -> {
+            session.run(0, "export out/ --overwrite --file " + file);
+            session.run(0, "import --prefix out/ --to-prefix in/ " + file);
+            assertThat(session.run(0, "export in/"))
+                    .isEqualTo(session.run(0, "export out/").replace("out/", "in/"));
+            assertThat(session.run(0, "del --prefix in/")).contains("deleted 2 keys");
+        });
+    }
+
+    @Test
     void readsOfKeys() throws Exception {
         new Session(ClientKind.HTTP).run(0, "txn --put read/a=grüße --put read/b=2");
         compare(UnaryOperator.identity(), session -> {

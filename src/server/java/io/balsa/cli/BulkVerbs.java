@@ -1,0 +1,244 @@
+package io.balsa.cli;
+
+import io.balsa.Applied;
+import io.balsa.Consistency;
+import io.balsa.cli.bulk.BulkFailure;
+import io.balsa.cli.bulk.Export;
+import io.balsa.cli.bulk.Import;
+import io.balsa.cli.bulk.Leases;
+import io.balsa.cli.bulk.RemoteKeys;
+import io.balsa.client.delivery.Freshness;
+import io.balsa.kv.KvCommand;
+import io.balsa.kv.KvQuery;
+import io.balsa.kv.KvReply;
+import io.balsa.show.Answer;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.TypeConversionException;
+
+/** The verbs {@code export} and {@code import}. The package {@code bulk} does their work. */
+final class BulkVerbs {
+    private static final Path STANDARD = Path.of("-");
+
+    private BulkVerbs() {}
+
+    @Command(
+            name = "export",
+            description = {
+                "Writes the keys that begin with PREFIX as JSON, with their values and times to live.",
+                "It leaves out keys that end with a session. While clients write, it is not one moment of the store."
+            })
+    static final class ExportVerb extends Verb {
+        @Parameters(paramLabel = "PREFIX", arity = "0..1", description = "Default: all keys.")
+        private String prefix = "";
+
+        @Option(
+                names = "--file",
+                paramLabel = "FILE",
+                description = "Writes this file, wholly or not at all; default: standard output.")
+        private Path file = STANDARD;
+
+        @Option(names = "--overwrite", description = "Replaces FILE if it exists.")
+        private boolean overwrites;
+
+        @Option(
+                names = "--without-expiries",
+                description = "Also exports from nodes that are too old to list expiries.")
+        private boolean withoutExpiries;
+
+        @Override
+        void run(ClientMain client) {
+            if (overwrites && file.equals(STANDARD)) {
+                throw Failure.usage("--overwrite is for a file", "add --file FILE");
+            }
+            onKeys(client, keys -> {
+                Export export = new Export(keys, client.output(), bytes(prefix), !withoutExpiries);
+                if (file.equals(STANDARD)) {
+                    export.print();
+                } else {
+                    export.save(file, overwrites);
+                }
+            });
+        }
+    }
+
+    @Command(
+            name = "import",
+            description = {
+                "Sets the keys that export, etcdctl get -w json or consul kv export has written.",
+                "It writes nothing if the input has a mistake, or if a key has another value. It can be repeated."
+            })
+    static final class ImportVerb extends Verb {
+        @Parameters(paramLabel = "FILE", arity = "0..1", description = "Default, or -: standard input.")
+        private Path file = STANDARD;
+
+        @Option(names = "--dry-run", description = "Lists the keys that have another value, and writes nothing.")
+        private boolean dryRun;
+
+        @Option(names = "--overwrite", description = "Replaces other values.")
+        private boolean overwrites;
+
+        @Option(names = "--keep-existing", description = "Keeps other values, and imports the rest.")
+        private boolean keepsExisting;
+
+        @Option(names = "--prefix", paramLabel = "OLD", description = "Imports only the keys that begin with OLD.")
+        private Optional<String> prefix = Optional.empty();
+
+        @Option(
+                names = "--to-prefix",
+                paramLabel = "NEW",
+                description = "Puts NEW before each key; with --prefix, in place of OLD.")
+        private Optional<String> toPrefix = Optional.empty();
+
+        @Option(
+                names = "--leases",
+                paramLabel = "HOW",
+                converter = LeasesConverter.class,
+                description = "For keys with a lease of etcd: skip, forever, or a time to live as in 60s.")
+        private Optional<Leases> leases = Optional.empty();
+
+        @Override
+        void run(ClientMain client) {
+            Import.Options options = options();
+            onKeys(client, keys -> {
+                Import work = new Import(keys, client, options);
+                Answer answer = file.equals(STANDARD) ? work.run("standard input", input(client)) : work.run(file);
+                client.print(answer);
+            });
+        }
+
+        private Import.Options options() {
+            if (overwrites && keepsExisting) {
+                throw Failure.usage("--overwrite and --keep-existing contradict each other", "give one of them");
+            }
+            if (prefix.or(() -> toPrefix).filter(String::isEmpty).isPresent()) {
+                throw Failure.usage(
+                        "the prefix is empty, as an unset variable of the shell is",
+                        "give one, or leave out the option");
+            }
+            Import.Conflicts conflicts = overwrites
+                    ? Import.Conflicts.OVERWRITE
+                    : keepsExisting ? Import.Conflicts.KEEP : Import.Conflicts.REFUSE;
+            return new Import.Options(bytes(prefix.orElse("")), toPrefix.map(Verb::bytes), leases, conflicts, dryRun);
+        }
+
+        private static InputStream input(ClientMain client) {
+            return client.input()
+                    .orElseThrow(() -> Failure.usage(
+                            "standard input is a terminal, or brings the verbs", "client.sh import FILE"));
+        }
+    }
+
+    /** Reads the option {@code --leases}. */
+    static final class LeasesConverter implements ITypeConverter<Leases> {
+        @Override
+        public Leases convert(String text) {
+            try {
+                return switch (text) {
+                    case "skip" -> Leases.SKIP;
+                    case "forever" -> Leases.FOREVER;
+                    default -> Leases.expiringAfter(new Durations.Lifetimes().convert(text));
+                };
+            } catch (TypeConversionException noTime) {
+                throw new TypeConversionException("'" + text + "' is not skip, forever, or a time such as 60s");
+            }
+        }
+    }
+
+    /**
+     * Runs work that sends many requests.
+     *
+     * @throws Failure that says whether a part of the work may have been done
+     */
+    static void onKeys(ClientMain client, Consumer<RemoteKeys> work) {
+        ClusterKeys keys = new ClusterKeys(client);
+        try {
+            work.accept(keys);
+        } catch (BulkFailure failure) {
+            throw keys.withState(new Failure(exitCode(failure.kind()), failure.getMessage(), failure.hint()));
+        } catch (Failure failure) {
+            throw keys.withState(failure);
+        }
+    }
+
+    private static ClientExitCode exitCode(BulkFailure.Kind kind) {
+        return switch (kind) {
+            case USAGE -> ClientExitCode.USAGE;
+            case OVERTAKEN -> ClientExitCode.REFUSED;
+            case UNSAFE -> ClientExitCode.UNSAFE;
+            case DISK_FAILED -> ClientExitCode.STORAGE_FAILED;
+        };
+    }
+
+    /** The keys of the cluster that the command line names. It counts the writes that were sent and confirmed. */
+    private static final class ClusterKeys implements RemoteKeys {
+        private final ClientMain client;
+        private final Cluster cluster;
+        private long sent;
+        private long confirmed;
+
+        ClusterKeys(ClientMain client) {
+            this.client = client;
+            this.cluster = client.cluster();
+        }
+
+        @Override
+        public KvReply.Listing list(KvQuery.ScanWithExpiry query) {
+            cluster.requireKeyValues();
+            Applied answer = Verb.await(query.ask(bytes -> cluster.query(bytes, Freshness.of(Consistency.LINEARIZABLE))
+                    .thenApply(reply -> new Applied(0, reply))));
+            return KeyValueVerbs.decoded(KeyValueVerbs.reply(answer.reply())::listing);
+        }
+
+        @Override
+        public Sent submit(KvCommand.Transaction transaction) {
+            CompletionStage<Applied> applied = cluster.submit(transaction.encode());
+            int writes = transaction.writes().size();
+            sent += writes;
+            return () -> {
+                KvReply.Status status =
+                        KeyValueVerbs.reply(Verb.await(applied).reply()).status();
+                if (status == KvReply.Status.MISMATCH) {
+                    return false;
+                }
+                KeyValueVerbs.check(client, new LinkedHashMap<>(), status);
+                confirmed += writes;
+                return true;
+            };
+        }
+
+        @Override
+        public int maxCommandBytes() {
+            return cluster.maxCommandBytes();
+        }
+
+        /** Adds to a failure how far the work has come. After a write was sent, "nothing was done" is not true. */
+        Failure withState(Failure failure) {
+            if (sent == 0) {
+                return failure;
+            }
+            ClientExitCode code = failure.exitCode() == ClientExitCode.UNAVAILABLE
+                    ? ClientExitCode.OUTCOME_UNKNOWN
+                    : failure.exitCode();
+            String first =
+                    switch (code) {
+                        case OUTCOME_UNKNOWN -> "client.sh status shows which nodes answer";
+                        case FULL -> "make room";
+                        default -> failure.hint();
+                    };
+            return new Failure(
+                    code,
+                    "stopped after " + confirmed + " keys, and up to " + (sent - confirmed) + " more may be done: "
+                            + failure.getMessage(),
+                    first + "; then repeat this command, which does the rest");
+        }
+    }
+}

@@ -1,0 +1,160 @@
+package io.balsa.cli.bulk;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.balsa.InternalApi;
+import io.balsa.cli.bulk.BulkFailure.Kind;
+import io.balsa.cli.offline.DraftFile;
+import io.balsa.kv.KvQuery;
+import io.balsa.kv.KvReply;
+import io.balsa.show.ChangeLine;
+import io.balsa.show.Json;
+import io.balsa.show.Output;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.channels.Channels;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.function.Consumer;
+
+/**
+ * Writes the pairs with a prefix as one JSON document, sorted by key, with one pair on each line. A document that was
+ * cut short is no JSON, so it cannot be taken for a whole one.
+ *
+ * <p>It leaves out the keys that end with a session. No other cluster has that session, so they would stay for ever.
+ */
+@InternalApi
+public final class Export {
+    /** The version of the document, in its field {@code balsaExport}. */
+    static final int VERSION = 1;
+
+    private final RemoteKeys keys;
+    private final Output output;
+    private final byte[] prefix;
+    private final boolean needsExpiries;
+    private final Progress progress;
+    private boolean hasBegun;
+    private long ofSessions;
+
+    /** @param needsExpiries whether to fail if the cluster is too old to say which keys expire */
+    public Export(RemoteKeys keys, Output output, byte[] prefix, boolean needsExpiries) {
+        this.keys = keys;
+        this.output = output;
+        this.prefix = prefix.clone();
+        this.needsExpiries = needsExpiries;
+        this.progress = Progress.of(output, "exporting", 0);
+    }
+
+    /** Writes to standard output. A reader that goes away is a failure, because it does not have all keys. */
+    public void print() {
+        try {
+            write(output::print);
+            output.sync();
+        } catch (Output.ReaderGone | Output.NotWritten refused) {
+            throw notWhole(refused.getCause());
+        } catch (IOException e) {
+            throw notWhole(e);
+        }
+        report();
+    }
+
+    /** Writes a file, which gets its name only when it is whole. */
+    public void save(Path file, boolean overwrites) {
+        try {
+            requireFree(file, overwrites);
+            Path target = Files.exists(file) ? file.toRealPath() : file.toAbsolutePath();
+            try (DraftFile draft = DraftFile.in(target.getParent())) {
+                writeTo(Channels.newOutputStream(draft.channel()));
+                draft.channel().force(false);
+                requireFree(file, overwrites);
+                Files.move(draft.path(), target, StandardCopyOption.ATOMIC_MOVE);
+            }
+        } catch (IOException e) {
+            throw BulkFailure.ofDisk(
+                    "cannot write " + file,
+                    e,
+                    "check its folder, the free space and the permissions; no file was changed");
+        }
+        report();
+    }
+
+    private static void requireFree(Path file, boolean overwrites) {
+        if (!Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
+            return;
+        }
+        if (!Files.isRegularFile(file)) {
+            throw new BulkFailure(
+                    Kind.USAGE, file + " is no file", "name a file; without --file the export goes to standard output");
+        }
+        if (!overwrites) {
+            throw new BulkFailure(Kind.UNSAFE, file + " exists", "name another file, or replace it with --overwrite");
+        }
+    }
+
+    private void writeTo(OutputStream out) throws IOException {
+        try {
+            write(bytes -> {
+                try {
+                    out.write(bytes);
+                } catch (IOException e) {
+                    throw new UncheckedIOException(e);
+                }
+            });
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        }
+    }
+
+    private void write(Consumer<byte[]> out) {
+        Pages.forEach(keys, prefix, KvQuery.ScanWithExpiry.WHOLE, page -> out.accept(text(page)));
+        out.accept("\n]}\n".getBytes(UTF_8));
+    }
+
+    private byte[] text(KvReply.Listing page) {
+        ByteArrayOutputStream text = new ByteArrayOutputStream();
+        if (!hasBegun) {
+            hasBegun = true;
+            text.writeBytes(head(page.knowsExpiries()).getBytes(UTF_8));
+        }
+        for (KvReply.Listed pair : page.pairs()) {
+            if (pair.endsWithSession()) {
+                ofSessions++;
+            } else {
+                text.writeBytes((progress.done() == 0 ? "\n" : ",\n").getBytes(UTF_8));
+                text.writeBytes(Json.encode(ChangeLine.fields(pair)));
+                progress.add(1);
+            }
+        }
+        return text.toByteArray();
+    }
+
+    private String head(boolean knowsExpiries) {
+        if (!knowsExpiries && needsExpiries) {
+            throw new BulkFailure(
+                    Kind.UNSAFE,
+                    "this cluster is below format level 5, and cannot say which keys expire",
+                    "upgrade all nodes; or give --without-expiries, and an import makes all keys stay for ever");
+        }
+        return "{\"balsaExport\":" + VERSION + (knowsExpiries ? "" : ",\"knowsExpiries\":false") + ",\"entries\":[";
+    }
+
+    private void report() {
+        String leftOut = ofSessions == 0 ? "" : "; left out " + Progress.keys(ofSessions) + " that a session holds";
+        output.remark("exported " + Progress.keys(progress.done()) + leftOut);
+        if (progress.done() + ofSessions == 0 && prefix.length > 0) {
+            output.remark("no key begins with " + Progress.quoted(prefix)
+                    + "; the argument is a prefix without wildcards, and --file names a file");
+        }
+    }
+
+    private static BulkFailure notWhole(IOException cause) {
+        return BulkFailure.ofDisk(
+                "the export on standard output is not whole",
+                cause,
+                "discard it; check the program that reads it, or the free space");
+    }
+}

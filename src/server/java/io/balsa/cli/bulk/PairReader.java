@@ -1,0 +1,220 @@
+package io.balsa.cli.bulk;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.core.JsonLocation;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import io.balsa.kv.KvReply.Listed;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Reads the pairs of an input, one at a time. The input is one JSON document or several: an object with {@code entries}
+ * is Balsa's, one with {@code kvs} is etcd's, and a list is Consul's. An unknown field is a mistake, because it could
+ * be a misspelled expiry.
+ */
+final class PairReader {
+    private static final int MOST_FIELDS = 20;
+
+    private final JsonInput input;
+    private final Consumer<Listed> pairs;
+    private JsonParser parser;
+    private JsonLocation recordStart;
+    private boolean inRecord;
+    private long records;
+    private long withFlags;
+    private long withValue;
+    private boolean knowsExpiries = true;
+
+    /** Whether the last document says that there are more pairs. */
+    private boolean isPartial;
+
+    /** @param pairs gets each pair, and may ask for its {@link #place} */
+    PairReader(JsonInput input, Consumer<Listed> pairs) {
+        this.input = input;
+        this.pairs = pairs;
+    }
+
+    /** Reads the whole input. Returns what the user should know about it. */
+    List<String> read(int maxValueBytes) {
+        try {
+            parser = input.parser(maxValueBytes);
+            if (parser.nextToken() == null) {
+                throw BulkFailure.badInput(input.name() + " is empty", "check the program that has written it");
+            }
+            do {
+                readDocument();
+            } while (parser.nextToken() != null);
+        } catch (IOException e) {
+            throw input.failure(placeOf(e), e);
+        }
+        if (isPartial) {
+            throw BulkFailure.badInput(
+                    input.name() + " has only a part of the keys: its \"more\" or \"next\" says so",
+                    "get them without --limit, or append the other pages; to import just these, remove that field");
+        }
+        return warnings();
+    }
+
+    /** Returns the place of the record that was read last. */
+    String place() {
+        return input.place(recordStart, records);
+    }
+
+    private List<String> warnings() {
+        List<String> warnings = new ArrayList<>();
+        if (withFlags > 0) {
+            warnings.add("Balsa has no flags: those of " + Progress.keys(withFlags) + " are not imported");
+        }
+        if (!knowsExpiries) {
+            warnings.add(input.name() + " does not say which keys expire, so all of them will stay for ever");
+        }
+        return warnings;
+    }
+
+    private void readDocument() throws IOException {
+        isPartial = false;
+        if (parser.hasToken(JsonToken.START_ARRAY)) {
+            readRecords(Optional.empty());
+        } else if (parser.hasToken(JsonToken.START_OBJECT)) {
+            readObject();
+        } else {
+            throw mistake("an object or a list must begin here", JsonInput.FORMATS);
+        }
+    }
+
+    private void readObject() throws IOException {
+        long before = records;
+        boolean promisesKeys = false;
+        for (String field = parser.nextFieldName(); field != null; field = parser.nextFieldName()) {
+            parser.nextToken();
+            promisesKeys |= field.equals("count") && !parser.getText().equals("0");
+            readField(field);
+            parser.skipChildren();
+        }
+        if (promisesKeys && records == before) {
+            throw mistake("this output of etcd has a count, but no keys", "get them without --count-only");
+        }
+    }
+
+    private void readField(String field) throws IOException {
+        switch (field) {
+            case "entries" -> readRecords(Optional.of(Format.BALSA));
+            case "kvs" -> readEtcdRecords();
+            case "balsaExport" -> requireVersion();
+            case "more", "next" ->
+                isPartial = !parser.hasToken(JsonToken.VALUE_NULL) && !parser.hasToken(JsonToken.VALUE_FALSE);
+            case "knowsExpiries" -> knowsExpiries &= parser.hasToken(JsonToken.VALUE_TRUE);
+            case "consistency" -> knowsExpiries = false; // only the verb scan writes it
+            case "header", "count", "index" -> {} // these say nothing about the pairs
+            default ->
+                throw mistake(
+                        "the field " + quoted(field) + " is not known here",
+                        JsonInput.FORMATS
+                                + "; pairs of your own go into {\"entries\":[{\"key\":\"k\",\"value\":\"v\"}]}");
+        }
+    }
+
+    private void requireVersion() throws IOException {
+        if (!parser.getText().equals(Integer.toString(Export.VERSION))) {
+            throw mistake("this export has a format of another version", "use the client that has written it");
+        }
+    }
+
+    /** etcd leaves out an empty value. If all are left out, the values were most likely not asked for. */
+    private void readEtcdRecords() throws IOException {
+        long before = records;
+        withValue = 0;
+        readRecords(Optional.of(Format.ETCD));
+        if (records > before && withValue == 0) {
+            throw BulkFailure.badInput(
+                    "no key in " + input.name() + " has a value, as after etcdctl get --keys-only",
+                    "get them without --keys-only; if all values are empty, say so: jq '.kvs[].value = \"\"'");
+        }
+    }
+
+    /** @param format empty when each record must tell it */
+    private void readRecords(Optional<Format> format) throws IOException {
+        if (parser.hasToken(JsonToken.VALUE_NULL)) {
+            return;
+        }
+        if (!parser.hasToken(JsonToken.START_ARRAY)) {
+            throw mistake("a list of pairs must begin here", JsonInput.FORMATS);
+        }
+        while (parser.nextToken() != JsonToken.END_ARRAY) {
+            records++;
+            recordStart = parser.currentTokenLocation();
+            inRecord = true;
+            Map<String, String> fields = readFields();
+            inRecord = false;
+            pairs.accept(pair(format, fields));
+        }
+    }
+
+    private Listed pair(Optional<Format> known, Map<String, String> fields) {
+        try {
+            Format format = known.isPresent() ? known.get() : Format.of(fields);
+            requireKnown(format, fields);
+            withFlags += Format.isSet(fields, "flags") ? 1 : 0;
+            withValue += fields.containsKey(Format.VALUE) ? 1 : 0;
+            return format.pair(fields);
+        } catch (Format.Mistake mistake) {
+            throw BulkFailure.badInput(place() + ": " + mistake.getMessage(), "correct this record, or remove it");
+        }
+    }
+
+    private static void requireKnown(Format format, Map<String, String> fields) throws Format.Mistake {
+        for (String field : fields.keySet()) {
+            if (!format.fields().contains(field)) {
+                throw new Format.Mistake("the field " + quoted(field) + " is not known; a record of " + format.system()
+                        + " has " + String.join(", ", format.fields()));
+            }
+        }
+    }
+
+    /** Returns the fields of a record as texts, without those that are null. */
+    private Map<String, String> readFields() throws IOException {
+        if (!parser.hasToken(JsonToken.START_OBJECT)) {
+            throw mistake("a record must be an object", JsonInput.FORMATS);
+        }
+        Map<String, String> fields = new HashMap<>();
+        for (String field = parser.nextFieldName(); field != null; field = parser.nextFieldName()) {
+            JsonToken token = parser.nextToken();
+            if (token.isStructStart() || fields.size() == MOST_FIELDS) {
+                throw mistake(
+                        "a record cannot have this " + quoted(field),
+                        "a value that is JSON must be a text between quotation marks, as jq's tojson makes it");
+            }
+            if (token != JsonToken.VALUE_NULL) {
+                fields.put(field, parser.getText());
+            }
+        }
+        return fields;
+    }
+
+    private BulkFailure mistake(String cause, String hint) {
+        return BulkFailure.badInput(here(parser.currentTokenLocation()) + ": " + cause, hint);
+    }
+
+    private String placeOf(IOException failure) {
+        if (failure instanceof JsonProcessingException json && json.getLocation() != null) {
+            return here(json.getLocation());
+        }
+        return parser == null ? input.name() : here(parser.currentLocation());
+    }
+
+    private String here(JsonLocation location) {
+        return input.place(location, inRecord ? records : 0);
+    }
+
+    private static String quoted(String field) {
+        return Progress.quoted(field.getBytes(UTF_8));
+    }
+}

@@ -1,0 +1,43 @@
+package io.balsa.cli.bulk;
+
+import io.balsa.InternalApi;
+import io.balsa.kv.KvCommand;
+import io.balsa.show.Answer;
+import io.balsa.show.Output;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/**
+ * Removes the keys that begin with a prefix, at most a thousand with one entry of the log. A key that is written
+ * meanwhile may stay.
+ */
+@InternalApi
+public record PrefixDeletion(RemoteKeys keys, Output output, byte[] prefix) {
+    /** Removes the keys, and says how many there were. */
+    public Answer run() {
+        Progress progress = Progress.of(output, "deleting", 0);
+        Batches batches = new Batches(keys, progress);
+        Pages.forEach(keys, prefix, 0, page -> page.pairs()
+                .forEach(pair -> batches.add(new KvCommand.Delete(pair.key()), false)));
+        batches.finish();
+        return answer(progress.done(), false);
+    }
+
+    /** Says how many keys {@link #run} would remove. */
+    public Answer count() {
+        Progress progress = Progress.of(output, "counting", 0);
+        Pages.forEach(keys, prefix, 0, page -> progress.add(page.pairs().size()));
+        return answer(progress.done(), true);
+    }
+
+    private Answer answer(long count, boolean dryRun) {
+        if (count == 0 && prefix.length > 0 && prefix[prefix.length - 1] == '*') {
+            output.remark("no key begins with " + Progress.quoted(prefix) + "; leave out the *, which is no wildcard");
+        }
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("ok", true);
+        json.put("dryRun", dryRun);
+        json.put("deleted", count);
+        return Answer.of(json, Long.toString(count), (dryRun ? "would delete " : "deleted ") + Progress.keys(count));
+    }
+}
