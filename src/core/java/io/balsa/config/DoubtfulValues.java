@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Warns of valid settings that probably do not do what was meant: a number without a unit, a key that is set twice, a
@@ -46,6 +47,13 @@ final class DoubtfulValues {
         values.typed.forEach(values::checkUnit);
         values.typed.forEach(values::checkLine);
         return values;
+    }
+
+    /** Checks the settings of a node inside another program, which by default serves no HTTP. */
+    static void checkEmbedded(ConfigReader configReader) {
+        if (Stream.of("raft.http.embedded", "raft.http.enabled").allMatch(key -> configReader.origin(key).isEmpty())) {
+            new DoubtfulValues(configReader).warnOfSection("raft.http.", "raft.http.embedded is not on");
+        }
     }
 
     /** Checks the settings that only a node reads. */

@@ -121,6 +121,7 @@ public record NodeConfig(
     static NodeConfig of(Config config, String source, Map<String, String> environment, Supplier<ThisHost> host) {
         ConfigReader configReader = reader(config, source);
         StrayKeys.ofApplication(configReader);
+        DoubtfulValues.checkEmbedded(configReader);
         return read(configReader, environment, host, ConfigWarnings::log);
     }
 

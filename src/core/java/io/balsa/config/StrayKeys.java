@@ -7,9 +7,11 @@ import com.typesafe.config.ConfigRenderOptions;
 import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValue;
 import io.balsa.config.file.Spelling;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -28,6 +30,8 @@ final class StrayKeys {
     private static final Set<String> PROTECTING =
             Set.of("raft.http.token-file", "raft.http.tls", "raft.http.protect-reads", "raft.tls.enabled");
 
+    private static final Set<String> WITHOUT_DEFAULT = Set.of("raft.cluster-id", "raft.node-id");
+    private static final Pattern PEER = Pattern.compile("raft\\.(http\\.)?peers\\.[A-Za-z0-9_-]+");
     private static final Set<String> OFF = Set.of("", "off", "false", "no", "null");
 
     /** Keys that many applications have for themselves. */
@@ -42,6 +46,10 @@ final class StrayKeys {
 
     private final ConfigReader configReader;
     private final Set<String> names;
+
+    /** The settings that are no sections, by their {@link Spelling#letters}. */
+    private final Map<String, String> settings = new HashMap<>();
+
     private final Set<String> substituted = new HashSet<>();
 
     /** The values outside {@code raft} that are no defaults, by their paths. */
@@ -50,6 +58,10 @@ final class StrayKeys {
     private StrayKeys(ConfigReader configReader) {
         this.configReader = configReader;
         this.names = UnknownKeys.names(configReader.known());
+        configReader.known().toConfig().entrySet().stream()
+                .map(entry -> "raft." + entry.getKey())
+                .forEach(name -> settings.put(Spelling.letters(name), name));
+        WITHOUT_DEFAULT.forEach(name -> settings.put(Spelling.letters(name), name));
         configReader.config().root().withoutKey("raft").forEach((key, value) -> collect(quoted(key), value));
     }
 
@@ -146,17 +158,7 @@ final class StrayKeys {
 
     private Optional<String> setting(List<String> steps) {
         String key = "raft." + String.join(".", steps);
-        boolean isPeer = key.matches("raft\\.(http\\.)?peers\\.[A-Za-z0-9_-]+");
-        String letters = Spelling.letters(key);
-        return isPeer
-                ? Optional.of(key)
-                : names.stream()
-                        .filter(name -> Spelling.letters(name).equals(letters) && !isSection(name))
-                        .findFirst();
-    }
-
-    private boolean isSection(String name) {
-        return ConfigReader.find(ClassPath.defaults(), name).orElse(null) instanceof ConfigObject;
+        return PEER.matcher(key).matches() ? Optional.of(key) : Optional.ofNullable(settings.get(Spelling.letters(key)));
     }
 
     private boolean differs(String key, ConfigValue value) {

@@ -50,6 +50,7 @@ final class ConfigWarningsTest {
             value = {
                 "http.port = 9000 | 2 http.port  is outside raft { }, so Balsa ignores it. Write raft.http.port",
                 "RAFT.data-dir = x | Write raft.data-dir",
+                "node-id = m | Write raft.node-id",
                 "\"raft.http.port\" = 9000 | Write raft.http.port, without quotes",
                 "peers.m = \"h:1\" | Write raft.peers.m",
                 "tls.enabled = on, raft.tls.enabled = off | Write raft.tls.enabled",
@@ -167,6 +168,15 @@ final class ConfigWarningsTest {
         assertThat(reader.warnings())
                 .map(warning -> warning.text().replaceFirst(" .*", ""))
                 .containsExactlyInAnyOrder("Raft.quota", "http.token-file");
+    }
+
+    @Test
+    void anEmbeddedNodeIsToldThatItServesNoHttp() throws IOException {
+        ConfigReader reader = ConfigFiles.reader(ConfigFiles.load(file("raft.http.port = 9000"), Map.of()), "");
+
+        DoubtfulValues.checkEmbedded(reader);
+
+        assertThat(reader.warnings()).singleElement().asString().contains("raft.http.embedded is not on");
     }
 
     private List<String> warnings(String lines) throws IOException {
