@@ -11,6 +11,7 @@ import io.balsa.lock.LockCommand;
 import io.balsa.lock.LockQuery;
 import io.balsa.lock.LockState;
 import io.balsa.show.Answer;
+import io.balsa.show.Table;
 import io.balsa.threads.TimerThread;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -192,6 +193,6 @@ final class ElectVerb extends Verb {
         }
         byte[] leader = state.holders().get(0).value();
         Answer.put(json, "leader", "encoding", leader);
-        return Answer.of(json, Answer.readable(leader), Answer.readable(leader) + "  fence " + state.fence());
+        return Answer.of(json, Table.exactLine(leader), Table.visibleLine(leader) + "  fence " + state.fence());
     }
 }

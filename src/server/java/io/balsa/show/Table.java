@@ -43,12 +43,12 @@ public final class Table {
     }
 
     /** Returns cells with tabs between them for scripts, without a line feed. */
-    static String exactLine(Object... cells) {
+    public static String exactLine(Object... cells) {
         return Stream.of(cells).map(Table::bytes).map(Escapes::exact).collect(Collectors.joining("\t"));
     }
 
     /** Does the same for people. */
-    static String visibleLine(Object... cells) {
+    public static String visibleLine(Object... cells) {
         return Stream.of(cells).map(Table::bytes).map(Escapes::visible).collect(Collectors.joining("\t"));
     }
 
