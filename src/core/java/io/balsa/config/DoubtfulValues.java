@@ -51,7 +51,8 @@ final class DoubtfulValues {
 
     /** Checks the settings of a node inside another program, which by default serves no HTTP. */
     static void checkEmbedded(ConfigReader configReader) {
-        if (Stream.of("raft.http.embedded", "raft.http.enabled").allMatch(key -> configReader.origin(key).isEmpty())) {
+        if (Stream.of("raft.http.embedded", "raft.http.enabled")
+                .allMatch(key -> configReader.origin(key).isEmpty())) {
             new DoubtfulValues(configReader).warnOfSection("raft.http.", "raft.http.embedded is not on");
         }
     }

@@ -158,7 +158,9 @@ final class StrayKeys {
 
     private Optional<String> setting(List<String> steps) {
         String key = "raft." + String.join(".", steps);
-        return PEER.matcher(key).matches() ? Optional.of(key) : Optional.ofNullable(settings.get(Spelling.letters(key)));
+        return PEER.matcher(key).matches()
+                ? Optional.of(key)
+                : Optional.ofNullable(settings.get(Spelling.letters(key)));
     }
 
     private boolean differs(String key, ConfigValue value) {

@@ -118,6 +118,7 @@ final class WaitingForPermitsTest {
 
     @Test
     void aWaiterThatLosesItsSessionInAnOutageWaitsOn() throws InterruptedException {
+        other.lock("b").acquire(LONG); // the older session ends first, so the holder's end grants it nothing
         one.lock("a").acquire(LONG);
         CompletionStage<Held> waiting = other.lock("a").acquireAsync(LONG);
         assertThat(cluster.isAsked(1)).isTrue();
@@ -125,7 +126,7 @@ final class WaitingForPermitsTest {
         cluster.leaveOpeningsUnanswered(2);
         SessionLoss.cause(cluster, other);
 
-        assertThat(waiting).succeedsWithin(LONG);
+        assertThat(waiting).succeedsWithin(LONG).matches(Held::isHeld);
     }
 
     /** When the answer with the grant is lost, the lock stays unused until the query is over. */
