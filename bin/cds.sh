@@ -1,5 +1,6 @@
 #!/bin/sh
 # Makes nodes and clients start faster: once where Balsa is unpacked, and again after an update of it or of Java.
+# shellcheck disable=SC2012,SC2015,SC2086
 usage() {
     cat <<'END'
 usage: bin/cds.sh [--if-missing]
@@ -37,14 +38,14 @@ unset NODE_JAVA_OPTS CLIENT_JAVA_OPTS JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_O
 for variable in $(env | sed -n 's/^\(RAFT_[A-Z0-9_]*\)=.*/\1/p'); do unset "$variable"; done
 archive_folders
 for place in "$beside" "$cache"; do
-    if [ $# = 1 ] && [ -r "$place/node.jsa" ] && [ -r "$place/client.jsa" ]; then exit 0; fi
+    [ $# = 0 ] || [ ! -r "$place/client.jsa" ] || exit 0
 done
 place=$beside
 mkdir -p "$place" 2>/dev/null && [ -w "$place" ] || place=$cache
 mkdir -p "$place" 2>/dev/null && [ -w "$place" ] ||
     fail 6 "neither $lib nor $cache can be written" "run this as the user who owns one of them"
 
-# Java writes each archive into this folder, under a short name without spaces, because JAVA_OPTS is split at spaces.
+# Java writes its lists into this folder, under short names without spaces, because JAVA_OPTS is split at spaces.
 work=$(mktemp -d "${TMPDIR:-/tmp}/balsa-cds.XXXXXX")
 running=
 # Runs at every end: leaves no process and no unfinished file.
@@ -52,7 +53,7 @@ clean() {
     code=$?
     trap '' HUP INT TERM
     [ -z "$running" ] || kill -9 $running 2>/dev/null || true
-    rm -rf "$work" "$place/node.jsa.$$" "$place/client.jsa.$$"
+    rm -rf "$work" "$place/node.jsa.$$"
     exit $code
 }
 trap clean EXIT
@@ -110,7 +111,7 @@ for way in "actor 127.0.0.1:$port" "http http://127.0.0.1:$((port + 1000))"; do
     (train "${way% *}" "$home/bin/client.sh" --endpoints "${way#* }" --timeout 2m) <verbs >client.out 2>&1 ||
         failed "the client has failed"
 done
-# For the classes of locks and of HTTP's routes. The archives work without them too.
+# For the classes of locks and of HTTP's routes. The archive works without them too.
 (train lock "$home/bin/client.sh" --endpoints "http://127.0.0.1:$((port + 1000))" --timeout 2m lock cds -- true) \
     </dev/null >/dev/null 2>&1 || : >lock.classes
 "$java" -cp "$lib/*" io.balsa.launcher.HealthCheck "http://127.0.0.1:$((port + 1000))/api/v1/kv/greeting" >/dev/null 2>&1 || true
@@ -121,26 +122,20 @@ for node in $running; do
     running=${running#" $node"}
 done
 
-# Newer versions of Java number the classes of each list. Java 17 crashes when the joined list repeats lines.
-joined() {
-    sed -e '/ source: /d' -e 's/ id: .*//' "$@" | cat -n | sort -s -u -k2 | sort -n | cut -f2-
-}
-joined n?.classes >node.classes
-joined actor.classes http.classes lock.classes >client.classes
+# Joins the lists. Newer versions of Java number the classes of each list, and Java 17 crashes at a repeated line.
+sed -e '/ source: /d' -e 's/ id: .*//' ./*.classes | awk '!seen[$0]++' >classes
 
 # Unlike an archive that a program writes at its exit, this kind also has old class files and ready objects of the JDK.
 rm ./*.out
-for name in node client; do
-    "$java" -Xshare:dump -XX:+UseG1GC --enable-native-access=ALL-UNNAMED -XX:SharedClassListFile="$name.classes" \
-        -XX:SharedArchiveFile="$name.jsa" -cp "$lib/*" >"$name.out" 2>&1 || failed "Java has not made $name.jsa"
-    cp "$name.jsa" "$place/$name.jsa.$$"
-done
-# For archives of other programs, which have another class path.
-joined node.classes client.classes >"$place/classes"
-for name in node client; do
-    mv "$place/$name.jsa.$$" "$place/$name.jsa"
-    ls -l "$place/$name.jsa"
-done
+"$java" -Xshare:dump -XX:+UseG1GC --enable-native-access=ALL-UNNAMED -XX:SharedClassListFile=classes \
+    -XX:SharedArchiveFile=node.jsa -cp "$lib/*" >dump.out 2>&1 || failed "Java has not made the archive"
+cp classes "$place/classes" # for archives of other programs, which have another class path
+cp node.jsa "$place/node.jsa.$$"
+mv "$place/node.jsa.$$" "$place/node.jsa"
+# Node and client have the same class path, so one archive serves both.
+ln -sf node.jsa "$place/client.jsa"
+ls -l "$place/node.jsa"
+
 # Removes archives of old versions. Keeps the newest three, because several versions of Java may be in use.
 cd "$(dirname "$place")"
 ls -dt cds-* | tail -n +4 | while IFS= read -r old; do rm -rf "./$old"; done

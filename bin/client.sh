@@ -22,7 +22,7 @@ java_command() (
 
     printf '%s\n' ${LC_ALL:+env "LC_ALL=$LC_ALL"} "$java" ${archive:+"-XX:SharedArchiveFile=$archive"} \
         -Dbalsa.home="$home" -Dbalsa.caller.locale="$locale" -Dbalsa.caller.descriptors="$descriptors" \
-        -Dlogback.configurationFile="$home/conf/logback-client.xml" -cp "$lib/*"
+        -Dlogback.configurationFile="$home/conf/logback-client.xml"
     [ ! -f "$home/conf/jvm-client.options" ] || printf '%s\n' "@$home/conf/jvm-client.options"
     set -f
     for option in ${JAVA_OPTS:-}; do
@@ -32,7 +32,8 @@ java_command() (
             *) printf '%s\n' "$option" ;;
         esac
     done
-    printf '%s\n' ${CLIENT_JAVA_OPTS:-} -Xlog:all=off:stdout # a log of the JVM would get into an answer or a backup
+    # On standard output, a log of the JVM would get into an answer or a backup.
+    printf '%s\n' ${CLIENT_JAVA_OPTS:-} -Xlog:all=off:stdout -cp "$lib/*"
 )
 
 # Dash drops variables with names such as a.b, among them the exported functions of bash. Linux still has them, and

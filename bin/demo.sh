@@ -1,5 +1,6 @@
 #!/bin/sh
 # Starts a cluster, kills its leader, and shows that nothing is lost: bin/demo.sh [--keep] [--nodes N]
+# shellcheck disable=SC2317
 set -eu
 
 home=$(readlink -f "$0")
@@ -22,14 +23,14 @@ clean() {
     code=$?
     trap '' HUP INT TERM
     [ -z "$demo" ] || kill -9 "$demo" 2>/dev/null || true
-    if [ $code -ne 0 ] || [ $keep = false ]; then
+    if [ "$code" -ne 0 ] || [ "$keep" = false ]; then
         for pid in "$folder"/*.pid; do
             [ ! -f "$pid" ] || kill -9 "$(cat "$pid")" 2>/dev/null || true
         done
         rm -rf "$folder"
     fi
     rmdir "$folder" 2>/dev/null || true
-    exit $code
+    exit "$code"
 }
 trap clean EXIT
 trap 'exit 130' HUP INT TERM

@@ -24,7 +24,7 @@ fi
 has_less_than_a_core() (
     unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS
     "$java" -Xint -XshowSettings:system -version 2>&1 |
-        awk '/CPU Period/ { period = $3 + 0 } /CPU Quota/ { quota = $3 + 0 } END { exit !(0 < quota && quota < period) }'
+        awk '/CPU Period/ { core = $3 + 0 } /CPU Quota/ { quota = $3 + 0 } END { exit !(0 < quota && quota < core) }'
 )
 
 # With less than a core, the optimizing compiler would take much of the node's time for minutes after each start.

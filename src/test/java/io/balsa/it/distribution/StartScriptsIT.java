@@ -130,6 +130,27 @@ final class StartScriptsIT {
         assertThat(result.err()).contains(said);
     }
 
+    /** The Maven of this test counts its runs, and moves the jars to where a build leaves them. */
+    @Test
+    void aSourceTreeIsBuiltOnceAndThenRunsFromItsDistribution() throws Exception {
+        String prepare = """
+                mkdir -p "$0/src" && cp pom.xml "$0" && cp -Rp src/build src/bom "$0/src" && cd "$0"
+                mkdir src/client src/core src/rocksdb src/server && mv lib jars
+                cat >bin/mvn <<'END' && chmod +x bin/mvn
+                #!/bin/sh
+                cd "$JAVA_HOME" && echo run >>runs && built=target/balsa-$(src/build/version.sh)
+                mkdir -p "$built" && cp -R jars "$built/lib" && touch "$built.tar.gz"
+                END
+                """;
+        assertThat(Shell.run("sh", "-c", prepare, home.toString()).err()).isEmpty();
+        String path = "PATH=" + home.resolve("bin") + ":" + System.getenv("PATH");
+
+        for (String script : List.of("client.sh", "node.sh")) {
+            assertThat(arguments(script, path)).anyMatch(word -> word.matches(".*/target/balsa-[^/]+/lib/\\*"));
+        }
+        assertThat(home.resolve("runs")).hasContent("run");
+    }
+
     /** All builds of a jar of Balsa have the same date. */
     private void writeJar(String bytes) throws Exception {
         Path jar = Files.writeString(home.resolve("lib/balsa-core-1.jar"), bytes);
