@@ -124,7 +124,7 @@ final class WaitingForPermitsTest {
         assertThat(cluster.isAsked(1)).isTrue();
 
         cluster.leaveOpeningsUnanswered(2);
-        SessionLoss.cause(cluster, other);
+        cluster.endSessions();
 
         assertThat(waiting).succeedsWithin(LONG).matches(Held::isHeld);
     }
