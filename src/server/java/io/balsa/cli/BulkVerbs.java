@@ -222,7 +222,8 @@ final class BulkVerbs {
 
         /** Adds to a failure how far the work has come. After a write was sent, "nothing was done" is not true. */
         Failure withState(Failure failure) {
-            if (sent == 0) {
+            boolean mayNotWrite = confirmed == 0 && failure.exitCode() == ClientExitCode.CONFIGURATION;
+            if (sent == 0 || mayNotWrite) {
                 return failure;
             }
             ClientExitCode code = failure.exitCode() == ClientExitCode.UNAVAILABLE

@@ -176,6 +176,17 @@ final class BulkVerbsTest {
     }
 
     @Test
+    void aClientThatMayNotWriteGetsThePlainRefusal() {
+        client.run("put", "k", "v");
+        cluster.failCommandsAfter(0, new RefusedException(Outcome.Refusal.DENIED, "it needs the role write"));
+
+        Result denied = client.run("del", "--prefix", "k");
+
+        assertThat(denied.code()).isEqualTo(6);
+        assertThat(denied.err()).startsWith("error: it needs the role write");
+    }
+
+    @Test
     void anEmptyPrefixIsTakenForAnUnsetVariable() {
         assertThat(client.with(EXPORT).run("import", "--to-prefix", "").code()).isEqualTo(2);
         client.run("import");
