@@ -34,9 +34,22 @@ public record CertificateIdentity(Kind kind, String name) {
         NODE
     }
 
-    /** Returns the owner of a certificate; empty when it has no such name, or more than one. */
+    /** Returns the owner of this process's certificate; empty when it has no such name, or more than one. */
     public static Optional<CertificateIdentity> of(X509Certificate certificate) {
-        List<String> names = names(certificate);
+        return of(names(certificate));
+    }
+
+    /**
+     * Returns the owner of the other side's certificate. A DNS name counts only if the certificate of this process has
+     * its owner in that form too, because an authority that writes URIs may not check who asks for such a DNS name.
+     */
+    static Optional<CertificateIdentity> ofPeer(X509Certificate peer, Optional<X509Certificate> own) {
+        boolean usesDnsNames = own.filter(one -> names(one, URI).isEmpty() && of(one).isPresent())
+                .isPresent();
+        return of(usesDnsNames ? names(peer) : names(peer, URI));
+    }
+
+    private static Optional<CertificateIdentity> of(List<String> names) {
         if (names.size() != 1) {
             return Optional.empty();
         }

@@ -23,7 +23,9 @@ public record PeerCertificate(CertificateIdentity owner, Instant expiry) {
     public static Optional<PeerCertificate> of(SSLSession session) {
         try {
             Certificate[] chain = session.getPeerCertificates();
-            return CertificateIdentity.of((X509Certificate) chain[0])
+            Optional<X509Certificate> own =
+                    Optional.ofNullable(session.getLocalCertificates()).map(local -> (X509Certificate) local[0]);
+            return CertificateIdentity.ofPeer((X509Certificate) chain[0], own)
                     .map(owner -> new PeerCertificate(owner, expiry(chain)));
         } catch (SSLPeerUnverifiedException none) {
             return Optional.empty();

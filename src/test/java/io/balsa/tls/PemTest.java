@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLSession;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -64,6 +65,21 @@ final class PemTest {
 
         assertThat(CertificateIdentity.of((X509Certificate) presented()[0]).orElseThrow())
                 .hasToString("node n1");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"cfssl/n1.pem, cfssl/n1-key.pem, true", "ec.crt, ec.key, false"})
+    void aDnsNameGivesARoleOnlyAtANodeThatIsNamedInThatWayToo(String certificate, String key, boolean hasRole)
+            throws IOException {
+        use("cfssl/n1.pem", "cfssl/n1-key.pem", "cfssl/ca.pem root.crt");
+        Credentials client = credentials();
+        use(certificate, key, "cfssl/ca.pem root.crt");
+        Credentials node = credentials();
+
+        // The second handshake resumes the session of the first.
+        for (int handshake = 0; handshake < 2; handshake++) {
+            assertThat(PeerCertificate.of(handshake(client, node)).isPresent()).isEqualTo(hasRole);
+        }
     }
 
     @ParameterizedTest
@@ -222,12 +238,20 @@ final class PemTest {
 
     /** Returns the chain that the client has shown in a handshake, in which both sides use the files. */
     private Certificate[] presented() throws SSLException {
-        Credentials credentials =
-                new Credentials(new TlsSettings(true, files(), ANY, ANY, 1), new RateLimitedLogger("test"));
-        SSLEngine server = credentials.server();
+        Credentials credentials = credentials();
+        return handshake(credentials, credentials).getPeerCertificates();
+    }
+
+    private Credentials credentials() {
+        return new Credentials(
+                new TlsSettings(true, files(), Duration.ofDays(1), ANY, 1), new RateLimitedLogger("test"));
+    }
+
+    private static SSLSession handshake(Credentials client, Credentials node) throws SSLException {
+        SSLEngine server = node.server();
         server.setNeedClientAuth(true);
-        MemoryHandshake.between(credentials.client("localhost", 7051), server);
-        return server.getSession().getPeerCertificates();
+        MemoryHandshake.between(client.client("localhost", 7051), server);
+        return server.getSession();
     }
 
     private void use(String certificate, String key, String trust) throws IOException {

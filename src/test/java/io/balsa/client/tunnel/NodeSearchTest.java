@@ -18,8 +18,11 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /** The only endpoint is a name for three nodes. The test is the name server and the nodes. */
+@EnabledOnOs(value = OS.LINUX, disabledReason = "other systems have only one loopback address")
 final class NodeSearchTest implements TunnelSocket.Listener {
     private static final Duration LIMIT = Duration.ofSeconds(20);
 
