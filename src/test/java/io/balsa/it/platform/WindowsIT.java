@@ -53,6 +53,7 @@ final class WindowsIT {
     @Test
     @Tag("soak")
     void stateOnDiskAndASimulationWork() throws Exception {
+        wine.installCppRuntime();
         runProgram("disk", "simulation");
     }
 
@@ -89,7 +90,8 @@ final class WindowsIT {
                 .map(Wine::path)
                 .collect(Collectors.joining(";"));
         List<String> line = new ArrayList<>(List.of(Wine.java(), "-XX:TieredStopAtLevel=1", "-Xmx512m", "-cp"));
-        line.addAll(List.of(classPath, WindowsProgram.class.getName()));
+        String log = "-Dlogback.configurationFile=" + Wine.path(Shell.HOME.resolve("conf/logback.xml"));
+        line.addAll(List.of(classPath, log, WindowsProgram.class.getName()));
         line.addAll(List.of(parts));
         Path output = folder.resolve("program.out");
 

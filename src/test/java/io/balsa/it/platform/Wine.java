@@ -6,16 +6,19 @@ import io.balsa.it.fixture.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * A Windows in one folder, with the JDK that {@code .ci/run} has fetched, or that of {@code -Dbalsa.windows.jdk}. Where
- * Wine does not run that JDK, tests are skipped; with {@code -Dbalsa.windows=required} they fail instead.
+ * A Windows in one folder, with the JDK that {@code .ci/run} has fetched. Where Wine does not run that JDK,
+ * tests are skipped; with {@code -Dbalsa.windows=required} they fail instead.
  */
 final class Wine {
-    private static final Path JDK =
-            Path.of(System.getProperty("balsa.windows.jdk", "target/windows-jdk/Library/lib/jvm"));
+    private static final Path FETCHED = Path.of("target/windows-jdk");
+    private static final Path JDK = FETCHED.resolve("Library/lib/jvm");
+    private static final List<String> CPP_RUNTIME = List.of("msvcp140", "vcruntime140", "vcruntime140_1");
 
     private final Path folder;
     private final Map<String, String> environment;
@@ -63,6 +66,16 @@ final class Wine {
         }
     }
 
+    /** Installs Microsoft's C++ runtime. With that of Wine 8, RocksDB never returns from closing a database. */
+    void installCppRuntime() throws IOException, InterruptedException {
+        Path system = folder.resolve("wine/drive_c/windows/system32");
+        for (String name : CPP_RUNTIME) {
+            Files.copy(
+                    FETCHED.resolve(name + ".dll"), system.resolve(name + ".dll"), StandardCopyOption.REPLACE_EXISTING);
+            run("reg", "add", "HKCU\\Software\\Wine\\DllOverrides", "/v", name, "/d", "native", "/f");
+        }
+    }
+
     Shell.Result run(String... line) throws IOException, InterruptedException {
         return Shell.run(environment, wine(line));
     }
@@ -85,6 +98,7 @@ final class Wine {
         if (started) {
             Shell.run(environment, "wineserver", "--kill");
             Shell.run(environment, "wineserver", "--wait");
+            Shell.run("rm", "-rf", folder.resolve("wine").toString()); // JUnit would warn of each of its links
         }
     }
 }
