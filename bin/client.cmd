@@ -8,7 +8,7 @@ if errorlevel 1 exit /b 2
 rem Java changes characters in arguments that the system's code page lacks. With this copy the client notices that.
 set BALSA_ARGUMENTS=%*
 
-"%BALSA_JAVA%" "@%BALSA_HOME%\conf\jvm-client.options" "-Dbalsa.home=%BALSA_HOME%" ^
+"%BALSA_JAVA%" "@%BALSA_HOME%\bin\jvm-client.options" "-Dbalsa.home=%BALSA_HOME%" ^
     "-Dlogback.configurationFile=%BALSA_HOME%\conf\logback-client.xml" %JAVA_OPTS% %CLIENT_JAVA_OPTS% ^
     -cp "%BALSA_LIB%\*" io.balsa.cli.ClientMain %*
 exit /b %ERRORLEVEL%

@@ -11,8 +11,6 @@ find_jars
 
 # The demonstration is mostly a client.
 find_archive client
-defaults=$home/conf/jvm-client.options
-[ -f "$defaults" ] || defaults=
 
 folder=$(mktemp -d "${TMPDIR:-/tmp}/balsa-demo.XXXXXX")
 demo='' keep=false
@@ -35,7 +33,7 @@ clean() {
 trap clean EXIT
 trap 'exit 130' HUP INT TERM
 
-"$java" ${defaults:+"@$defaults"} ${archive:+"-XX:SharedArchiveFile=$archive"} \
+"$java" "@$home/bin/jvm-client.options" ${archive:+"-XX:SharedArchiveFile=$archive"} \
     -Dlogback.configurationFile="$home/conf/logback-client.xml" \
     -cp "$lib/*" io.balsa.cli.local.Demo --home "$home" --folder "$folder" "$@" &
 # Runs in the background, because a shell that waits for a background process can be interrupted.

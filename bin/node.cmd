@@ -5,7 +5,7 @@ setlocal DisableDelayedExpansion
 call "%~dp0paths.cmd"
 if errorlevel 1 exit /b 2
 
-"%BALSA_JAVA%" "@%BALSA_HOME%\conf\jvm-node.options" "-Dbalsa.home=%BALSA_HOME%" "-Dbalsa.lib=%BALSA_LIB%" ^
+"%BALSA_JAVA%" "@%BALSA_HOME%\bin\jvm-node.options" "-Dbalsa.home=%BALSA_HOME%" "-Dbalsa.lib=%BALSA_LIB%" ^
     "-Dlogback.configurationFile=%BALSA_HOME%\conf\logback.xml" %JAVA_OPTS% %NODE_JAVA_OPTS% ^
     -cp "%BALSA_LIB%\*" io.balsa.launcher.Main %*
 exit /b %ERRORLEVEL%

@@ -1,6 +1,6 @@
 #!/bin/sh
 # Runs one node in the foreground: bin/node.sh CONF [--check] [--print-config], or --dev for a single node without CONF.
-# CONF is a file, or the name of one in conf/. The JVM takes its options from conf/jvm-node.options, JAVA_OPTS and
+# CONF is a file, or the name of one in conf/. The JVM takes its options from bin/jvm-node.options, JAVA_OPTS and
 # NODE_JAVA_OPTS, and the last one wins. For example: NODE_JAVA_OPTS=-Xmx4g.
 set -eu
 
@@ -13,22 +13,23 @@ find_archive node
 if [ -z "$archive${BALSA_ARCHIVE+set}" ] && { [ -t 2 ] || ls "$lib"/cds-*/node.jsa >/dev/null 2>&1; }; then
     echo "there is no class archive for this Java and these jars: run bin/cds.sh for faster starts" >&2
 fi
+options="${JAVA_OPTS:-} ${NODE_JAVA_OPTS:-}"
 
-defaults=@$home/conf/jvm-node.options
-if [ ! -f "${defaults#@}" ]; then
-    echo "warning: ${defaults#@} is missing, so Java may pause for longer: copy it from the distribution" >&2
-    defaults=-XX:+ExitOnOutOfMemoryError
+# G1 is the collector unless you name another. On a small machine Java would choose one that stops the node for as long
+# as an election takes.
+given="$options ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${_JAVA_OPTIONS:-}"
+if ! echo "$given" | grep -Eq '\+Use[A-Za-z0-9]+GC( |$)'; then
+    options="-XX:+UseG1GC $options"
 fi
 
 # Asks Java whether a CPU limit, such as that of a container, leaves this process less than one core.
 has_less_than_a_core() (
     unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS
     "$java" -Xint -XshowSettings:system -version 2>&1 |
-        awk '/CPU Period/ { core = $3 + 0 } /CPU Quota/ { quota = $3 + 0 } END { exit !(0 < quota && quota < core) }'
+        awk '/CPU Period/ { period = $3 + 0 } /CPU Quota/ { quota = $3 + 0 } END { exit !(0 < quota && quota < period) }'
 )
 
 # With less than a core, the optimizing compiler would take much of the node's time for minutes after each start.
-options="${JAVA_OPTS:-} ${NODE_JAVA_OPTS:-}"
 case $options in
     *TieredStopAtLevel=*) ;;
     *) if has_less_than_a_core; then options="-XX:TieredStopAtLevel=1 $options"; fi ;;
@@ -36,6 +37,6 @@ esac
 
 set -f # the options are split at blanks, but a * in them is no pattern of file names
 # shellcheck disable=SC2086
-exec "$java" "$defaults" ${archive:+"-XX:SharedArchiveFile=$archive"} ${archive:+"-Dbalsa.archive=$archive"} \
+exec "$java" "@$home/bin/jvm-node.options" ${archive:+"-XX:SharedArchiveFile=$archive" "-Dbalsa.archive=$archive"} \
     -Dbalsa.home="$home" -Dbalsa.lib="$lib" -Dlogback.configurationFile="$home/conf/logback.xml" \
     $options -cp "$lib/*" io.balsa.launcher.Main "$@"

@@ -8,7 +8,7 @@ name: balsa
 x-node: &node
   image: balsa:1.1.0
   command: [deploy/compose.conf]
-  environment: {NODE_JAVA_OPTS: -Xmx512m}
+  environment: {JAVA_OPTS: -Xmx512m}
   # Also after a reboot of the machine.
   restart: unless-stopped
   # SIGTERM hands leadership over and flushes, which takes nine seconds at most.

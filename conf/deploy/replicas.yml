@@ -10,7 +10,7 @@ services:
   balsa:
     image: balsa:1.1.0
     command: [deploy/replicas.conf]
-    environment: {NODE_JAVA_OPTS: -Xmx512m}
+    environment: {JAVA_OPTS: -Xmx512m}
     # Also after a reboot of the machine.
     restart: unless-stopped
     stop_grace_period: 20s

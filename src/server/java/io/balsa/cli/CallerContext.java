@@ -30,8 +30,8 @@ final class CallerContext {
     /** From {@code client.sh}: the numbers of the caller's descriptors above 2, separated by blanks. */
     private static final String DESCRIPTORS = "balsa.caller.descriptors";
 
-    /** From {@code client.sh}: the variables that its shell may have dropped, each followed by a NUL, in Base64. */
-    private static final String DROPPED = "BALSA_DROPPED";
+    /** From {@code client.sh}: the caller's variables, each followed by a NUL, in Base64. */
+    private static final String VARIABLES = "BALSA_CALLER";
 
     /** The numbers of Linux for the flags of a descriptor, and for the types of files. */
     private static final int ACCESS = 3;
@@ -55,7 +55,7 @@ final class CallerContext {
     static ProcessBuilder builder(List<String> command) {
         ProcessBuilder builder = new ProcessBuilder(command);
         Map<String, String> environment = builder.environment();
-        restoreDropped(environment);
+        restoreVariables(environment);
         String locale = System.getProperty(LOCALE);
         if (locale != null) {
             environment.compute("LC_ALL", (name, own) -> locale.isEmpty() ? null : locale.substring(1));
@@ -69,14 +69,20 @@ final class CallerContext {
         return builder;
     }
 
-    private static void restoreDropped(Map<String, String> environment) {
-        String encoded = Objects.requireNonNullElse(environment.remove(DROPPED), "");
-        String text = new String(Base64.getMimeDecoder().decode(encoded), ARGUMENTS);
+    /**
+     * Restores the variables that the script has overwritten, and those that its shell has dropped, such as the exported
+     * functions of bash. The others are left alone, because Java keeps their bytes only then.
+     */
+    private static void restoreVariables(Map<String, String> environment) {
+        String encoded = Objects.requireNonNullElse(environment.remove(VARIABLES), "");
+        Charset ofVariables = Runtime.version().feature() == 17 ? Charset.defaultCharset() : ARGUMENTS;
+        String text = new String(Base64.getMimeDecoder().decode(encoded), ofVariables);
         // The script cuts a text that is too long, and so may have cut its last variable.
         Stream.of(text.substring(0, text.lastIndexOf('\0') + 1).split("\0"))
                 .map(variable -> variable.split("=", 2))
-                .filter(parts -> parts.length == 2)
-                .forEach(parts -> environment.putIfAbsent(parts[0], parts[1]));
+                .filter(parts -> parts.length == 2 && !parts[0].equals(VARIABLES))
+                .filter(parts -> !parts[1].equals(environment.get(parts[0])))
+                .forEach(parts -> environment.put(parts[0], parts[1]));
     }
 
     private static boolean canBeFound(String program) {

@@ -36,7 +36,8 @@ final class InsideNode {
     static NodeCommandLine launch(Path home, String javaOpts) {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "@" + home.resolve("conf/jvm-node.options"),
+                "@" + home.resolve("bin/jvm-node.options"),
+                "-XX:+UseG1GC",
                 "-Dlogback.configurationFile=" + home.resolve("conf/logback.xml")));
         String given = System.getenv().getOrDefault("JAVA_OPTS", "") + " "
                 + System.getenv().getOrDefault("NODE_JAVA_OPTS", "");

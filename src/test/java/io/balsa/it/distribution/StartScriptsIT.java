@@ -18,8 +18,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * The options that {@code node.sh} and {@code client.sh} give to Java. Most tests use a copy of the scripts without a
- * folder {@code conf}, and a shim in the place of Java that prints its arguments.
+ * The options that {@code node.sh} and {@code client.sh} give to Java. Most tests use a copy of the scripts, and a
+ * shim in the place of Java that prints its arguments.
  */
 final class StartScriptsIT {
     private static final String SHIM = """
@@ -61,6 +61,10 @@ final class StartScriptsIT {
                 "-XX:InitialRAMPercentage=50",
                 "-XX:+AlwaysPreTouch",
                 "-Xlog:gc*:file=gc",
+                "-Xlog:gc*:/var/log/gc.txt",
+                "-Xlog:safepoint:file=pauses",
+                "-XX:MinHeapSize=4g",
+                "-agentpath:/opt/profiler.so=port=10001",
                 "-Xloggc:/var/log/gc.log",
                 "-Dcom.sun.management.jmxremote.port=9010",
                 "-agentlib:jdwp=transport=dt_socket,server=y,address=5005",
@@ -93,13 +97,14 @@ final class StartScriptsIT {
         assertThat(arguments("node.sh")).noneMatch(word -> word.endsWith(".jsa"));
     }
 
-    @Test
-    void aNodeWithoutItsFileOfOptionsWarnsAndStillEndsWhenItsHeapIsFull() throws Exception {
-        Shell.Result node = run("node.sh");
-
-        assertThat(node.err()).contains("jvm-node.options is missing");
-        assertThat(node.text()).contains("-XX:+ExitOnOutOfMemoryError").doesNotContain("jvm-node.options");
-        assertThat(run("client.sh").text()).contains("ClientMain").doesNotContain("jvm-client.options");
+    @ParameterizedTest
+    @CsvSource({
+        "JAVA_OPTS=-XX:+UseStringDeduplication -XX:+DisableExplicitGC,true",
+        "JAVA_OPTS=-XX:+UseZGC -Xmx1g,false",
+        "JDK_JAVA_OPTIONS=-XX:+UseShenandoahGC,false"
+    })
+    void aNodeUsesG1UnlessAnotherCollectorIsNamed(String variable, boolean usesG1) throws Exception {
+        assertThat(arguments("node.sh", variable).contains("-XX:+UseG1GC")).isEqualTo(usesG1);
     }
 
     @ParameterizedTest
