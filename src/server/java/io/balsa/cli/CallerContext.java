@@ -70,8 +70,8 @@ final class CallerContext {
     }
 
     /**
-     * Restores the variables that the script has overwritten, and those that its shell has dropped, such as the exported
-     * functions of bash. The others are left alone, because Java keeps their bytes only then.
+     * Restores the variables that the script has overwritten, and those that its shell has dropped, such as the
+     * exported functions of bash. The others are left alone, because Java keeps their bytes only then.
      */
     private static void restoreVariables(Map<String, String> environment) {
         String encoded = Objects.requireNonNullElse(environment.remove(VARIABLES), "");

@@ -262,7 +262,7 @@ final class LockVerbs {
                 names = "--stop-timeout",
                 paramLabel = "TIME",
                 converter = Durations.Waits.class,
-                description = "Kills the program if it has not ended this long after SIGTERM; default: no limit after a"
+                description = "Kills the program if it has not ended this long after SIGTERM; default: 1m after a"
                         + " signal to this client, 5s for processes that the program leaves behind.")
         private Duration time;
 

@@ -16,6 +16,7 @@ import java.util.TreeSet;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -66,7 +67,8 @@ final class ProgramProcesses {
     List<ProcessHandle> end(BooleanSupplier graceIsOver) {
         List<ProcessHandle> rest = List.of();
         if (!signalAndAwait(ProcessHandle::destroy, graceIsOver)) {
-            last.forEach(this::kill);
+            // A kill would orphan the children that were started during the stop, and hide those without a mark.
+            find(process -> false).forEach(this::kill);
             signalAndAwait(this::kill, after(KILL_TIMEOUT));
             rest = last.stream().filter(ProgramProcesses::isRunning).toList();
         }
@@ -97,7 +99,7 @@ final class ProgramProcesses {
 
     /**
      * Signals the processes, and then those that they have left behind. Returns false when the time is over first. A
-     * search reads the environment of every process on the machine, so none comes before the signal that follows.
+     * search for marks reads the environment of every process, so none comes before the signal that follows.
      */
     private boolean signalAndAwait(Consumer<ProcessHandle> signal, BooleanSupplier over) {
         for (last = findTwice(); !last.isEmpty(); last = findTwice()) {
@@ -114,24 +116,26 @@ final class ProgramProcesses {
 
     /** One search can miss a process that is just starting, so only two prove that none is left. */
     private List<ProcessHandle> findTwice() {
-        List<ProcessHandle> running = find();
+        List<ProcessHandle> running = find(this::isMarked);
         if (!running.isEmpty()) {
             return running;
         }
         pause();
-        return find();
+        return find(this::isMarked);
     }
 
     /**
      * Returns the running processes, each parent before its children. In this order a signal does not let a shell
      * script start its next command.
+     *
+     * @param isOurs finds processes besides the known ones and their descendants
      */
-    private List<ProcessHandle> find() {
+    private List<ProcessHandle> find(Predicate<ProcessHandle> isOurs) {
         Map<ProcessHandle, List<ProcessHandle>> children = new HashMap<>();
         ProcessHandle.allProcesses().forEach(process -> {
             process.parent().ifPresent(parent -> children.computeIfAbsent(parent, none -> new ArrayList<>())
                     .add(process));
-            if (isMarked(process)) {
+            if (isOurs.test(process)) {
                 known.add(process);
             }
         });

@@ -10,8 +10,11 @@ import java.util.Optional;
  * @param afterLoss the limit when the lock is lost, because another client may then get it
  */
 record StopLimits(Optional<Duration> timeout, Duration afterLoss) {
-    /** The longest time for a stop that no signal has asked for, so that no user is there to hurry it. */
+    /** The time for a stop that no signal has asked for. */
     private static final Duration UNATTENDED = Duration.ofSeconds(5);
+
+    /** The time for a stop after a signal. It is limited, because a second signal may never come. */
+    private static final Duration AFTER_SIGNAL = Duration.ofMinutes(1);
 
     StopLimits {
         afterLoss = afterLoss.compareTo(UNATTENDED) < 0 ? afterLoss : UNATTENDED;
@@ -30,7 +33,7 @@ record StopLimits(Optional<Duration> timeout, Duration afterLoss) {
         if (signals > 1) {
             return Optional.of("a second signal came");
         }
-        return timeout.or(() -> signals == 0 ? Optional.of(UNATTENDED) : Optional.empty())
+        return Optional.of(timeout.orElse(signals == 0 ? UNATTENDED : AFTER_SIGNAL))
                 .filter(limit -> stopping.compareTo(limit) >= 0)
                 .map(limit ->
                         "it had not ended " + limit.toMillis() + " ms after SIGTERM; --stop-timeout sets this time");

@@ -51,7 +51,7 @@ final class CliPageTest {
 
             | why the program stops | when it gets SIGKILL | exit code after SIGKILL |
             | --- | --- | --- |
-            | a signal to the client | at a second SIGTERM or SIGINT, or after `--stop-timeout` if given | 137 |
+            | a signal to the client | at a second signal, or after `--stop-timeout`, by default 1 min | 137 |
             | it has ended, and left processes | after `--stop-timeout`, by default 5 s | its own |
             | the lock is lost, even during a stop | after about a tenth of `--ttl`, 5 s at most | 10 |
             | the client is killed | as after a loss, from a small process beside the client | |

@@ -133,10 +133,11 @@ final class GuardedProgramTest {
     }
 
     @Test
-    void onlyAStopAfterASignalHasNoLimit() {
+    void aStopAfterASignalGetsAMinute() {
         StopLimits limits = new StopLimits(Optional.empty(), Duration.ofMinutes(1));
 
-        assertThat(limits.reasonToKill(Duration.ofDays(1), 1, false)).isEmpty();
+        assertThat(limits.reasonToKill(Duration.ofSeconds(59), 1, false)).isEmpty();
+        assertThat(limits.reasonToKill(Duration.ofSeconds(60), 1, false)).isPresent();
         assertThat(limits.reasonToKill(Duration.ofSeconds(4), 0, false)).isEmpty();
         assertThat(limits.reasonToKill(Duration.ofSeconds(5), 0, false)).isPresent();
         assertThat(limits.reasonToKill(Duration.ofSeconds(5), 1, true)).isPresent();
@@ -176,6 +177,25 @@ final class GuardedProgramTest {
 
         assertThat(ended).isEmpty();
         assertThat(child.join()).returns(false, ProgramProcesses::isRunning);
+    }
+
+    @Test
+    void aChildWithoutAnEnvironmentThatIsStartedDuringTheStopIsKilled() {
+        Thread verb = Thread.currentThread();
+        GuardedProgram program = script(
+                "exec >\"$0\"; trap 'env -i sleep 300 & echo $!; wait' TERM; echo ready; while :; do sleep 1; done");
+        Future<?> unused = Verb.onOwnThread("user", () -> {
+            try (BufferedReader said = Files.newBufferedReader(pipe)) {
+                said.readLine();
+                verb.interrupt();
+                ProcessHandle.of(Long.parseLong(said.readLine())).ifPresent(started::add);
+                return lost.complete("lost");
+            }
+        });
+
+        assertThatThrownBy(() -> program.run(1, lost)).isInstanceOf(Verb.Interrupted.class);
+
+        assertThat(started).hasSize(1).noneMatch(ProgramProcesses::isRunning);
     }
 
     @Test
