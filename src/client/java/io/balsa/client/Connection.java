@@ -76,7 +76,7 @@ public final class Connection implements BalsaClient, AutoCloseable {
         if (!HttpClientSettings.hasEndpoints(config)) {
             return Transport.Actors.find().open(config);
         }
-        ModulePath.requireForClient();
+        ModulePath.warnForClient();
         HttpClientSettings settings = HttpClientSettings.of(config);
         return HttpTransport.open(settings, new Target(settings.clusterId(), settings.group()));
     }
@@ -96,7 +96,7 @@ public final class Connection implements BalsaClient, AutoCloseable {
         if (!HttpClientSettings.hasHttp(endpoints)) {
             return Transport.Actors.find().open(endpoints, target, configuration);
         }
-        ModulePath.requireForClient();
+        ModulePath.warnForClient();
         return HttpTransport.open(HttpClientSettings.of(endpoints, configuration), target);
     }
 

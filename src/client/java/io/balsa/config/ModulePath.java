@@ -1,6 +1,7 @@
 package io.balsa.config;
 
 import io.balsa.InternalApi;
+import io.balsa.threads.Log;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -26,11 +27,9 @@ public final class ModulePath {
 
     private ModulePath() {}
 
-    /** @throws IllegalStateException naming the modules that {@code balsa-client} lacks */
-    public static void requireForClient() {
-        problem(OF_CLIENT).ifPresent(problem -> {
-            throw new IllegalStateException(problem);
-        });
+    /** Warns of the modules that {@code balsa-client} lacks. A program that uses no JSON runs without them. */
+    public static void warnForClient() {
+        problem(OF_CLIENT).ifPresent(problem -> new Log(ModulePath.class).warn("{}", problem));
     }
 
     /** Returns a message that names the modules that {@code balsa-core} lacks, if any. */

@@ -68,8 +68,9 @@ final class ModulePathIT {
                 .filter(line -> line.contains("module-info.java: "))
                 .findFirst()
                 .orElseThrow();
-        assertThat(ofManual())
-                .contains(lines.substring(lines.indexOf(": requires") + 2).split("(?<=;) "));
+        String named = lines.substring(lines.indexOf(": requires") + 2);
+        assertThat(ofManual()).contains(named.split("(?<=;) "));
+        assertThat(run(first.formatted(named), node(), jars(OF_CORE)).text()).contains("Visit[");
     }
 
     @Test
@@ -80,9 +81,9 @@ final class ModulePathIT {
         String program = CLIENT.formatted(Ports.free());
         String jackson = "requires com.fasterxml.jackson.databind;";
 
-        assertThat(run("module shop { requires io.balsa.client; }", program, modules)
-                        .err())
-                .contains(jackson);
+        Shell.Result without = run("module shop { requires io.balsa.client; }", program, modules);
+        assertThat(without.err()).contains(jackson);
+        assertThat(without.text()).contains("opened");
         assertThat(run("module shop { requires io.balsa.client; " + jackson + " }", program, modules)
                         .text())
                 .contains("opened");

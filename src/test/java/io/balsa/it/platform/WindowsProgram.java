@@ -19,6 +19,7 @@ import io.balsa.testkit.Simulation;
 import io.balsa.testkit.TestCluster;
 import io.balsa.testkit.TestNode;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.ActorSystem;
@@ -72,10 +73,12 @@ final class WindowsProgram {
     /** Such a system has Pekko's own scheduler, which checks its tick. */
     private static void startOwnActorSystem() {
         Config local = ConfigFactory.parseString("pekko { actor.provider = local, extensions = [] }");
-        ActorSystem system =
-                ActorSystem.create("own", local.withFallback(PekkoSettings.complete(ConfigFactory.load())));
-        system.terminate();
-        Waiting.join(system.getWhenTerminated());
+        Config included = ConfigFactory.load(ConfigFactory.parseString("include \"balsa-pekko\""));
+        for (Config config : List.of(included, PekkoSettings.complete(ConfigFactory.load()))) {
+            ActorSystem system = ActorSystem.create("own", local.withFallback(config));
+            system.terminate();
+            Waiting.join(system.getWhenTerminated());
+        }
     }
 
     /** The follower misses entries that the others compact, so it gets a snapshot. Returns a read at the end. */
