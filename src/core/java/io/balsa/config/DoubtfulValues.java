@@ -10,6 +10,7 @@ import io.balsa.config.file.UnexpandedPath;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -57,13 +58,24 @@ final class DoubtfulValues {
         }
     }
 
+    /** Checks a node whose only state that can be on disk is the key-value store. */
+    static void checkBuiltInStore(ConfigReader configReader) {
+        if (ConfigReader.find(configReader.config(), "raft.store.key-values")
+                .filter(place -> text(place).equals("heap"))
+                .isPresent()) {
+            new DoubtfulValues(configReader)
+                    .warnOfSection("raft.store.quota", "raft.store.key-values is heap, for which raft.quota counts");
+        }
+    }
+
     /** Checks the settings that only a node reads. */
     void checkNode(Settings settings, HttpSettings http) {
         if (!http.enabled()) {
             warnOfSection("raft.http.", "raft.http.enabled is off");
         }
-        boolean asksOverHttp = HttpClientSettings.hasEndpoints(configReader.config());
-        if (!PekkoSettings.isTls(configReader.config()) && !http.access().tls() && !asksOverHttp) {
+        boolean asksOverHttps = HttpClientSettings.addresses(configReader.config()).stream()
+                .anyMatch(address -> address.toLowerCase(Locale.ROOT).startsWith("https:"));
+        if (!PekkoSettings.isTls(configReader.config()) && !http.access().tls() && !asksOverHttps) {
             warnOfSection("raft.tls.", "raft.tls.enabled and raft.http.tls are off: nothing is encrypted");
         }
         if (settings.tracing().file().isEmpty()) {

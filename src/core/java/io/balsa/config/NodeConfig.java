@@ -44,11 +44,15 @@ public record NodeConfig(
     }
 
     static NodeConfig load(Path file, Map<String, String> environment) {
-        return load(file, environment, ConfigWarnings::log);
+        Config parsed = ConfigFiles.parse(file);
+        ConfigReader configReader = reader(ConfigFiles.load(parsed, environment), file.toString());
+        StrayKeys.ofSharedFile(configReader, parsed);
+        return readFile(configReader, environment, ConfigWarnings::log);
     }
 
     /**
-     * Does {@link #load(Path)}, and hands over the warnings instead of logging them.
+     * Does {@link #load(Path)} for {@code bin/node.sh}, and hands over the warnings instead of logging them. Unless the
+     * file names a state machine, only Balsa reads it, so it is checked more strictly.
      *
      * @param warnings gets the settings that have no effect, or probably another one than was meant
      */
@@ -56,9 +60,22 @@ public record NodeConfig(
     public static NodeConfig load(Path file, Map<String, String> environment, Consumer<Problem> warnings) {
         Config parsed = ConfigFiles.parse(file);
         ConfigReader configReader = reader(ConfigFiles.load(parsed, environment), file.toString());
-        StrayKeys.ofNode(configReader, parsed);
+        if (configReader.origin("raft.state-machine").isPresent()
+                || configReader.origin("raft.machines").isPresent()) {
+            StrayKeys.ofSharedFile(configReader, parsed);
+        } else {
+            StrayKeys.ofNode(configReader, parsed);
+            DoubtfulValues.checkBuiltInStore(configReader);
+        }
+        return readFile(configReader, environment, warnings);
+    }
+
+    private static NodeConfig readFile(
+            ConfigReader configReader, Map<String, String> environment, Consumer<Problem> warnings) {
         UnknownKeys.warnOfVariables(configReader, environment);
-        return read(configReader, environment, ThisHost::real, warnings);
+        NodeConfig node = read(configReader, environment, ThisHost::real, warnings);
+        IgnoredPekkoKeys.in(configReader, node.actorSystemConfig()).forEach(warnings);
+        return node;
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.balsa.config;
 
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigOrigin;
 import com.typesafe.config.ConfigRenderOptions;
@@ -18,12 +19,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * Reports settings of Balsa that stand outside {@code raft}, where they have no effect: after its closing brace, under
  * {@code Raft} or {@code balsa}, or in quotes. Such a key may also belong to a program or serve a substitution, so it
- * gets a warning. Only a node's own file is refused, and only if the key was meant to protect the node.
+ * gets a warning. A file is refused only if Balsa alone reads it, and the key was meant to protect the node.
  */
 final class StrayKeys {
     /** The settings that protect a node. Their defaults leave it open. */
@@ -38,6 +38,9 @@ final class StrayKeys {
     private static final Pattern COMMON =
             Pattern.compile("[^.]*|http\\.(enabled|host|port|idle-timeout|max-connections)"
                     + "|client\\.(timeout|endpoints|token)|tls\\.enabled");
+
+    /** The common keys that a client would read under {@code raft}. */
+    private static final Pattern OF_CLIENT = Pattern.compile("cluster-id|client\\..*|tls\\.enabled");
 
     /** The sections that the libraries of a node read. */
     private static final Set<String> READ = Set.of("raft", "pekko", "ssl-config");
@@ -66,22 +69,34 @@ final class StrayKeys {
     }
 
     /**
-     * Checks the file of a node.
+     * Checks the file of a node that runs only Balsa's code.
      *
      * @param file the same file before it was resolved
      */
     static void ofNode(ConfigReader configReader, Config file) {
         StrayKeys stray = new StrayKeys(configReader).without(file);
-        Set<String> sections = new HashSet<>(READ);
-        boolean hasOwnMachine = Stream.of("raft.state-machine", "raft.machines")
-                .anyMatch(key -> configReader.origin(key).isPresent());
+        Set<String> sections = stray.sectionsInUse();
         stray.outside.forEach((path, value) -> {
             Optional<String> meant = stray.meant(path);
             meant.filter(key -> stray.differs(key, value)).ifPresent(key -> stray.refuseOrWarn(path, value, key));
-            boolean isUnread =
-                    meant.isEmpty() && !hasOwnMachine && value.origin().filename() != null;
-            if (isUnread && sections.add(ConfigUtil.splitPath(path).get(0))) {
-                stray.warnOfUnread(path, value);
+            if (meant.isEmpty() && value.origin().filename() != null && sections.add(section(path))) {
+                stray.warnOfUnread(
+                        path,
+                        value,
+                        "and nothing reads it. " + stray.guess(path).orElse("Remove it"));
+            }
+        });
+    }
+
+    /** Checks the file of a node in which the user's own program or state machine may have settings too. */
+    static void ofSharedFile(ConfigReader configReader, Config file) {
+        StrayKeys stray = new StrayKeys(configReader).without(file);
+        Set<String> sections = stray.sectionsInUse();
+        stray.outside.forEach((path, value) -> {
+            Optional<String> meant = stray.meant(path);
+            meant.filter(key -> stray.differs(key, value)).ifPresent(key -> stray.warn(path, value, key));
+            if (meant.isEmpty() && value.origin().filename() != null && !sections.contains(section(path))) {
+                stray.guess(path).ifPresent(guess -> stray.warnOfUnread(path, value, "so Balsa ignores it. " + guess));
             }
         });
     }
@@ -90,6 +105,8 @@ final class StrayKeys {
     static void ofClient(ConfigReader configReader, Config file) {
         StrayKeys stray = new StrayKeys(configReader).without(file);
         stray.outside.forEach((path, value) -> stray.meant(path)
+                .filter(key -> !COMMON.matcher(path).matches()
+                        || OF_CLIENT.matcher(path).matches())
                 .filter(key -> stray.differs(key, value))
                 .ifPresent(key -> stray.warn(path, value, key)));
     }
@@ -120,14 +137,46 @@ final class StrayKeys {
         return ConfigUtil.joinPath(key);
     }
 
-    /** Drops the values that the file refers to. */
+    private static String section(String path) {
+        return ConfigUtil.splitPath(path).get(0);
+    }
+
+    /** Returns the sections of the libraries, and those that a setting of Pekko names, such as a dispatcher. */
+    private Set<String> sectionsInUse() {
+        Set<String> sections = new HashSet<>(READ);
+        outside.forEach((path, value) -> {
+            if (path.startsWith("pekko.")) {
+                sections.add(text(value).replaceFirst("\\..*", ""));
+            }
+        });
+        return sections;
+    }
+
+    /** Drops the values that the file refers to, and gives each other one the place at which the file sets it. */
     private StrayKeys without(Config file) {
         SUBSTITUTION
                 .matcher(file.root().render(ConfigRenderOptions.concise()))
                 .results()
                 .forEach(found -> noteSubstitution(found.group(1)));
         outside.keySet().removeIf(path -> substituted.stream().anyMatch(used -> (path + ".").startsWith(used + ".")));
+        outside.replaceAll((path, value) -> place(file.root(), ConfigUtil.splitPath(path))
+                .filter(origin -> origin.filename() != null)
+                .map(value::withOrigin)
+                .orElse(value));
         return this;
+    }
+
+    /** Returns where a file that is not resolved sets a path. A resolved value has the origin of its substitutions. */
+    private static Optional<ConfigOrigin> place(ConfigValue value, List<String> steps) {
+        if (steps.isEmpty() || !(value instanceof ConfigObject section)) {
+            return Optional.of(value.origin());
+        }
+        try {
+            return Optional.ofNullable(section.get(steps.get(0)))
+                    .flatMap(inner -> place(inner, steps.subList(1, steps.size())));
+        } catch (ConfigException.NotResolved mergedWithASubstitution) {
+            return Optional.of(value.origin());
+        }
     }
 
     /** When a file is included within a section, the library puts that section before its substitutions. */
@@ -193,14 +242,18 @@ final class StrayKeys {
                 Problem.at(value.origin(), path + "  is outside raft { }, so Balsa ignores it. Write " + key + advice));
     }
 
-    private void warnOfUnread(String path, ConfigValue value) {
+    private void warnOfUnread(String path, ConfigValue value, String effect) {
+        configReader.warn(Problem.at(value.origin(), path + "  is outside raft { }, " + effect));
+    }
+
+    /** Returns a question that names the settings which a path resembles. */
+    private Optional<String> guess(String path) {
         Set<String> likely = new TreeSet<>(names);
         likely.removeIf(name -> !name.endsWith("." + path));
         if (likely.isEmpty()) {
             Spelling.closest("raft." + path.replaceFirst("(?i)^(raft|balsa)\\.", ""), names)
                     .ifPresent(likely::add);
         }
-        String advice = likely.isEmpty() ? "Remove it" : "Did you mean " + String.join(" or ", likely) + "?";
-        configReader.warn(Problem.at(value.origin(), path + "  is outside raft { }, and nothing reads it. " + advice));
+        return likely.isEmpty() ? Optional.empty() : Optional.of("Did you mean " + String.join(" or ", likely) + "?");
     }
 }

@@ -5,7 +5,8 @@
  *   <li>{@link io.balsa.config.NodeConfig} reads the configuration of a node; {@code ClientConfig} that of a client.
  *   <li>{@link io.balsa.config.Settings} has the settings of a server, for the other packages.
  *   <li>{@code SettingsReader} reads and checks each value; {@code CrossChecks} checks whether values fit together.
- *   <li>{@code UnknownKeys}, {@code StrayKeys} and {@code DoubtfulValues} find what would be ignored or misread.
+ *   <li>{@code UnknownKeys}, {@code StrayKeys}, {@code IgnoredPekkoKeys} and {@code DoubtfulValues} find what would be
+ *       ignored or misread.
  *   <li>{@link io.balsa.config.PekkoSettings} adds the settings of Pekko that Balsa needs.
  *   <li>{@code config.file} finds mistakes in files, {@link io.balsa.config.host} starts actor systems, and {@link
  *       io.balsa.config.system} checks the libraries. {@code config.lookup} resolves host names, and {@code tls} reads

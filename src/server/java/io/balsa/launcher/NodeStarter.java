@@ -1,6 +1,7 @@
 package io.balsa.launcher;
 
 import io.balsa.config.BadConfigException;
+import io.balsa.config.ConfigWarnings;
 import io.balsa.config.InstalledFile;
 import io.balsa.config.NodeConfig;
 import io.balsa.config.Settings;
@@ -47,7 +48,7 @@ final class NodeStarter {
     int node(Path conf) {
         return runReporting(() -> {
             Path file = file(conf);
-            NodeConfig config = NodeConfig.load(file);
+            NodeConfig config = NodeConfig.load(file, System.getenv(), ConfigWarnings::log);
             config.requireKeys();
             Optional<String> refusal = new DataFolder(config.settings(), HOME, file).refusal();
             refusal.ifPresent(errors);

@@ -28,6 +28,9 @@ final class ConfigWarningsTest {
             strings = {
                 "http.token-file = tokens",
                 "http { token-file = tokens }",
+                "http.token-file = ${PATH}",
+                "http.token-file = ${user.home}\"/tokens\"",
+                "base { a = 1 }, http = ${base}, http { token-file = ${PATH} }",
                 "http.token_file = tokens",
                 "Raft.http.token-file = tokens",
                 "rfat.http.token-file = tokens",
@@ -66,6 +69,16 @@ final class ConfigWarningsTest {
                 "raft.client.token = abc#def | raft.client.token  ends at # or //",
                 "raft.tls.key-store = k.p12 | has no effect, because raft.tls.enabled and raft.http.tls are off",
                 "raft.http { enabled = off, port = 1 } | raft.http.port  has no effect, because raft.http.enabled",
+                "raft { tls.key-file = k, client.endpoints = \"http://h:1\" } | raft.tls.key-file  has no effect",
+                "raft.store.quota = 1 GiB | has no effect, because raft.store.key-values is heap",
+                "pekko.remote.artery.canonical.port = 9999 | 2 pekko.remote.artery.canonical.port  has no effect",
+                "pekko.remote.artery.canonical.hostname = nat | on a node, which uses 127.0.0.1",
+                "pekko.log-level = DEBUG | 2 pekko.log-level  is no setting of Pekko. Did you mean loglevel?",
+                "pekko.remote.artery.advansed.a = 1 | Did you mean advanced?",
+                "raft.machines.bank = a.Bank, tls.enabled = true | so Balsa ignores it. Write raft.tls.enabled",
+                "raft.state-machine = a.Bank, protect-reads = on | ignores it. Did you mean raft.http.protect-reads?",
+                "raft.state-machine = a.Bank, http.tokens-file = t | Did you mean raft.http.token-file?",
+                "raft.peers.m = \"m:1\"¶raft.peers.m = \"m:2\" | 3 raft.peers.m  is also set in line 2",
                 "raft.trace.max-size = 2 MiB | because raft.trace.file is not set",
                 "raft.trace.file = \"t\"; | has a semicolon"
             })
@@ -87,10 +100,22 @@ final class ConfigWarningsTest {
                 "raft { client.max-in-flight = 2, snapshot.max-in-flight = 3 }",
                 "raft.max-command-size = 524288, raft.verify.interval = 0",
                 "raft.data-dir = \"/srv//raft\" # a comment",
+                "raft.peers { node-1 = \"node-1:7051\"\n\"node-2\" = \"pekko://raft@node-2:7051/user/raft\" }",
+                "pekko.remote.artery.canonical { hostname = \"127.0.0.1\", port = 7051 }",
+                "own { type = Dispatcher }, pekko.remote.artery.advanced.use-dispatcher = own",
+                "raft.store { key-values = disk, quota = 1 GiB }",
+                "raft { tls.trust-store = ca.pem, client.endpoints = \"https://h:1\" }",
                 "pekko.loglevel = INFO, pekko.http.server.idle-timeout = 1 s"
             })
     void whatIsMeantGetsNoWarning(String lines) throws IOException {
         assertThat(warnings(lines)).isEmpty();
+    }
+
+    @Test
+    void aProgramThatLoadsAFileMayHaveItsOwnKeysInIt() throws IOException {
+        NodeConfig node = NodeConfig.load(file("tls.enabled = on"));
+
+        assertThat(PekkoSettings.isTls(node.actorSystemConfig())).isFalse();
     }
 
     @Test
@@ -146,7 +171,7 @@ final class ConfigWarningsTest {
     void aClientIsWarnedAndNeverRefused() throws IOException {
         List<Problem> warnings = new ArrayList<>();
 
-        ClientConfig.load(file("tls.enabled = on\nshop.currency = EUR"), Map.of(), warnings::add);
+        ClientConfig.load(file("tls.enabled = on\nshop.currency = EUR\nhttp.port = 80"), Map.of(), warnings::add);
         ClientConfig.ofHttp(Map.of("RAFT_CLIENT_TIMEOUT", "5"), warnings::add);
 
         assertThat(warnings)

@@ -38,7 +38,8 @@ final class ConfigurationPageTest {
             For `bin/node.sh` and `bin/client.sh` an environment variable has priority over the file, such as
             `RAFT_NODE_ID` for `raft.node-id`. Durations are in `ms`, `s`, `m`, `h` or `d`, and sizes in `B`, `KiB`,
             `MiB` or `GiB`. An unknown key under `raft` is an error. A setting without effect, such as one outside
-            `raft { }`, gets a warning; a node refuses its file if that setting was to turn on tokens or TLS.
+            `raft { }`, gets a warning; a node without your own machine refuses a file
+            where it was to turn on tokens or TLS.
             `bin/node.sh CONF --check` names all errors, and `--print-config` prints each key and where it is set.
 
             """;

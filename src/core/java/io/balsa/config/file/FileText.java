@@ -12,6 +12,9 @@ import java.util.regex.Pattern;
 public final class FileText {
     private static final Pattern TYPOGRAPHIC = Pattern.compile("[\u201C-\u201F\u2018-\u201B]");
 
+    /** A text in quotes. It is a key if the group matches. */
+    private static final Pattern QUOTED = Pattern.compile("\"(?:[^\"\\\\\\n]++|\\\\.)*+\"(\\s*[=:])?");
+
     private final byte[] bytes;
 
     private FileText(byte[] bytes) {
@@ -64,8 +67,9 @@ public final class FileText {
 
     static long assignments(String text, String key) {
         String name = key.substring(key.lastIndexOf('.') + 1);
+        String withoutValues = QUOTED.matcher(text).replaceAll(quoted -> quoted.group(1) == null ? "\"\"" : "$0");
         return Pattern.compile(Pattern.quote(name) + "\"?\\s*[=:]")
-                .matcher(text)
+                .matcher(withoutValues)
                 .results()
                 .count();
     }
