@@ -13,11 +13,11 @@ import java.util.function.Supplier;
  * value. Only the format that is asked for is built.
  */
 public final class Answer {
-    private final Object json;
+    private final Supplier<Object> json;
     private final Supplier<byte[]> text;
     private final Supplier<byte[]> table;
 
-    private Answer(Object json, Supplier<byte[]> text, Supplier<byte[]> table) {
+    private Answer(Supplier<Object> json, Supplier<byte[]> text, Supplier<byte[]> table) {
         this.json = json;
         this.text = text;
         this.table = table;
@@ -43,26 +43,31 @@ public final class Answer {
 
     /** Returns an answer of one value. Scripts get its bytes only, people also a line feed. */
     public static Answer of(Object json, byte[] value) {
-        return new Answer(json, () -> value, () -> line(value));
+        return new Answer(() -> json, () -> value, () -> line(value));
     }
 
     /** Returns an answer whose bytes go to scripts as they are. People get whole lines that describe them. */
     static Answer of(Object json, byte[] value, Supplier<String> people) {
-        return new Answer(json, () -> value, () -> utf8(people.get()));
+        return new Answer(() -> json, () -> value, () -> utf8(people.get()));
     }
 
     /** Returns an answer with one line for scripts and another for people. */
     public static Answer of(Object json, String text, String people) {
-        return new Answer(json, () -> utf8(text + "\n"), () -> utf8(people + "\n"));
+        return new Answer(() -> json, () -> utf8(text + "\n"), () -> utf8(people + "\n"));
+    }
+
+    /** Returns an answer of one line, of which only the format that is printed is computed. */
+    static Answer lazy(Supplier<Object> json, Supplier<String> text, Supplier<String> people) {
+        return new Answer(json, () -> utf8(text.get() + "\n"), () -> utf8(people.get() + "\n"));
     }
 
     public static Answer of(Object json, Table table) {
-        return new Answer(json, () -> utf8(table.tabbed()), () -> utf8(table.aligned()));
+        return new Answer(() -> json, () -> utf8(table.tabbed()), () -> utf8(table.aligned()));
     }
 
     /** Returns a table below a title, which scripts do not get. */
     public static Answer of(Object json, String title, Table table) {
-        return new Answer(json, () -> utf8(table.tabbed()), () -> utf8(title + "\n" + table.aligned()));
+        return new Answer(() -> json, () -> utf8(table.tabbed()), () -> utf8(title + "\n" + table.aligned()));
     }
 
     /** Returns the same answer with more whole lines for people. */
@@ -72,14 +77,14 @@ public final class Answer {
 
     /** Returns the answer as a map or a record for {@link Json}. Field names are in camelCase. */
     public Object json() {
-        return json;
+        return json.get();
     }
 
     public byte[] in(Format format) {
         return switch (format) {
             case TABLE -> table.get();
             case TEXT -> text.get();
-            case JSON -> line(Json.encode(json));
+            case JSON -> line(Json.encode(json()));
         };
     }
 

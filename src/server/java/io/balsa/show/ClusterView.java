@@ -231,6 +231,9 @@ public record ClusterView(
     private String attendance() {
         long answering = answering().stream().filter(Node::isVoter).count();
         boolean isChanging = nodes.values().stream().anyMatch(Node::isOutgoing);
+        if (quorum && answering < quorumSize()) {
+            return answering + " of " + voters() + " voters answer this client; the leader hears a majority";
+        }
         return answering + " of " + voters() + " voters answer, "
                 + (isChanging ? "members are changing" : quorumSize() + " needed");
     }

@@ -10,8 +10,12 @@ import io.balsa.lock.LockProtocol;
 import io.balsa.model.MachineAddress;
 import java.io.ByteArrayOutputStream;
 import java.lang.reflect.RecordComponent;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.StringJoiner;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -20,9 +24,10 @@ import java.util.stream.Stream;
  * @param operation the first word; null for commands of unknown state machines
  * @param text an appended text as it is, otherwise words
  * @param binary whether parts of it are not text and are shown in base64
- * @param exact the same without loss: the bytes of a text, or the words with the quotes of a shell
+ * @param exact the same without loss: the bytes of a text, or the words with the quotes of a shell. It is
+ *     computed on demand, because escaping a binary value costs much more than base64.
  */
-record CommandText(String operation, String text, boolean binary, byte[] exact) {
+record CommandText(String operation, String text, boolean binary, Supplier<byte[]> exact) {
     /** The names that {@code io.balsa.coordination.CoordinationMachines} gives to its machines. */
     static final String LOCKS = LockProtocol.MACHINE;
 
@@ -34,14 +39,14 @@ record CommandText(String operation, String text, boolean binary, byte[] exact) 
     /** Words that are separated by spaces. */
     private static final class Words {
         private final StringJoiner text = new StringJoiner(" ");
-        private final StringJoiner quoted = new StringJoiner(" ");
+        private final List<Supplier<String>> quoted = new ArrayList<>();
         private boolean binary;
 
         Words add(String word) {
-            return add(word, word);
+            return add(word, () -> word);
         }
 
-        private Words add(String word, String exact) {
+        private Words add(String word, Supplier<String> exact) {
             text.add(word);
             quoted.add(exact);
             return this;
@@ -49,12 +54,12 @@ record CommandText(String operation, String text, boolean binary, byte[] exact) 
 
         Words add(byte[] word) {
             binary |= Answer.isBinary(word);
-            return add(Answer.readable(word), Escapes.quoted(word));
+            return add(Answer.readable(word), () -> Escapes.quoted(word));
         }
 
         Words addComponent(Object component) {
             if (component instanceof Optional<?> optional) {
-                return optional.isPresent() ? addComponent(optional.get()) : add("", "(absent)");
+                return optional.isPresent() ? addComponent(optional.get()) : add("", () -> "(absent)");
             }
             return add(
                     component instanceof byte[] bytes
@@ -65,7 +70,7 @@ record CommandText(String operation, String text, boolean binary, byte[] exact) 
         /** Adds an option with a key and its value, as in {@code --put key=value}. */
         Words add(String option, byte[] key, byte[] value) {
             binary |= Answer.isBinary(key) || Answer.isBinary(value);
-            return add(option).add(Answer.readable(key) + "=" + Answer.readable(value), quoted(key, value));
+            return add(option).add(Answer.readable(key) + "=" + Answer.readable(value), () -> quoted(key, value));
         }
 
         /** An equals sign in the key is quoted, so that the first one without quotes ends the key. */
@@ -75,17 +80,20 @@ record CommandText(String operation, String text, boolean binary, byte[] exact) 
         }
 
         CommandText of(String operation) {
-            return of(operation, quoted.toString().getBytes(UTF_8));
+            return of(operation, () -> quoted.stream()
+                    .map(Supplier::get)
+                    .collect(Collectors.joining(" "))
+                    .getBytes(UTF_8));
         }
 
-        CommandText of(String operation, byte[] exact) {
+        CommandText of(String operation, Supplier<byte[]> exact) {
             return new CommandText(operation, text.toString(), binary, exact);
         }
     }
 
     static CommandText of(byte[] command) {
         if (!MachineAddress.isIn(command)) {
-            return of(KEYS, command).orElseGet(() -> new Words().add(command).of(null, command));
+            return of(KEYS, command).orElseGet(() -> new Words().add(command).of(null, () -> command));
         }
         String machine = MachineAddress.name(command);
         byte[] content = MachineAddress.content(command);
@@ -96,13 +104,15 @@ record CommandText(String operation, String text, boolean binary, byte[] exact) 
         ByteArrayOutputStream exact = new ByteArrayOutputStream();
         exact.writeBytes((machine + " ").getBytes(UTF_8));
         exact.writeBytes(content);
-        return new Words().add(machine).add(content).of(null, exact.toByteArray());
+        return new Words().add(machine).add(content).of(null, exact::toByteArray);
     }
 
     /** Returns the words with quotes, if {@link #text} does not show where they end or what they are. */
     Optional<String> quoted() {
         boolean hasWords = operation != null && !operation.equals(KvCommand.Kind.APPEND.verb());
-        return Optional.of(new String(exact, UTF_8)).filter(words -> hasWords && !words.equals(text));
+        return hasWords
+                ? Optional.of(new String(exact.get(), UTF_8)).filter(words -> !words.equals(text))
+                : Optional.empty();
     }
 
     private static Optional<CommandText> of(String machine, byte[] command) {
@@ -122,10 +132,9 @@ record CommandText(String operation, String text, boolean binary, byte[] exact) 
     private static CommandText of(KvCommand command) {
         String verb = KvCommand.Kind.of(command).verb();
         if (command instanceof KvCommand.Append append) {
-            return new Words().add(append.text()).of(verb, append.text());
+            return new Words().add(append.text()).of(verb, append::text);
         } else if (command instanceof KvCommand.PutExpiring put) {
-            String expiry = put.ttlMillis() == 0 ? "until its session ends" : "--ttl " + put.ttlMillis() + "ms";
-            return ofPut(verb, put.key(), put.value(), expiry);
+            return ofPut(verb, put.key(), put.value(), expiry(put));
         } else if (command instanceof KvCommand.PutKeepingExpiry put) {
             return ofPut(verb, put.key(), put.value(), "--keep-ttl");
         } else if (command instanceof KvCommand.Transaction transaction) {
@@ -152,6 +161,10 @@ record CommandText(String operation, String text, boolean binary, byte[] exact) 
         return new Words().add(verb).add(key).add(value).add(expiry).of(verb);
     }
 
+    private static String expiry(KvCommand.PutExpiring put) {
+        return put.ttlMillis() == 0 ? "until its session ends" : "--ttl " + put.ttlMillis() + "ms";
+    }
+
     private static Words withParts(Words words, KvCommand.Transaction transaction) {
         transaction.conditions().forEach(condition -> condition
                 .expected()
@@ -161,7 +174,7 @@ record CommandText(String operation, String text, boolean binary, byte[] exact) 
             if (write instanceof KvCommand.Put put) {
                 words.add("--put", put.key(), put.value());
             } else if (write instanceof KvCommand.PutExpiring put) {
-                words.add("--put", put.key(), put.value());
+                words.add("--put", put.key(), put.value()).add(expiry(put));
             } else if (write instanceof KvCommand.PutKeepingExpiry put) {
                 words.add("--put-keep-ttl", put.key(), put.value());
             } else if (write instanceof KvCommand.Delete delete) {

@@ -18,7 +18,7 @@ public final class EntryDetails {
 
     /** People get the fields and a dump of the bytes, scripts the bytes that the state machine gets. */
     public static Answer of(EntryLine line) {
-        Map<String, Object> json = line.fields();
+        Map<String, Object> json = line.fieldsWithQuotes();
         if (!(line.entry().payload() instanceof Payload.Command command)) {
             return Answer.of(json, table(json));
         }

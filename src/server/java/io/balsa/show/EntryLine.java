@@ -99,7 +99,7 @@ public record EntryLine(
 
     /** Returns the content for scripts, which loses no byte and no end of a word. */
     private Object exact() {
-        return text().<Object>map(CommandText::exact).orElse(command);
+        return text().<Object>map(text -> text.exact().get()).orElse(command);
     }
 
     private Optional<CommandText> text() {
@@ -110,12 +110,13 @@ public record EntryLine(
 
     /** Returns this entry as an answer of its own, without headings, because more may follow. */
     public Answer toAnswer() {
-        return Answer.of(
-                fields(),
-                command.isEmpty()
+        return Answer.lazy(
+                this::fieldsWithQuotes,
+                () -> command.isEmpty()
                         ? Table.exactLine(entry.index(), entry.term(), kind)
                         : Table.exactLine(entry.index(), entry.term(), kind, exact()),
-                Table.visibleLine(entry.index(), entry.term(), kind, command).stripTrailing());
+                () -> Table.visibleLine(entry.index(), entry.term(), kind, command)
+                        .stripTrailing());
     }
 
     /**
@@ -124,17 +125,32 @@ public record EntryLine(
      */
     public static Answer dumped(LogEntry entry) {
         EntryLine line = of(entry, false);
-        Map<String, Object> json = line.fields();
-        json.remove("committed");
-        String cells = Table.visibleLine(entry.index(), entry.term(), entry.time(), line.kind, line.command);
-        return Answer.of(
-                json,
-                Table.exactLine(entry.index(), entry.term(), entry.time(), line.kind, line.exact()),
-                String.format(Locale.ROOT, DUMP_ROW, (Object[]) cells.split("\t", -1))
-                        .stripTrailing());
+        return Answer.lazy(
+                line::dumpedFields,
+                () -> Table.exactLine(entry.index(), entry.term(), entry.time(), line.kind, line.exact()),
+                line::dumpedRow);
     }
 
-    /** This entry as a JSON object. */
+    private Map<String, Object> dumpedFields() {
+        Map<String, Object> json = fieldsWithQuotes();
+        json.remove("committed");
+        return json;
+    }
+
+    private String dumpedRow() {
+        String cells = Table.visibleLine(entry.index(), entry.term(), entry.time(), kind, command);
+        return String.format(Locale.ROOT, DUMP_ROW, (Object[]) cells.split("\t", -1))
+                .stripTrailing();
+    }
+
+    /** Returns the JSON object of the command line, which also has the words with quotes if they need any. */
+    Map<String, Object> fieldsWithQuotes() {
+        Map<String, Object> fields = fields();
+        text().flatMap(CommandText::quoted).ifPresent(words -> fields.put("quoted", words));
+        return fields;
+    }
+
+    /** Returns this entry as a JSON object, as HTTP serves it. */
     public Map<String, Object> fields() {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("index", entry.index());
@@ -144,7 +160,6 @@ public record EntryLine(
         if (binary) {
             fields.put("encoding", "base64");
         }
-        text().flatMap(CommandText::quoted).ifPresent(words -> fields.put("quoted", words));
         if (operation != null) {
             fields.put("operation", operation);
         }

@@ -52,7 +52,7 @@ public final class LogListing {
 
     private static String documents(List<EntryLine> lines, boolean first) {
         return lines.stream()
-                .map(line -> new String(Json.encode(line.fields()), StandardCharsets.UTF_8))
+                .map(line -> new String(Json.encode(line.fieldsWithQuotes()), StandardCharsets.UTF_8))
                 .collect(Collectors.joining(",", first || lines.isEmpty() ? "" : ",", ""));
     }
 

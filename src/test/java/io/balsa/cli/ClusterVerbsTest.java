@@ -46,8 +46,8 @@ final class ClusterVerbsTest {
 
         assertThat(status.code()).isZero();
         assertThat(status.text()).isEqualTo("""
-                        cluster demo  group main  term 1  leader n1  quorum ok (1 of 2 voters answer, 2 needed)  \
-                        format level 1
+                        cluster demo  group main  term 1  leader n1  quorum ok (1 of 2 voters answer this client; \
+                        the leader hears a majority)  format level 1
                         NODE  ROLE     VOTER  TERM  VOTED  LAST  COMMIT  APPLIED  SNAPSHOT  TRAILS  CONTACT  STATE
                         n1    leader   yes       1  n1        1       1        1         0       0     0 ms  leading
                         n2    unknown  yes       -  -         -       -        -         -       0    15 ms  unreachable

@@ -128,7 +128,9 @@ final class ClusterViewTest {
         ClusterView view = ClusterView.of(Map.of("a1", "a1", "a9", "a9"), Map.of("a1", leader));
 
         assertThat(view.nodes()).containsOnlyKeys("a9", "n1", "n2", "n3");
-        assertThat(view.toAnswer().in(Answer.Format.TABLE)).asString().contains("(1 of 3 voters answer, 2 needed)");
+        assertThat(view.toAnswer().in(Answer.Format.TABLE))
+                .asString()
+                .contains("(1 of 3 voters answer this client; the leader hears a majority)");
     }
 
     @Test
@@ -140,7 +142,9 @@ final class ClusterViewTest {
         ClusterView view = ClusterView.of(ASKED, Map.of("a2", elected, "a3", removed));
 
         assertThat(view.nodes()).containsOnlyKeys("n1", "n2");
-        assertThat(view.toAnswer().in(Answer.Format.TABLE)).asString().contains("(1 of 2 voters answer, 2 needed)");
+        assertThat(view.toAnswer().in(Answer.Format.TABLE))
+                .asString()
+                .contains("(1 of 2 voters answer this client; the leader hears a majority)");
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.balsa.show;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.management.ThreadMXBean;
 import io.balsa.coordination.CoordinationMachines;
 import io.balsa.kv.KvCommand;
 import io.balsa.lock.LockCommand;
@@ -13,8 +14,10 @@ import io.balsa.model.LogEntry;
 import io.balsa.model.MachineAddress;
 import io.balsa.model.NodeId;
 import io.balsa.model.Payload;
+import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -115,7 +118,7 @@ final class EntryLineTest {
                 .isEqualTo("put k v until its session ends");
         assertThat(line(new KvCommand.Transaction(conditions, List.of(put, expiring, new KvCommand.Delete(bytes("x")))))
                         .command())
-                .isEqualTo("txn --if k=a --if-absent b --put k=v --put c=d --delete x");
+                .isEqualTo("txn --if k=a --if-absent b --put k=v --put c=d --ttl 5ms --delete x");
         assertThat(line(new KvCommand.Transaction(List.of(), List.of(new KvCommand.Put(key, new byte[] {-1}))))
                         .binary())
                 .isTrue();
@@ -158,6 +161,20 @@ final class EntryLineTest {
         assertThat(line.toAnswer().in(Answer.Format.JSON))
                 .asString(StandardCharsets.UTF_8)
                 .contains("\"command\":\"/w==\",\"encoding\":\"base64\"");
+    }
+
+    /** Escaping allocates several objects for each byte that is not UTF-8; base64 needs a few copies of the value. */
+    @Test
+    void escapesNoValueForHttp() {
+        byte[] value = new byte[1_000_000];
+        Arrays.fill(value, (byte) -1);
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        long before = threads.getCurrentThreadAllocatedBytes();
+
+        Map<String, Object> fields = line(new KvCommand.Put(bytes("k"), value)).fields();
+
+        assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(40L * value.length);
+        assertThat(fields.keySet()).contains("command").doesNotContain("quoted");
     }
 
     @Test
