@@ -260,7 +260,7 @@ public final class ClientMain implements Callable<Integer>, Console, BackupSourc
 
     private ClusterAddresses fromOptions() {
         if (endpoints != null && endpoints.isBlank()) {
-            throw Failure.usage("--endpoints is empty", "name a node, or leave the option out for the default cluster");
+            warn(new Problem("--endpoints", 0, "is empty, so the configuration names the nodes"));
         }
         Map<String, String> environment = terminalContext.environment();
         String endpointList = endpoints != null || config != null ? endpoints : endpointsIn(environment);

@@ -193,6 +193,7 @@ final class ElectVerb extends Verb {
         }
         byte[] leader = state.holders().get(0).value();
         Answer.put(json, "leader", "encoding", leader);
-        return Answer.of(json, Table.exactLine(leader), Table.visibleLine(leader) + "  fence " + state.fence());
+        String text = watch ? Table.exactLine(leader) : Answer.readable(leader);
+        return Answer.of(json, text, Table.visibleLine(leader) + "  fence " + state.fence());
     }
 }

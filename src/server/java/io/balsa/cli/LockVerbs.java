@@ -125,7 +125,7 @@ final class LockVerbs {
                 } catch (UnavailableException outage) {
                     left = Duration.ofNanos(end - System.nanoTime());
                     requireTimeLeft(left, outage);
-                    reportOutage(client, Failure.of(outage), !isFirst);
+                    reportOutage(client, Failure.of(outage), !isFirst, "--wait is over");
                     pause();
                 }
             }

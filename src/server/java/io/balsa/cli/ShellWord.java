@@ -2,28 +2,44 @@ package io.balsa.cli;
 
 import io.balsa.cli.ScriptText.Place;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * Reads one word of a script as a POSIX shell does, but replaces no variables or patterns.
  *
- * <p>Scripts for earlier versions have words that a shell would change: JSON without quotes around it, and backslashes
- * as in {@code C:\data}. These stay as they are. So the word is read both ways at once, and its own characters decide:
- * only a shell's writer escapes a blank or a quotation mark, and none escapes a letter. A word that differs between the
- * two readings, and has evidence for both or for neither, is refused.
+ * <p>Scripts for earlier versions have words that a shell would change, but that no tool for quoting writes: with
+ * quotation marks after bare text, as in JSON and {@code name="x"}, or with backslashes that {@code printf %q} would
+ * not have set, as in {@code C:\data}. These stay as they are. So the word is read both ways at once, and its own
+ * characters decide. A word with evidence for both readings is refused.
  */
 final class ShellWord {
     /** The characters that {@code printf %q} escapes, besides blanks and quotation marks. */
     private static final String SPECIAL = "\\|&;()<>!{}*[?]^$`,#~=";
 
+    /** The characters that {@code printf %q} of no shell leaves without a backslash. */
+    private static final String ALWAYS_ESCAPED = "|&;()<>{}*[?]^$`";
+
+    private static final Pattern OPTION = Pattern.compile("--[a-z-]+");
+
+    /** The options whose value is {@code KEY=VALUE}. */
+    private static final String PAIR_OPTION = "--(if|put|put-keep-ttl)";
+
     private static final String QUOTE_IT = "put the whole word in single quotes, and write '\\'' for each ' in it";
 
     private final ScriptText text;
-    private final boolean followsOption;
     private final StringBuilder shell = new StringBuilder();
     private final StringBuilder literal = new StringBuilder();
     private boolean isForShell;
     private boolean isLiteral;
     private boolean hasBracket;
+    private boolean hasBareSpecial;
+
+    /** Whether the next equals sign without quotes ends the name of an option, or the key of a pair. */
+    private boolean isInName;
+
+    /** The length of the word at which the value of an option or a pair begins. */
+    private int valueStart = -1;
+
     private Part last = Part.NONE;
 
     /** The first place at which the two readings differ. */
@@ -35,10 +51,10 @@ final class ShellWord {
         QUOTED
     }
 
-    /** @param followsOption whether the word before this one is the name of an option, such as {@code --put} */
-    ShellWord(ScriptText text, boolean followsOption) {
+    /** @param previous the word before this one; empty for the first of a line */
+    ShellWord(ScriptText text, String previous) {
         this.text = text;
-        this.followsOption = followsOption;
+        this.isInName = previous.matches(PAIR_OPTION);
     }
 
     /**
@@ -56,10 +72,10 @@ final class ShellWord {
             }
             read(letter, place);
         }
-        if (difference.isPresent() && isForShell == isLiteral) {
+        if (difference.isPresent() && isForShell && isLiteral) {
             throw difference.get().mistake("this backslash may be an escape, or a part of the word", QUOTE_IT);
         }
-        return Optional.of((isLiteral ? literal : shell).toString());
+        return Optional.of((isLiteral || (hasBareSpecial && !isForShell) ? literal : shell).toString());
     }
 
     private void read(char letter, Place place) {
@@ -75,10 +91,21 @@ final class ShellWord {
         } else if (Character.isWhitespace(letter)) {
             throw place.mistake("this white space is neither a blank nor a tab", "replace it, or " + QUOTE_IT);
         } else {
-            add(String.valueOf(letter));
-            hasBracket |= letter == '{' || letter == '[';
-            last = Part.BARE;
+            readBare(letter);
         }
+    }
+
+    private void readBare(char letter) {
+        hasBracket |= "{[(<".indexOf(letter) >= 0;
+        hasBareSpecial |= ALWAYS_ESCAPED.indexOf(letter) >= 0;
+        if (letter == '=' && (isInName || OPTION.matcher(shell).matches())) {
+            isInName = !isInName && shell.toString().matches(PAIR_OPTION);
+            valueStart = shell.length() + 1;
+            hasBracket = false;
+            hasBareSpecial = false;
+        }
+        add(String.valueOf(letter));
+        last = Part.BARE;
     }
 
     private void readEscape(Place place) {
@@ -105,13 +132,15 @@ final class ShellWord {
     }
 
     private void readQuoted(char mark, Place place) {
-        if (hasBracket) {
-            copyJsonText(mark, place);
+        if (hasBracket || (last == Part.BARE && !beginsAValue())) {
+            boolean isText = hasBracket || (!isForShell && (mark == '"' || isLiteral));
+            if (!isText) {
+                throw place.mistake("this quotation mark may begin a quoted part, or be a part of the word", QUOTE_IT);
+            }
+            copyWithMarks(mark, place);
             return;
         }
-        if (last == Part.BARE && !beginsAValue()) {
-            throw place.mistake("this quotation mark may begin a quoted part, or be a part of the word", QUOTE_IT);
-        }
+        isForShell = true;
         if (mark == '\'') {
             readSingleQuoted(place);
         } else {
@@ -125,8 +154,7 @@ final class ShellWord {
 
     /** Returns whether the word so far is the prefix of a key, or the part of an option before its value. */
     private boolean beginsAValue() {
-        String before = shell.toString();
-        return before.endsWith("/") || (before.endsWith("=") && (followsOption || before.startsWith("--")));
+        return shell.length() == valueStart || (!isLiteral && shell.charAt(shell.length() - 1) == '/');
     }
 
     private void readSingleQuoted(Place opening) {
@@ -135,15 +163,21 @@ final class ShellWord {
         }
     }
 
-    /** In {@code "C:\data\"} the last mark is escaped, and the word must not take the following words or lines. */
+    /**
+     * In {@code "C:\data\"} the last mark is escaped, and the word must not take the following words or lines. Escaped
+     * marks that come in pairs raise no such doubt.
+     */
     private void readDoubleQuoted(Place opening) {
         Optional<Place> meantToClose = Optional.empty();
+        boolean isUnpaired = false;
         for (char letter = inside('"', opening); letter != '"'; letter = inside('"', opening)) {
-            if (letter == '\\') {
+            if (letter == '\\' && text.peek() == '"') {
                 Place place = text.place().before();
-                boolean isMark = text.peek() == '"';
-                readQuotedEscape(place);
-                meantToClose = isMark && isAtWordEnd() ? Optional.of(place) : meantToClose;
+                readQuotedEscape();
+                isUnpaired = !isUnpaired;
+                meantToClose = isUnpaired && isAtWordEnd() ? Optional.of(place) : Optional.empty();
+            } else if (letter == '\\') {
+                readQuotedEscape();
             } else {
                 add(String.valueOf(letter));
             }
@@ -158,10 +192,9 @@ final class ShellWord {
         }
     }
 
-    private void readQuotedEscape(Place place) {
+    private void readQuotedEscape() {
         if ("\"\\$`".indexOf(text.peek()) >= 0) {
-            isForShell |= text.peek() == '"';
-            addEscaped(place);
+            add(String.valueOf((char) text.take()));
         } else if (text.isAtLineEnd()) {
             text.skipLineEnd();
         } else {
@@ -169,8 +202,8 @@ final class ShellWord {
         }
     }
 
-    /** Copies a text of JSON with its quotation marks and escapes. It ends in its line. */
-    private void copyJsonText(char mark, Place opening) {
+    /** Copies a text, such as one of JSON, with its quotation marks and escapes. It ends in its line. */
+    private void copyWithMarks(char mark, Place opening) {
         add(String.valueOf(mark));
         boolean isEscaped = false;
         boolean isClosed = false;

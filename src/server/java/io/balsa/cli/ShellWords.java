@@ -53,9 +53,8 @@ final class ShellWords {
             if (text.isAtBlank()) {
                 text.skip();
             } else {
-                boolean followsOption =
-                        !words.isEmpty() && words.get(words.size() - 1).matches("--[a-z-]+");
-                new ShellWord(text, followsOption).read().ifPresent(words::add);
+                String previous = words.isEmpty() ? "" : words.get(words.size() - 1);
+                new ShellWord(text, previous).read().ifPresent(words::add);
             }
         }
         text.skip();

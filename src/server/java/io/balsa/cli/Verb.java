@@ -139,7 +139,7 @@ abstract class Verb implements Callable<Integer> {
             try {
                 return request.get();
             } catch (Failure failure) {
-                reportOutage(client, failure, isReported);
+                reportOutage(client, failure, isReported, "it does");
                 isReported = true;
                 pause();
             }
@@ -157,15 +157,16 @@ abstract class Verb implements Callable<Integer> {
     /**
      * Says that the cluster does not answer, unless that is reported already.
      *
+     * @param until what ends the attempts
      * @throws Failure when the failure is another one
      */
-    static void reportOutage(ClientMain client, Failure failure, boolean isReported) {
+    static void reportOutage(ClientMain client, Failure failure, boolean isReported, String until) {
         if (failure.exitCode() != ClientExitCode.UNAVAILABLE) {
             throw failure;
         }
         if (!isReported) {
             client.output()
-                    .remark("the cluster does not answer; this client asks again until it does: "
+                    .remark("the cluster does not answer; this client asks again until " + until + ": "
                             + failure.getMessage());
         }
     }

@@ -34,11 +34,12 @@ final class CliPageTest {
 
             ## Scripts
 
-            A script quotes its words as a shell does, so `jq @sh` and Python's `shlex.quote` can write them.
-            Quotes may span lines, and `$'…'` has escapes. No variable is replaced, and `#` begins a comment
-            only at the start of a line. JSON such as `{"a":1}` and a path such as `C:\\data` need no quotes. A
-            word with two meanings, such as `a\\\\b` or `name="x"`, ends the script with its line and column; put
-            it in single quotes.
+            A script quotes its words as a shell does, so `jq @sh`, Python's `shlex.quote` and `printf %q` can
+            write them. Quotes may span lines, and `$'…'` has escapes. No variable is replaced, and `#` begins a
+            comment only at the start of a line. A word that no such tool writes stays as typed: `{"a":1}`,
+            `name="x"`, `f('a')`, `C:\\data`. But quotes after a `/`, or after the `=` of an option, are a shell's.
+            A word that may be either, such as `name='x'` or `C:\\my\\ files`, ends the script with its line and
+            column; put it in single quotes.
 
             `-o text` prints a single value byte for byte. Lists have tabs between their cells, and the escapes
             `\\\\`, `\\t`, `\\n`, `\\r` and `\\xHH`, which bash's `printf %b` reverses. The words of a command in the

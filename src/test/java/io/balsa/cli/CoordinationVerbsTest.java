@@ -154,6 +154,14 @@ final class CoordinationVerbsTest {
     }
 
     @Test
+    void aSingleLeaderHasNoEscapes() {
+        acquire("scheduler", 1, "CORP\\host");
+
+        assertThat(run("-o text elect scheduler").text()).isEqualTo("CORP\\host\n");
+        assertThat(run("-o text elect --watch scheduler").text()).isEqualTo("CORP\\\\host\n");
+    }
+
+    @Test
     void electWithoutAProgramShowsTheLeader() {
         Result none = run("elect scheduler");
         assertThat(none.code()).isEqualTo(1);

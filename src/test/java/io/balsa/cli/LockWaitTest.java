@@ -27,7 +27,7 @@ final class LockWaitTest {
         Result result = lock("--wait=5m");
 
         assertThat(result.code()).as(result.err()).isEqualTo(42);
-        assertThat(result.err()).containsOnlyOnce("the cluster does not answer; this client asks again");
+        assertThat(result.err()).containsOnlyOnce("the cluster does not answer; this client asks again until --wait");
     }
 
     @Test

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.balsa.cli.ClientProcess.Result;
@@ -49,6 +48,12 @@ final class ScriptWordsTest {
                 arguments("\\\r\n  next", "next"),
                 arguments("dir/'a b'", "dir/a b"),
                 arguments("--value='a b'", "--value=a b"),
+                arguments("\"C:\\\\data\"", "C:\\data"),
+                arguments("\"cost \\$5\"", "cost $5"),
+                arguments("\"\\\\server\\share\"", "\\server\\share"),
+                arguments("\"say \\\"a\\\"\nb\"", "say \"a\"\nb"),
+                arguments("a\\&b", "a&b"),
+                arguments("C:\\\\data", "C:\\data"),
                 arguments("''", ""));
     }
 
@@ -66,6 +71,12 @@ final class ScriptWordsTest {
                 "^a\\.b\\*$",
                 "{\"a b\":[\"c\\\"d\\\\\"]}",
                 "k={'a':1}",
+                "name=\"x y\"",
+                "href=\"x\">",
+                "f(\"a\")",
+                "f('a')",
+                "a=\"x\"&b='y'",
+                "^\\(a\\)+$",
                 "#fff",
                 "a#b",
                 "$HOME",
@@ -79,11 +90,9 @@ final class ScriptWordsTest {
     static Stream<Arguments> withTwoMeanings() {
         return Stream.of(
                 arguments("it's\nput l he's", "column 9: this quotation mark may begin"),
-                arguments("name=\"x\"", "column 12: this quotation mark may begin"),
+                arguments("name='x'", "column 12: this quotation mark may begin"),
                 arguments("\"{\"a\":1}\"", "column 11: this quotation mark may begin"),
                 arguments("'it''s'", "column 11: a doubled quotation mark"),
-                arguments("a\\\\b", "column 8: this backslash may be an escape"),
-                arguments("\"a\\\\b\"", "column 9: this backslash may be an escape"),
                 arguments("C:\\my\\ files", "column 12: this backslash may be an escape"),
                 arguments("a\\\nb", "column 8: this backslash may continue"),
                 arguments("\"x\\\"\nput l \"y\\\"", "column 9: this backslash keeps"),
@@ -117,6 +126,8 @@ final class ScriptWordsTest {
     @Test
     void theValueOfAnOptionMayBeQuotedAfterItsKey() {
         assertThat(words("txn --put k='a b'")).containsExactly("txn", "--put", "k=a b");
+        assertThat(words("txn --put a[0]='x y' --if=k=\"v\" --put 'a=b'='c d' --put k=n=\"x\" --put 'a b'={\"c\":1}"))
+                .containsSubsequence("a[0]=x y", "--if=k=v", "a=b=c d", "k=n=\"x\"", "a b={\"c\":1}");
     }
 
     @ParameterizedTest
@@ -141,7 +152,17 @@ final class ScriptWordsTest {
                         .err())
                 .startsWith("warning: --timeout has no effect");
         assertThat(client.run("elect", "e", "--ttl", "5s").err()).startsWith("warning: --ttl has no effect");
-        assertThat(client.run("--endpoints", "", "get", "k").err()).startsWith("error: --endpoints is empty");
+    }
+
+    @Test
+    void emptyEndpointsMeanTheDefault(@TempDir Path folder) throws IOException {
+        Path file =
+                Files.writeString(folder.resolve("c.conf"), "raft { cluster-id = c, peers.n = \"127.0.0.1:7051\" }");
+
+        Result put = client.run("--endpoints", "", "--config", file.toString(), "put", "k", "v");
+
+        assertThat(put.code()).as(put.err()).isZero();
+        assertThat(put.err()).containsOnlyOnce("warning: --endpoints is empty");
     }
 
     @Test
@@ -153,7 +174,15 @@ final class ScriptWordsTest {
         }
     }
 
-    /** Only a word with backslashes, none of which escapes a blank or a quotation mark, may be refused. */
+    @Test
+    void everyValueWithoutALineBreakSurvivesDoubleQuotes() {
+        for (String value : values()) {
+            String line = value.replaceAll("[\r\n]", "");
+            assertThat(words('"' + line.replaceAll("[\\\\\"$]", "\\\\$0") + '"'))
+                    .containsExactly(line);
+        }
+    }
+
     @Test
     void noValueIsChangedOnItsWayThroughPrintfOfBash(@TempDir Path folder) throws Exception {
         List<String> values = values();
@@ -161,12 +190,7 @@ final class ScriptWordsTest {
 
         assertThat(quoted).hasSameSizeAs(values);
         for (int i = 0; i < values.size(); i++) {
-            String word = quoted.get(i);
-            if (word.contains("\\") && !word.startsWith("$'") && !values.get(i).matches(".*[ '\"].*")) {
-                assertThatThrownBy(() -> words(word)).hasMessageContaining("may be an escape");
-            } else {
-                assertThat(words(word)).as(word).containsExactly(values.get(i));
-            }
+            assertThat(words(quoted.get(i))).as(quoted.get(i)).containsExactly(values.get(i));
         }
     }
 
