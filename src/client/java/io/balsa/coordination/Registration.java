@@ -24,7 +24,7 @@ import java.util.function.Consumer;
  * A value that is stored as long as this program lives and reaches the cluster. It is stored again when an outage or a
  * pause has cost the session, and when anything else has removed it, until the program closes this object or its {@link
  * Coordination}. A value by which another program replaces it stays until the next loss of the session,
- * so give each process a key of its own.
+ * so give each process a key of its own. {@link #update} changes the value.
  */
 public final class Registration implements AutoCloseable {
     private static final Log LOG = new Log(Registration.class);
@@ -37,7 +37,7 @@ public final class Registration implements AutoCloseable {
 
     private final KeyClient keys;
     private final AtomicInteger failures = new AtomicInteger();
-    private final KvCommand.PutExpiring put;
+    private final byte[] key;
     private final Context.Activity activity = this::stop;
     private final CompletableFuture<Round> lastRound = new CompletableFuture<>();
     private final CompletionStage<?> removed = lastRound.thenCompose(Round::end).thenCompose(this::removeIn);
@@ -45,7 +45,13 @@ public final class Registration implements AutoCloseable {
     /** Guards the fields below. The monitor of this object is not used, because the program could hold it. */
     private final Object lock = new Object();
 
-    private Round round = new Round();
+    /** The value that the cluster has confirmed last; before that, the first value. */
+    private KvCommand.PutExpiring registered;
+
+    /** The session in which the cluster has confirmed it. */
+    private Optional<KeptSession> holder = Optional.empty();
+
+    private Round round = new Round(Optional.empty());
     private Future<?> timer = CompletableFuture.completedFuture(null);
     private boolean closed;
 
@@ -54,7 +60,13 @@ public final class Registration implements AutoCloseable {
         private final CompletableFuture<KeptSession> session = new CompletableFuture<>();
         private final CompletableFuture<Void> stored = session.thenCompose(this::store);
         private final Consumer<String> onLoss = this::onLost;
+        private final Optional<KvCommand.PutExpiring> update;
         private volatile boolean lost;
+
+        /** @param update empty to store the registered value */
+        Round(Optional<KvCommand.PutExpiring> update) {
+            this.update = update;
+        }
 
         void begin() {
             Future<?> unused = keys.context().session().get().whenComplete((opened, failure) -> {
@@ -67,8 +79,13 @@ public final class Registration implements AutoCloseable {
         }
 
         private CompletionStage<Void> store(KeptSession own) {
+            KvCommand.PutExpiring put = update.orElseGet(Registration.this::registered);
             return KeyClient.submit(own, put).thenAccept(applied -> {
                 KeyClient.checked(applied);
+                synchronized (lock) {
+                    registered = put;
+                    holder = Optional.of(own);
+                }
                 failures.set(0);
                 own.addListener(onLoss);
                 watch(applied.index());
@@ -81,7 +98,7 @@ public final class Registration implements AutoCloseable {
         }
 
         private void watch(long index) {
-            keys.await(new KvQuery.Changes(put.key(), false, index, MOST_CHANGES), WAIT)
+            keys.await(new KvQuery.Changes(key, false, index, MOST_CHANGES), WAIT)
                     .thenAccept(this::onChanges)
                     .exceptionally(failure -> {
                         after(pauseAfterFailure(), this, () -> watch(index));
@@ -112,14 +129,15 @@ public final class Registration implements AutoCloseable {
 
         boolean isStored() {
             return stored.isDone()
-                    && !stored.isCompletedExceptionally()
-                    && session.join().isAlive();
+                    ? !stored.isCompletedExceptionally() && session.join().isAlive()
+                    : update.isPresent() && livingHolder().isPresent();
         }
     }
 
     private Registration(KeyClient keys, KvCommand.PutExpiring put) {
         this.keys = keys;
-        this.put = put;
+        this.key = put.key();
+        this.registered = put;
     }
 
     /** Stores the value for the first time. If that fails, or the program stops waiting, the value is removed. */
@@ -146,8 +164,24 @@ public final class Registration implements AutoCloseable {
     }
 
     /**
-     * Removes the value, unless a different one has replaced it. Waits for up to two seconds for the confirmation, also
-     * on an interrupted thread. Without one, the session goes on trying in the background.
+     * Stores another value. From now on it is this one that comes back after a loss, and that {@link #close} removes.
+     * Updates are stored in the order of their calls. If one fails, the value before it is stored again.
+     *
+     * @throws IllegalStateException when this object or its {@link Coordination} is closed
+     */
+    public void update(String value) {
+        updating(value).await();
+    }
+
+    /** Does {@link #update} without blocking. */
+    public CompletionStage<Void> updateAsync(String value) {
+        return updating(value).start();
+    }
+
+    /**
+     * Removes the value, unless something other than {@link #update} has replaced it by a different one. Waits for up
+     * to two seconds for the confirmation, also on an interrupted thread. Without one, the session goes on trying in
+     * the background.
      */
     @Override
     public void close() {
@@ -176,28 +210,62 @@ public final class Registration implements AutoCloseable {
         return AFTER_FAILURE.after(failures.incrementAndGet());
     }
 
+    private KvCommand.PutExpiring registered() {
+        synchronized (lock) {
+            return registered;
+        }
+    }
+
+    private Optional<KeptSession> livingHolder() {
+        synchronized (lock) {
+            return holder.filter(KeptSession::isAlive);
+        }
+    }
+
+    private Operation<Void> updating(String value) {
+        KvCommand.PutExpiring put = new KvCommand.PutExpiring(key, 0, KeyClient.bytes(value));
+        return Operation.write(keys.context().ofProgram(), () -> {
+            Round next = new Round(Optional.of(put));
+            if (!enter(next)) {
+                return CompletableFuture.failedFuture(new IllegalStateException("the registration is closed"));
+            }
+            return next.stored.whenComplete((done, failure) -> {
+                if (failure != null) {
+                    after(Duration.ZERO, next, this::storeAgain);
+                }
+            });
+        });
+    }
+
     private void storeAgain() {
-        Round next = new Round();
+        Round next = new Round(Optional.empty());
+        if (enter(next)) {
+            Future<?> unused = next.stored.exceptionally(failure -> {
+                retry(next, Operation.unchecked(failure));
+                return null;
+            });
+        }
+    }
+
+    /** Lets a round begin when the one before it has no command under way. Returns false if this object is closed. */
+    private boolean enter(Round next) {
         Round last;
         synchronized (lock) {
             if (closed) {
-                return;
+                return false;
             }
             last = round;
             round = next;
         }
         last.end().thenRun(next::begin);
-        Future<?> unused = next.stored.exceptionally(failure -> {
-            retry(next, Operation.unchecked(failure));
-            return null;
-        });
+        return true;
     }
 
     private void retry(Round failed, RuntimeException failure) {
         boolean refused = failure instanceof RefusedException;
         if (refused) {
-            OwnThreads.CALLBACKS.execute(() ->
-                    LOG.warn("{} cannot be registered again: {}", KeyClient.text(put.key()), failure.getMessage()));
+            OwnThreads.CALLBACKS.execute(
+                    () -> LOG.warn("{} cannot be registered again: {}", KeyClient.text(key), failure.getMessage()));
         }
         after(refused ? REFUSAL_PAUSE : pauseAfterFailure(), failed, this::storeAgain);
     }
@@ -226,10 +294,12 @@ public final class Registration implements AutoCloseable {
         return removed;
     }
 
-    private CompletionStage<?> removeIn(Optional<KeptSession> session) {
+    /** If the last round was an update that got no session, the value before it is still stored. */
+    private CompletionStage<?> removeIn(Optional<KeptSession> ofLastRound) {
+        Optional<KeptSession> session = ofLastRound.or(this::livingHolder);
         KvCommand delete = new KvCommand.Transaction(
-                List.of(new KvCommand.Condition(put.key(), Optional.of(put.value()))),
-                List.of(new KvCommand.Delete(put.key())));
+                List.of(new KvCommand.Condition(key, Optional.of(registered().value()))),
+                List.of(new KvCommand.Delete(key)));
         return session.isEmpty()
                 ? CompletableFuture.completedFuture(null)
                 : session.get().giveBack(Context.KEYS, delete.encode());

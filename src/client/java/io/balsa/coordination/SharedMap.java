@@ -149,7 +149,8 @@ public final class SharedMap {
      * Replaces a value if it is as expected. The new value ends when the old one would have: at the same time, with the
      * same program, or never. Returns whether it was replaced.
      *
-     * <p>When a value of {@link #register} is lost, the one that was registered comes back.
+     * <p>Change a value of {@link #register} with {@link Registration#update} instead. A registration does not know a
+     * value of this method: it does not remove it when it is closed, and stores the old one after a loss.
      *
      * @throws io.balsa.client.RefusedException while a node of the cluster is older than version 1.1
      */

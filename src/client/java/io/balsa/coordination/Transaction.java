@@ -50,6 +50,8 @@ public final class Transaction {
 
     /**
      * Requires that a key has a value, and replaces it; see {@link SharedMap#replaceKeepingExpiry(String, String)}.
+     * Like every condition, this one is about the state before the transaction. If an earlier write of the transaction
+     * removes the key, it stays removed.
      */
     public Transaction replaceKeepingExpiry(String key, String value) {
         writes.add(new KvCommand.PutKeepingExpiry(KeyClient.bytes(key), KeyClient.bytes(value)));

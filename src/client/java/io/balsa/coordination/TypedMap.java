@@ -89,6 +89,15 @@ public final class TypedMap<V> {
         return texts.registerAsync(key, encode(value));
     }
 
+    /** Does {@link Registration#update} with a value of this map's type. */
+    public void update(Registration registration, V value) {
+        registration.update(encode(value));
+    }
+
+    public CompletionStage<Void> updateAsync(Registration registration, V value) {
+        return registration.updateAsync(encode(value));
+    }
+
     public boolean putIfAbsent(String key, V value) {
         return texts.putIfAbsent(key, encode(value));
     }

@@ -1,8 +1,11 @@
 package io.balsa.coordination;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.client.OutcomeUnknownException;
+import io.balsa.client.RefusedException;
+import io.balsa.client.delivery.Outcome;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
@@ -57,6 +60,71 @@ final class RegistrationTest extends TwoPrograms {
 
         assertThat(own.isRegistered()).isFalse();
         assertThat(nodes.entries()).isEqualTo(Map.of("replaced", "by another"));
+    }
+
+    @Test
+    void anUpdatedValueComesBackAfterAnOutageAndIsRemovedByClosing() throws InterruptedException {
+        Registration own = one.map("nodes").register("one", "starting");
+        own.update("up");
+        BlockingQueue<Optional<String>> seen = new LinkedBlockingQueue<>();
+        other.map("nodes").watch("one", change -> seen.add(change.value()));
+        assertThat(seen.poll()).contains("up");
+
+        SessionLoss.cause(cluster, one);
+
+        assertThat(seen.poll(30, TimeUnit.SECONDS)).isEmpty();
+        assertThat(seen.poll(30, TimeUnit.SECONDS)).contains("up");
+        assertThat(own.closeAsync()).succeedsWithin(LONG);
+        assertThat(other.map("nodes").entries()).isEmpty();
+        assertThatThrownBy(() -> own.update("late")).isInstanceOf(IllegalStateException.class);
+    }
+
+    @Test
+    void closingWaitsForTheUpdatesThatAreUnderWay() throws InterruptedException {
+        TypedMap<Integer> loads = one.map("nodes").as(Integer.class);
+        Registration own = loads.register("one", 0);
+        cluster.forgetApplied();
+        cluster.holdAnswersBack();
+        loads.updateAsync(own, 1);
+        loads.updateAsync(own, 2);
+        assertThat(cluster.hasApplied(1)).isTrue();
+        assertThat(own.isRegistered()).isTrue();
+
+        CompletableFuture<Void> closed = own.closeAsync().toCompletableFuture();
+        cluster.deliverAnswers();
+
+        assertThat(closed).succeedsWithin(LONG);
+        assertThat(other.map("nodes").entries()).isEmpty();
+    }
+
+    @Test
+    void closingAfterARefusedUpdateRemovesTheValueBeforeIt() {
+        Registration own = one.map("nodes").register("one", "up");
+
+        cluster.refuse(Outcome.Refusal.DENIED);
+        assertThatThrownBy(() -> own.update("draining")).isInstanceOf(RefusedException.class);
+        CompletableFuture<Void> closed = own.closeAsync().toCompletableFuture();
+        cluster.serve();
+
+        assertThat(closed).succeedsWithin(LONG);
+        assertThat(other.map("nodes").entries()).isEmpty();
+    }
+
+    /** The cluster of these tests is at the third format level. */
+    @Test
+    void anOlderClusterRefusesToKeepAnExpiry() {
+        SharedMap nodes = one.map("nodes");
+        nodes.register("one", "starting");
+        String tooOld = RefusedException.tooOld().getMessage();
+
+        assertThatThrownBy(() -> nodes.replaceKeepingExpiry("one", "up"))
+                .isInstanceOf(RefusedException.class)
+                .hasMessage(tooOld);
+        assertThatThrownBy(() -> nodes.replaceKeepingExpiry("one", "starting", "up"))
+                .hasMessage(tooOld);
+        assertThatThrownBy(one.transaction().replaceKeepingExpiry("nodes/one", "up")::commit)
+                .hasMessage(tooOld);
+        assertThat(nodes.get("one")).contains("starting");
     }
 
     /** As in a rolling restart, where the old process ends after the new one has begun. */
