@@ -7,7 +7,9 @@ import io.balsa.cli.bulk.Export;
 import io.balsa.cli.bulk.Import;
 import io.balsa.cli.bulk.Leases;
 import io.balsa.cli.bulk.RemoteKeys;
+import io.balsa.client.RefusedException;
 import io.balsa.client.delivery.Freshness;
+import io.balsa.client.delivery.Outcome;
 import io.balsa.kv.KvCommand;
 import io.balsa.kv.KvQuery;
 import io.balsa.kv.KvReply;
@@ -16,6 +18,7 @@ import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Optional;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import picocli.CommandLine.Command;
@@ -38,7 +41,10 @@ final class BulkVerbs {
             })
     static final class ExportVerb extends Verb {
         @Parameters(paramLabel = "PREFIX", arity = "0..1", description = "Default: all keys.")
-        private String prefix = "";
+        private Optional<String> prefix = Optional.empty();
+
+        @Option(names = "--prefix", paramLabel = "PREFIX", description = "The same as PREFIX.")
+        private Optional<String> prefixOption = Optional.empty();
 
         @Option(
                 names = "--file",
@@ -59,8 +65,12 @@ final class BulkVerbs {
             if (overwrites && file.equals(STANDARD)) {
                 throw Failure.usage("--overwrite is for a file", "add --file FILE");
             }
+            if (prefix.isPresent() && prefixOption.isPresent()) {
+                throw Failure.usage("there are two prefixes", "give one, with or without --prefix");
+            }
+            byte[] chosen = bytes(prefix.or(() -> prefixOption).orElse(""));
             onKeys(client, keys -> {
-                Export export = new Export(keys, client.output(), bytes(prefix), !withoutExpiries);
+                Export export = new Export(keys, client.output(), chosen, !withoutExpiries);
                 if (file.equals(STANDARD)) {
                     export.print();
                 } else {
@@ -83,7 +93,7 @@ final class BulkVerbs {
         @Option(names = "--dry-run", description = "Lists the keys that have another value, and writes nothing.")
         private boolean dryRun;
 
-        @Option(names = "--overwrite", description = "Replaces other values.")
+        @Option(names = "--overwrite", description = "Replaces other values, and times to live.")
         private boolean overwrites;
 
         @Option(names = "--keep-existing", description = "Keeps other values, and imports the rest.")
@@ -119,7 +129,7 @@ final class BulkVerbs {
             if (overwrites && keepsExisting) {
                 throw Failure.usage("--overwrite and --keep-existing contradict each other", "give one of them");
             }
-            if (prefix.or(() -> toPrefix).filter(String::isEmpty).isPresent()) {
+            if (prefix.equals(Optional.of("")) || toPrefix.equals(Optional.of(""))) {
                 throw Failure.usage(
                         "the prefix is empty, as an unset variable of the shell is",
                         "give one, or leave out the option");
@@ -204,15 +214,24 @@ final class BulkVerbs {
             int writes = transaction.writes().size();
             sent += writes;
             return () -> {
+                if (Verb.await(applied.handle((done, failure) -> isTooLarge(failure)))) {
+                    sent -= writes;
+                    return Result.TOO_LARGE;
+                }
                 KvReply.Status status =
                         KeyValueVerbs.reply(Verb.await(applied).reply()).status();
                 if (status == KvReply.Status.MISMATCH) {
-                    return false;
+                    return Result.MISMATCH;
                 }
                 KeyValueVerbs.check(client, new LinkedHashMap<>(), status);
                 confirmed += writes;
-                return true;
+                return Result.DONE;
             };
+        }
+
+        private static boolean isTooLarge(Throwable failure) {
+            Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+            return cause instanceof RefusedException refused && refused.refusal() == Outcome.Refusal.TOO_LARGE;
         }
 
         @Override

@@ -44,6 +44,8 @@ final class BulkVerbsTest {
         assertThat(client.run("export").text()).isEqualTo(EXPORT);
         assertThat(client.run("-o", "text", "get", "app/binary").out()).containsExactly(-1, 0, '\n');
         assertThat(client.run("export", "app/").text().lines()).hasSize(5);
+        assertThat(client.run("export", "--prefix", "app/").text().lines()).hasSize(5);
+        assertThat(client.run("export", "--prefix", "app/", "timed").code()).isEqualTo(2);
     }
 
     @Test
@@ -122,8 +124,43 @@ final class BulkVerbsTest {
         assertThat(cluster.entries()).isEqualTo(2);
         assertThat(client.run("import", "--keep-existing").text()).isEqualTo("created 4, kept 1; 0 unchanged\n");
         assertThat(client.run("get", "app/empty").text()).isEqualTo("mine\n");
+        assertThat(client.run("import", "--overwrite").text()).isEqualTo("created 0, overwrote 2; 3 unchanged\n");
+        assertThat(client.run("export").text()).isEqualTo(EXPORT);
+    }
+
+    @Test
+    void aDryRunSaysThatAConflictWouldStopTheImport() {
+        client.with(EXPORT).run("put", "app/empty", "mine");
+
+        assertThat(client.run("import", "--dry-run").text()).contains("would import nothing without --overwrite");
+        assertThat(client.run("-o", "json", "import", "--dry-run").text()).contains("\"ok\":false");
+    }
+
+    @Test
+    void onlyOverwritingSetsTheTimeToLiveOfTheSameValue() {
+        client.with(EXPORT).run("put", "timed", "1", "--ttl", "5s");
+
+        assertThat(client.run("import").err()).contains("the time to live of 1 key with the same value stays");
+        assertThat(client.run("export").text()).contains("\"ttlMs\":5000");
         assertThat(client.run("import", "--overwrite").text()).isEqualTo("created 0, overwrote 1; 4 unchanged\n");
         assertThat(client.run("export").text()).isEqualTo(EXPORT);
+    }
+
+    @Test
+    void aPairThatTheNodesRefuseForItsSizeIsNamed() {
+        cluster.failCommandsAfter(0, new RefusedException(Outcome.Refusal.TOO_LARGE, "too large"));
+
+        Result refused = client.with(EXPORT).run("import");
+
+        assertThat(refused.code()).isEqualTo(2);
+        assertThat(refused.err()).contains("error: the key \"app/binary\"", "raft.max-command-size of the nodes");
+    }
+
+    @Test
+    void aNewPrefixIsShownOnOneKey() {
+        assertThat(client.with(EXPORT).run("import", "--to-prefix", "trial").err())
+                .containsOnlyOnce("becomes")
+                .contains("\"app/binary\" becomes \"trialapp/binary\"");
     }
 
     @Test
@@ -189,6 +226,8 @@ final class BulkVerbsTest {
     @Test
     void anEmptyPrefixIsTakenForAnUnsetVariable() {
         assertThat(client.with(EXPORT).run("import", "--to-prefix", "").code()).isEqualTo(2);
+        assertThat(client.run("import", "--prefix", "app/", "--to-prefix", "").code())
+                .isEqualTo(2);
         client.run("import");
 
         assertThat(client.run("del", "--prefix", "").code()).isEqualTo(2);

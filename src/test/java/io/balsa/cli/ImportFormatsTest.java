@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.cli.ClientProcess.Result;
+import io.balsa.protocol.Request;
 import java.nio.charset.Charset;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -11,7 +12,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What {@code import} makes of the files of other systems. The samples are from etcd 3.4 and Consul 1.7. */
+/**
+ * What {@code import} makes of the files of other systems. The sample of etcd is from version 3.4. That of Consul is
+ * written by hand, and also has a null, as Consul's HTTP API writes for an empty value.
+ */
 final class ImportFormatsTest {
     private static final String ETCD = """
             {"header":{"cluster_id":18313758221820662318,"member_id":11474789679860133653,"revision":5,"raft_term":2},\
@@ -77,12 +81,32 @@ final class ImportFormatsTest {
         assertThat(client.with(input).run("import").text()).startsWith("created 0,");
     }
 
-    @Test
-    void pagesMayFollowEachOther() {
-        String first = "{\"kvs\":[{\"key\":\"YQ==\",\"value\":\"MQ==\"}],\"more\":true}\n";
+    /** The sample has three keys, so it continues only a page that has left three, or two and one that it repeats. */
+    @ParameterizedTest
+    @CsvSource({"4, false", "3, false", "2, true", "90, true"})
+    void pagesMayFollowEachOther(int count, boolean warns) {
+        String first = "{\"kvs\":[{\"key\":\"YQ==\",\"value\":\"MQ==\"}],\"more\":true,\"count\":" + count + "}\n";
 
-        assertThat(client.with(first + ETCD).run("import", "--leases", "skip").text())
-                .startsWith("created 3,");
+        Result imported = client.with(first + ETCD).run("import", "--leases", "skip");
+
+        assertThat(imported.text()).startsWith("created 3,");
+        assertThat(imported.err().contains("seems to lack " + (count - 1) + " key"))
+                .isEqualTo(warns);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            {'index':7,'entries':[],'next':null}                     | will stay for ever | true
+            {'index':7,'entries':[],'knowsExpiries':true}            | will stay for ever | false
+            [{'key':'k','flags':0,'value':'','namespace':'team'}]    | no namespaces      | true
+            [{'key':'k','flags':0,'value':'','partition':'east'}]    | no namespaces      | true
+            [{'key':'k','flags':0,'value':'','namespace':'default'}] | no namespaces      | false
+            """)
+    void whatIsLostGetsAWarning(String input, String warning, boolean warns) {
+        Result imported = client.with(input.replace('\'', '"')).run("import");
+
+        assertThat(imported.code()).isZero();
+        assertThat(imported.err().contains(warning)).isEqualTo(warns);
     }
 
     @ParameterizedTest
@@ -98,16 +122,19 @@ final class ImportFormatsTest {
             {'kvs':[{'key':'YQ==','value':'a b'}]}                  | record 1: "value" is not in base64
             [{'key':'k','value':'test'}]                            | may be text or base64
             {'entries':[~{'key':'a','value':''},~{'key':'b'}]}      | line 3, column 1, record 2: it has no "value"
-            {'entries':[{'key':'a','value':''}~{'key':'b'}]}        | line 2, column 1: this is not JSON
+            {'entries':[{'key':'a','value':''}~{'key':'b'}]}        | line 2, column 1: a comma or a colon is missing
+            {'entries':[{'key':'a','value':''},~]}                  | line 1, column 35: remove this comma
+            []~{'entries':[,]}                                      | this is not JSON in UTF-8 or UTF-16; nothing
+            {'entries':[],'entries':[]}                             | the field "entries" is given twice
             {'entries':[{'key':'','value':''}]}                     | the key would have 0 bytes
             {'entries':[{'key':'a','value':'','ttl':5}]}            | the field "ttl" is not known
             {'entries':[{'key':'a','value':'','ttlMs':0}]}          | "ttlMs" must be
             {'entries':[{'key':'a','value':'','encoding':'hex'}]}   | "encoding" must be
             {'entries':[{'key':'a','value':'x','valueBytes':9}]}    | was cut
             {'entries':[{'key':'a','value':{'b':1}}]}               | tojson
-            {'entries':[{'key':'a','value':'1','value':'2'}]}       | Duplicate field
+            {'entries':[{'key':'a','value':'1','value':'2'}]}       | record 1: the field "value" is given twice
             {'entries':[{'key':'a','value':'\\ud800'}]}             | surrogate
-            {'entries':[{'key':'a','value':'Grüße'}]}               | not JSON in UTF-8
+            {'entries':[{'key':'a','value':'Grüße'}]}               | this byte is not UTF-8
             """)
     void aMistakeIsNamedWithItsPlaceAndNothingIsWritten(String input, String message) {
         assertRefused(input.replace('\'', '"').replace('~', '\n'), message);
@@ -119,7 +146,7 @@ final class ImportFormatsTest {
         int most = cluster.maxCommandBytes();
 
         assertRefused(document.replace("KEY", "k".repeat(4097)), "record 2: the key would have 4097 bytes");
-        assertRefused(document.replace("VALUE", "v".repeat(most + 1)), "record 2: the value of \"KEY\" has");
+        assertRefused(document.replace("VALUE", "v".repeat(most + Request.ROOM)), "record 2: the value of \"KEY\" has");
         assertRefused(document.replace("VALUE", "v".repeat(5 * most + 100_000)), "record 2: a text is longer");
     }
 

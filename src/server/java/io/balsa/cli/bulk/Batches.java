@@ -1,7 +1,6 @@
 package io.balsa.cli.bulk;
 
 import io.balsa.kv.KvCommand;
-import io.balsa.protocol.Request;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,7 +9,7 @@ import java.util.Queue;
 
 /**
  * Sends writes as transactions, a few at a time. The cluster may apply these in any order, so each key must have only
- * one write.
+ * one write. A batch that is refused for its size is sent again in halves, and the later ones are smaller.
  */
 final class Batches {
     /** Small enough that the commands of other clients do not wait long behind a batch. */
@@ -23,13 +22,18 @@ final class Batches {
 
     private final RemoteKeys keys;
     private final Progress progress;
-    private final int mostBytes;
     private final Queue<InFlight> inFlight = new ArrayDeque<>();
-    private final List<KvCommand.Condition> conditions = new ArrayList<>();
-    private final List<KvCommand> writes = new ArrayList<>();
+    private final List<Part> parts = new ArrayList<>();
+    private int mostBytes;
     private int bytes = HEAD_BYTES;
 
-    private record InFlight(RemoteKeys.Sent sent, int writes) {}
+    private record Part(KvCommand write, boolean onlyIfAbsent) {
+        int bytes() {
+            return Integer.BYTES + write.encode().length + (onlyIfAbsent ? 2 * Integer.BYTES + write.key().length : 0);
+        }
+    }
+
+    private record InFlight(RemoteKeys.Sent sent, List<Part> parts) {}
 
     /** @param progress counts the writes that the cluster has confirmed */
     Batches(RemoteKeys keys, Progress progress) {
@@ -38,53 +42,75 @@ final class Batches {
         this.mostBytes = Math.min(MOST_BYTES, keys.maxCommandBytes());
     }
 
-    /**
-     * Adds a write. The largest value under one of the longest keys leaves no room in a command for the condition, and
-     * is sent without it.
-     *
-     * @param onlyIfAbsent whether the write must fail if the key has a value
-     */
+    /** Returns the size of a transaction that has only this write. */
+    static int bytesAlone(KvCommand write) {
+        return HEAD_BYTES + new Part(write, false).bytes();
+    }
+
+    /** @param onlyIfAbsent whether the write must fail if the key has a value */
     void add(KvCommand write, boolean onlyIfAbsent) {
-        int writeBytes = Integer.BYTES + write.encode().length;
-        int conditionBytes = onlyIfAbsent ? 2 * Integer.BYTES + write.key().length : 0;
-        if (writes.size() == KvCommand.Transaction.MAX_PARTS || bytes + writeBytes + conditionBytes > mostBytes) {
+        Part part = new Part(write, onlyIfAbsent);
+        int partBytes = part.bytes();
+        if (parts.size() == KvCommand.Transaction.MAX_PARTS || bytes + partBytes > mostBytes) {
             send();
         }
-        bytes += writeBytes + conditionBytes;
-        writes.add(write);
-        if (onlyIfAbsent && bytes <= keys.maxCommandBytes() + Request.ROOM) {
-            conditions.add(new KvCommand.Condition(write.key(), Optional.empty()));
-        }
+        bytes += partBytes;
+        parts.add(part);
     }
 
     /** Sends the rest, and waits until the cluster has confirmed all writes. */
     void finish() {
         send();
         while (!inFlight.isEmpty()) {
-            confirmOldest();
+            confirm(inFlight.remove());
         }
     }
 
     private void send() {
-        if (writes.isEmpty()) {
+        if (parts.isEmpty()) {
             return;
         }
         if (inFlight.size() == MOST_IN_FLIGHT) {
-            confirmOldest();
+            confirm(inFlight.remove());
         }
-        KvCommand.Transaction batch = new KvCommand.Transaction(List.copyOf(conditions), List.copyOf(writes));
-        inFlight.add(new InFlight(keys.submit(batch), writes.size()));
-        conditions.clear();
-        writes.clear();
+        inFlight.add(submit(List.copyOf(parts)));
+        parts.clear();
         bytes = HEAD_BYTES;
     }
 
-    private void confirmOldest() {
-        InFlight oldest = inFlight.remove();
-        if (!oldest.sent().await()) {
-            throw overtaken();
+    private InFlight submit(List<Part> batch) {
+        List<KvCommand.Condition> conditions = batch.stream()
+                .filter(Part::onlyIfAbsent)
+                .map(part -> new KvCommand.Condition(part.write().key(), Optional.empty()))
+                .toList();
+        List<KvCommand> writes = batch.stream().map(Part::write).toList();
+        return new InFlight(keys.submit(new KvCommand.Transaction(conditions, writes)), batch);
+    }
+
+    private void confirm(InFlight batch) {
+        switch (batch.sent().await()) {
+            case DONE -> progress.add(batch.parts().size());
+            case MISMATCH -> throw overtaken();
+            case TOO_LARGE -> sendSmaller(batch.parts());
         }
-        progress.add(oldest.writes());
+    }
+
+    /** A pair that leaves no room in a command for its condition is sent without it. */
+    private void sendSmaller(List<Part> batch) {
+        Part first = batch.get(0);
+        if (batch.size() > 1) {
+            mostBytes = Math.min(mostBytes, batch.stream().mapToInt(Part::bytes).sum() / 2);
+            confirm(submit(batch.subList(0, batch.size() / 2)));
+            confirm(submit(batch.subList(batch.size() / 2, batch.size())));
+        } else if (first.onlyIfAbsent()) {
+            confirm(submit(List.of(new Part(first.write(), false))));
+        } else {
+            throw new BulkFailure(
+                    BulkFailure.Kind.USAGE,
+                    "the key " + Progress.quoted(first.write().key()) + " and its value need "
+                            + bytesAlone(first.write()) + " bytes, more than raft.max-command-size of the nodes",
+                    "leave it out, or raise that setting on all nodes");
+        }
     }
 
     static BulkFailure overtaken() {

@@ -24,6 +24,7 @@ public final class Import {
     private long created;
     private long unchanged;
     private long different;
+    private long withOwnTime;
     private byte[] firstDifferent;
 
     /** What happens to a key that has another value in the cluster. */
@@ -69,6 +70,11 @@ public final class Import {
                 requireNoConflict();
                 write(pairs);
             }
+            if (withOwnTime > 0) {
+                console.output()
+                        .remark("the time to live of " + Progress.keys(withOwnTime)
+                                + " with the same value stays as it is; --overwrite sets that of the input");
+            }
             return answer();
         }
     }
@@ -77,8 +83,7 @@ public final class Import {
         Progress progress = Progress.of(console.output(), "comparing", selected);
         PresentPairs present = new PresentPairs(keys);
         pairs.forEach(pair -> {
-            Found found = present.compare(pair);
-            count(pair, found);
+            Found found = count(pair, present.compare(pair));
             if (found == Found.ANOTHER && options.dryRun()) {
                 console.print(differs(pair.key()));
             }
@@ -91,16 +96,27 @@ public final class Import {
         }
     }
 
-    private void count(Listed pair, Found found) {
+    /** Two times to live are never equal, because one of them runs. So an import that overwrites sets each one. */
+    private Found count(Listed pair, Found compared) {
+        boolean hasOwnTime = compared == Found.THE_SAME && pair.ttlMillis().isPresent();
+        Found found = hasOwnTime && options.conflicts() == Conflicts.OVERWRITE ? Found.ANOTHER : compared;
         switch (found) {
             case NOTHING -> created++;
-            case THE_SAME -> unchanged++;
+            case THE_SAME -> {
+                unchanged++;
+                withOwnTime += hasOwnTime ? 1 : 0;
+            }
             case ANOTHER -> firstDifferent = different++ == 0 ? pair.key() : firstDifferent;
         }
+        return found;
+    }
+
+    private boolean hasConflict() {
+        return different > 0 && options.conflicts() == Conflicts.REFUSE;
     }
 
     private void requireNoConflict() {
-        if (different > 0 && options.conflicts() == Conflicts.REFUSE) {
+        if (hasConflict()) {
             throw new BulkFailure(
                     BulkFailure.Kind.UNSAFE,
                     "this would overwrite " + Progress.keys(different) + " with another value or expiry, the first is "
@@ -119,22 +135,22 @@ public final class Import {
         created = 0;
         unchanged = 0;
         different = 0;
+        withOwnTime = 0;
         Batches batches = new Batches(keys, Progress.of(console.output(), "writing", toWrite));
         PresentPairs present = new PresentPairs(keys);
         pairs.forEach(pair -> {
-            Found found = present.compare(pair);
-            count(pair, found);
+            Found found = count(pair, present.compare(pair));
             if (found == Found.NOTHING || (found == Found.ANOTHER && overwrites)) {
                 batches.add(command(pair), !overwrites);
             }
         });
         batches.finish();
-        if (different > 0 && options.conflicts() == Conflicts.REFUSE) {
+        if (hasConflict()) {
             throw Batches.overtaken();
         }
     }
 
-    private static KvCommand command(Listed pair) {
+    static KvCommand command(Listed pair) {
         return pair.ttlMillis().isPresent()
                 ? new KvCommand.PutExpiring(pair.key(), pair.ttlMillis().getAsLong(), pair.value())
                 : new KvCommand.Put(pair.key(), pair.value());
@@ -149,7 +165,7 @@ public final class Import {
     private Answer answer() {
         boolean keeps = options.conflicts() == Conflicts.KEEP;
         Map<String, Object> json = new LinkedHashMap<>();
-        json.put("ok", true);
+        json.put("ok", !hasConflict());
         json.put("dryRun", options.dryRun());
         json.put("created", created);
         json.put("overwritten", keeps ? 0 : different);
@@ -158,6 +174,7 @@ public final class Import {
         String line = options.dryRun()
                 ? "would create " + created + (keeps ? ", keep " : ", overwrite ") + different
                 : "created " + created + (keeps ? ", kept " : ", overwrote ") + different;
-        return Answer.of(json, line + "; " + unchanged + " unchanged");
+        String unless = hasConflict() ? "; would import nothing without --overwrite or --keep-existing" : "";
+        return Answer.of(json, line + "; " + unchanged + " unchanged" + unless);
     }
 }

@@ -10,9 +10,11 @@ import io.balsa.kv.KvReply.Listed;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -30,11 +32,19 @@ final class PairReader {
     private boolean inRecord;
     private long records;
     private long withFlags;
+    private long withNamespace;
     private long withValue;
+    private boolean inFirstDocument;
     private boolean knowsExpiries = true;
 
     /** Whether the last document says that there are more pairs. */
     private boolean isPartial;
+
+    /** How many keys follow after the last document, if that is a page of etcd. */
+    private long promised;
+
+    /** How many keys were promised by pages that the next document does not continue. */
+    private long missing;
 
     /** @param pairs gets each pair, and may ask for its {@link #place} */
     PairReader(JsonInput input, Consumer<Listed> pairs) {
@@ -49,11 +59,13 @@ final class PairReader {
             if (parser.nextToken() == null) {
                 throw BulkFailure.badInput(input.name() + " is empty", "check the program that has written it");
             }
+            inFirstDocument = true;
             do {
                 readDocument();
+                inFirstDocument = false;
             } while (parser.nextToken() != null);
         } catch (IOException e) {
-            throw input.failure(placeOf(e), e);
+            throw input.failure(placeOf(e), e, inFirstDocument);
         }
         if (isPartial) {
             throw BulkFailure.badInput(
@@ -73,6 +85,14 @@ final class PairReader {
         if (withFlags > 0) {
             warnings.add("Balsa has no flags: those of " + Progress.keys(withFlags) + " are not imported");
         }
+        if (withNamespace > 0) {
+            warnings.add("Balsa has no namespaces or partitions: those of " + Progress.keys(withNamespace)
+                    + " are not imported; --to-prefix keeps them apart");
+        }
+        if (missing > 0) {
+            warnings.add(input.name() + " seems to lack " + Progress.keys(missing)
+                    + ": a page says \"more\", and the next one does not continue it; get them without --limit");
+        }
         if (!knowsExpiries) {
             warnings.add(input.name() + " does not say which keys expire, so all of them will stay for ever");
         }
@@ -83,6 +103,7 @@ final class PairReader {
         isPartial = false;
         if (parser.hasToken(JsonToken.START_ARRAY)) {
             readRecords(Optional.empty());
+            notePage(0, 0);
         } else if (parser.hasToken(JsonToken.START_OBJECT)) {
             readObject();
         } else {
@@ -92,16 +113,40 @@ final class PairReader {
 
     private void readObject() throws IOException {
         long before = records;
-        boolean promisesKeys = false;
-        for (String field = parser.nextFieldName(); field != null; field = parser.nextFieldName()) {
-            parser.nextToken();
-            promisesKeys |= field.equals("count") && !parser.getText().equals("0");
+        long count = 0;
+        Set<String> names = new HashSet<>();
+        while (nextField(names)) {
+            String field = parser.currentName();
+            count = field.equals("count") ? parser.getValueAsLong() : count;
             readField(field);
             parser.skipChildren();
         }
-        if (promisesKeys && records == before) {
+        if (count > 0 && records == before) {
             throw mistake("this output of etcd has a count, but no keys", "get them without --count-only");
         }
+        if (names.contains("index") && !names.contains("knowsExpiries")) { // a listing over HTTP of version 1.0
+            knowsExpiries = false;
+        }
+        notePage(count, records - before);
+    }
+
+    /** The count of etcd is that of a page and all after it. The next page may begin with the last key once more. */
+    private void notePage(long count, long pageRecords) {
+        missing += count == promised || count == promised + 1 ? 0 : promised;
+        promised = isPartial ? Math.max(0, count - pageRecords) : 0;
+    }
+
+    /** Moves to the value of the next field, and adds its name. Returns false at the end of the object. */
+    private boolean nextField(Set<String> names) throws IOException {
+        String field = parser.nextFieldName();
+        if (field == null) {
+            return false;
+        }
+        if (!names.add(field)) {
+            throw mistake("the field " + quoted(field) + " is given twice", "remove one of them");
+        }
+        parser.nextToken();
+        return true;
     }
 
     private void readField(String field) throws IOException {
@@ -163,11 +208,18 @@ final class PairReader {
             Format format = known.isPresent() ? known.get() : Format.of(fields);
             requireKnown(format, fields);
             withFlags += Format.isSet(fields, "flags") ? 1 : 0;
+            withNamespace += hasNamespace(fields) ? 1 : 0;
             withValue += fields.containsKey(Format.VALUE) ? 1 : 0;
             return format.pair(fields);
         } catch (Format.Mistake mistake) {
             throw BulkFailure.badInput(place() + ": " + mistake.getMessage(), "correct this record, or remove it");
         }
+    }
+
+    private static boolean hasNamespace(Map<String, String> fields) {
+        Set<String> none = Set.of("", "default");
+        return !none.contains(fields.getOrDefault("namespace", ""))
+                || !none.contains(fields.getOrDefault("partition", ""));
     }
 
     private static void requireKnown(Format format, Map<String, String> fields) throws Format.Mistake {
@@ -185,9 +237,11 @@ final class PairReader {
             throw mistake("a record must be an object", JsonInput.FORMATS);
         }
         Map<String, String> fields = new HashMap<>();
-        for (String field = parser.nextFieldName(); field != null; field = parser.nextFieldName()) {
-            JsonToken token = parser.nextToken();
-            if (token.isStructStart() || fields.size() == MOST_FIELDS) {
+        Set<String> names = new HashSet<>();
+        while (nextField(names)) {
+            String field = parser.currentName();
+            JsonToken token = parser.currentToken();
+            if (token.isStructStart() || names.size() > MOST_FIELDS) {
                 throw mistake(
                         "a record cannot have this " + quoted(field),
                         "a value that is JSON must be a text between quotation marks, as jq's tojson makes it");

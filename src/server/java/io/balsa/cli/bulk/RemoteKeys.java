@@ -10,8 +10,16 @@ import io.balsa.kv.KvReply;
 public interface RemoteKeys {
     /** A transaction that was sent. */
     interface Sent {
-        /** Waits for the result, and returns whether all conditions have held. */
-        boolean await();
+        Result await();
+    }
+
+    /** How a transaction has ended. */
+    enum Result {
+        DONE,
+        /** A condition has not held. */
+        MISMATCH,
+        /** The client or the nodes have refused it for its size. Their limits may differ. */
+        TOO_LARGE
     }
 
     /** Reads one page, linearizably. */

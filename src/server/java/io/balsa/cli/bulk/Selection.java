@@ -2,6 +2,7 @@ package io.balsa.cli.bulk;
 
 import io.balsa.kv.KvCommand;
 import io.balsa.kv.KvReply.Listed;
+import io.balsa.protocol.Request;
 import io.balsa.show.Output;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -20,6 +21,7 @@ final class Selection {
     private long outside;
     private long leased;
     private byte[] firstLeased;
+    private Optional<String> firstRenaming = Optional.empty();
 
     Selection(JsonInput input, Import.Options options, int maxValueBytes, SortedFile sorted, Output output) {
         this.options = options;
@@ -46,6 +48,7 @@ final class Selection {
                         ? ""
                         : "; left out " + outside + " without the prefix " + Progress.quoted(options.prefix()))
                 + (skipped == 0 ? "" : "; left out " + skipped + " with a lease"));
+        firstRenaming.ifPresent(output::remark);
         return selected;
     }
 
@@ -71,13 +74,18 @@ final class Selection {
                             + KvCommand.MAX_KEY_BYTES,
                     "correct this record, or remove it");
         }
-        if (pair.value().length > maxValueBytes) {
+        Listed renamed = new Listed(key, pair.value(), pair.valueBytes(), ttlMillis);
+        long room = (long) maxValueBytes + Request.ROOM - Batches.bytesAlone(Import.command(renamed));
+        if (room < 0) {
             throw BulkFailure.badInput(
                     reader.place() + ": the value of " + Progress.quoted(pair.key()) + " has " + pair.value().length
-                            + " bytes, and at most " + maxValueBytes + " are allowed",
+                            + " bytes, and at most " + (pair.value().length + room) + " are allowed",
                     JsonInput.RAISE_LIMIT);
         }
-        sorted.add(new Listed(key, pair.value(), pair.valueBytes(), ttlMillis));
+        if (selected == 0 && options.toPrefix().isPresent()) {
+            firstRenaming = Optional.of(Progress.quoted(pair.key()) + " becomes " + Progress.quoted(key));
+        }
+        sorted.add(renamed);
         selected++;
     }
 

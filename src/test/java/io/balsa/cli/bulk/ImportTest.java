@@ -41,6 +41,8 @@ final class ImportTest {
     private static final class Store implements RemoteKeys {
         private final KeyValueMachine machine = new KeyValueMachine();
         private Runnable beforeTransaction = () -> {};
+        private int nodesLimit = MAX_COMMAND_BYTES;
+        private int refusals;
         private long index;
         private int queries;
         private int inFlight;
@@ -62,12 +64,15 @@ final class ImportTest {
 
         @Override
         public Sent submit(KvCommand.Transaction transaction) {
-            assertThat(transaction.encode().length).isLessThanOrEqualTo(MAX_COMMAND_BYTES + Request.ROOM);
+            if (transaction.encode().length > nodesLimit + Request.ROOM) {
+                refusals++;
+                return () -> Result.TOO_LARGE;
+            }
             mostInFlight = Math.max(mostInFlight, ++inFlight);
             return () -> {
                 inFlight--;
                 beforeTransaction.run();
-                return machine.apply(++index, transaction.encode())[0] == 0;
+                return machine.apply(++index, transaction.encode())[0] == 0 ? Result.DONE : Result.MISMATCH;
             };
         }
 
@@ -85,8 +90,7 @@ final class ImportTest {
         }
     }
 
-    private record Streams(
-            Output output, Optional<InputStream> input, Answer.Format format, Optional<Path> configuration)
+    record Streams(Output output, Optional<InputStream> input, Answer.Format format, Optional<Path> configuration)
             implements Console {}
 
     @Test
@@ -120,6 +124,23 @@ final class ImportTest {
         run(Stream.of("a", "k".repeat(KvCommand.MAX_KEY_BYTES), "z"), "v".repeat(MAX_COMMAND_BYTES));
 
         assertThat(store.machine.size()).isEqualTo(3);
+    }
+
+    @Test
+    void batchesShrinkToWhatTheNodesTake() {
+        store.nodesLimit = 1024;
+
+        run(IntStream.range(0, 20_000).mapToObj(i -> "k" + i), "v");
+
+        assertThat(store.machine.size()).isEqualTo(20_000);
+        assertThat(store.refusals).isBetween(1, 6);
+    }
+
+    @Test
+    void aValueAboveTheSettingIsImportedIfACommandHoldsIt() {
+        run(Stream.of("k"), "v".repeat(MAX_COMMAND_BYTES + Request.ROOM - 100));
+
+        assertThat(store.machine.size()).isOne();
     }
 
     @Test
