@@ -2,8 +2,8 @@ package io.balsa.config;
 
 import com.typesafe.config.Config;
 import io.balsa.InternalApi;
-import io.balsa.config.system.PekkoVersions;
 import io.balsa.model.PeerAddress;
+import io.balsa.platform.PekkoVersions;
 import io.balsa.threads.QueuedLogger;
 import java.util.ArrayList;
 import java.util.List;

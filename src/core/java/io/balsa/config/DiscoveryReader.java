@@ -2,9 +2,9 @@ package io.balsa.config;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigValueFactory;
-import io.balsa.config.lookup.ThisHost;
 import io.balsa.model.AddressPattern;
 import io.balsa.model.NodeId;
+import io.balsa.platform.lookup.ThisHost;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;

@@ -10,7 +10,7 @@ import io.balsa.LowLevel;
 import io.balsa.config.file.UnexpandedPath;
 import io.balsa.model.HostName;
 import io.balsa.model.NodeId;
-import io.balsa.model.Platform;
+import io.balsa.model.OperatingSystem;
 import io.balsa.tls.CertificateIdentity;
 import io.balsa.tls.KeyFiles;
 import io.balsa.tls.TlsFiles;
@@ -50,7 +50,7 @@ public final class PekkoSettings {
             RequiredPekkoEntries.JACKSON_MODULES,
             RequiredPekkoEntries.MODULES,
             "pekko.scheduler.implementation",
-            "io.balsa.config.system.SleepingScheduler",
+            "io.balsa.platform.SleepingScheduler",
             "pekko.stream.materializer.io.tcp.coalesce-writes",
             0,
             "pekko.java-flight-recorder.enabled",
@@ -98,7 +98,7 @@ public final class PekkoSettings {
         if (ActorSystemCheck.isCluster(complete) && isOfFile(complete, UNTRUSTED)) {
             complete = complete.withValue(UNTRUSTED, ConfigValueFactory.fromAnyRef(false, PROVIDER));
         }
-        if (Platform.isWindows() && isOfFile(complete, TICK)) { // Pekko refuses a shorter tick there
+        if (OperatingSystem.isWindows() && isOfFile(complete, TICK)) { // Pekko refuses a shorter tick there
             complete = complete.withValue(TICK, ConfigValueFactory.fromAnyRef(LONGEST_TICK + " ms", "Windows"));
         }
         // Handshakes take long, and the files of keys and tokens may be on a disk that hangs.

@@ -7,7 +7,7 @@ import com.typesafe.config.ConfigList;
 import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueFactory;
-import io.balsa.config.system.PekkoInternals.PathPatterns;
+import io.balsa.platform.PekkoInternals.PathPatterns;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashSet;

@@ -8,9 +8,8 @@
  *   <li>{@code UnknownKeys}, {@code StrayKeys}, {@code IgnoredPekkoKeys} and {@code DoubtfulValues} find what would be
  *       ignored or misread.
  *   <li>{@link io.balsa.config.PekkoSettings} adds the settings of Pekko that Balsa needs.
- *   <li>{@code config.file} finds mistakes in files, {@link io.balsa.config.host} starts actor systems, and {@link
- *       io.balsa.config.system} checks the libraries. {@code config.lookup} resolves host names, and {@code tls} reads
- *       keys and tokens.
+ *   <li>{@code config.file} finds mistakes in files, and {@code tls} reads keys and tokens. {@code platform} checks the
+ *       libraries and starts actor systems.
  * </ul>
  *
  * <p>{@code reference.conf} explains every key, and the configuration page of the manual is generated from it. To add a

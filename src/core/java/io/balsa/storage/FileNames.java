@@ -1,6 +1,6 @@
 package io.balsa.storage;
 
-import io.balsa.model.Platform;
+import io.balsa.model.OperatingSystem;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -15,7 +15,7 @@ interface FileNames {
     FileNames DIRECT = new FileNames() {};
 
     static FileNames ofThisSystem() {
-        return Platform.isWindows() ? new WindowsNames(DIRECT, Duration.ofSeconds(1)) : DIRECT;
+        return OperatingSystem.isWindows() ? new WindowsNames(DIRECT, Duration.ofSeconds(1)) : DIRECT;
     }
 
     /** Renames a file, and replaces the one that had the new name. */

@@ -15,7 +15,7 @@
  * will call no machine but that of the locks: {@code SharingExecutor.userCodeHasEnded}.
  *
  * <p>A thread that is stuck delays the tasks of other pools only for some milliseconds: {@code Borrower} has the
- * limits. {@code config.host.SharedThreads} says which dispatchers take part.
+ * limits. {@code platform.host.SharedThreads} says which dispatchers take part.
  */
 @InternalApi
 package io.balsa.threads;

@@ -1,6 +1,6 @@
 package io.balsa.tls;
 
-import io.balsa.config.system.PekkoVersions;
+import io.balsa.platform.PekkoVersions;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;

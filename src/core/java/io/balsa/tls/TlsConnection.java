@@ -1,7 +1,7 @@
 package io.balsa.tls;
 
-import io.balsa.config.system.PekkoInternals;
-import io.balsa.config.system.SelfTest;
+import io.balsa.platform.PekkoInternals;
+import io.balsa.platform.SelfTest;
 import io.balsa.threads.Waits;
 import java.security.GeneralSecurityException;
 import java.time.Duration;

@@ -6,8 +6,8 @@ import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import io.balsa.InternalApi;
 import io.balsa.model.EntryId;
 import io.balsa.model.NodeId;
+import io.balsa.model.OperatingSystem;
 import io.balsa.model.OwnerOnly;
-import io.balsa.model.Platform;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -76,7 +76,7 @@ public final class JsonLines implements AutoCloseable {
 
     private static void lock(FileChannel file) throws IOException {
         try {
-            if (file.tryLock(Platform.LOCKED_BYTE, 1, false) != null) {
+            if (file.tryLock(OperatingSystem.LOCKED_BYTE, 1, false) != null) {
                 return;
             }
         } catch (OverlappingFileLockException sameProcess) {

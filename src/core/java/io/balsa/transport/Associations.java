@@ -1,8 +1,8 @@
 package io.balsa.transport;
 
-import io.balsa.config.system.PekkoInternals.Artery;
-import io.balsa.config.system.PekkoInternals.Peer;
-import io.balsa.config.system.SelfTest;
+import io.balsa.platform.PekkoInternals.Artery;
+import io.balsa.platform.PekkoInternals.Peer;
+import io.balsa.platform.SelfTest;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

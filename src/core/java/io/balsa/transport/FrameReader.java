@@ -1,7 +1,7 @@
 package io.balsa.transport;
 
-import io.balsa.config.system.PekkoInternals;
-import io.balsa.config.system.SelfTest;
+import io.balsa.platform.PekkoInternals;
+import io.balsa.platform.SelfTest;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.balsa.transport;
 
-import io.balsa.config.system.PekkoInternals.Streams;
+import io.balsa.platform.PekkoInternals.Streams;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.dispatch.Envelope;
 import org.apache.pekko.dispatch.MessageQueue;

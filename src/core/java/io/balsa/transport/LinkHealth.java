@@ -92,7 +92,7 @@ final class LinkHealth {
     }
 
     /**
-     * @param used see {@link io.balsa.config.system.PekkoInternals.Peer#usedAt}
+     * @param used see {@link io.balsa.platform.PekkoInternals.Peer#usedAt}
      * @param answered when bytes last arrived on the process's control connection, ns; empty if none is open
      * @param onlyAsks see {@link InboundConnection#onlyAsks}; such bytes show that the process lives, but not that the
      *     connections lead to it

@@ -1,7 +1,7 @@
 package io.balsa.transport;
 
-import io.balsa.config.system.PekkoInternals;
-import io.balsa.config.system.PekkoInternals.Peer;
+import io.balsa.platform.PekkoInternals;
+import io.balsa.platform.PekkoInternals.Peer;
 import io.balsa.tls.RateLimitedLogger;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -2,8 +2,8 @@ package io.balsa.transport;
 
 import com.typesafe.config.Config;
 import io.balsa.InternalApi;
-import io.balsa.config.system.PekkoVersions;
-import io.balsa.config.system.SelfTest;
+import io.balsa.platform.PekkoVersions;
+import io.balsa.platform.SelfTest;
 import io.balsa.threads.QueuedLogger;
 import io.balsa.threads.Waits;
 import io.balsa.tls.ArteryTls;

@@ -2,7 +2,7 @@ package io.balsa.transport;
 
 import com.typesafe.config.Config;
 import io.balsa.InternalApi;
-import io.balsa.config.system.PekkoVersions;
+import io.balsa.platform.PekkoVersions;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.dispatch.MailboxType;

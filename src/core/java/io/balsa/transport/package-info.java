@@ -3,7 +3,7 @@
  *
  * <p>Pekko checks the length of incoming frames only since 1.7.1, and does not limit the number of connections, so any
  * process that reaches the port could use up the memory of a node. This package checks the data before Pekko's streams
- * receive it. It depends on their internals, through {@code config.system.PekkoInternals}, so {@link
+ * receive it. It depends on their internals, through {@code platform.PekkoInternals}, so {@link
  * io.balsa.transport.PeerPortCheck} tests them at every start.
  *
  * <p>{@link io.balsa.transport.StreamMailbox} gives Artery's actors a mailbox that passes incoming bytes to

@@ -1,6 +1,6 @@
 package io.balsa.warmup;
 
-import io.balsa.config.system.MessageSerializer;
+import io.balsa.platform.MessageSerializer;
 import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.ClientRequest;
 import io.balsa.protocol.Hello;

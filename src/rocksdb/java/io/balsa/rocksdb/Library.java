@@ -1,7 +1,7 @@
 package io.balsa.rocksdb;
 
+import io.balsa.model.OperatingSystem;
 import io.balsa.model.OwnerOnly;
-import io.balsa.model.Platform;
 import io.balsa.storage.FolderRefusedException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -32,8 +32,9 @@ final class Library {
      * fixed place among the user's own temporary files.
      */
     static synchronized void load(Path inDataFolder) {
-        Path folder =
-                Platform.isWindows() ? Path.of(System.getProperty("java.io.tmpdir"), "balsa-rocksdb") : inDataFolder;
+        Path folder = OperatingSystem.isWindows()
+                ? Path.of(System.getProperty("java.io.tmpdir"), "balsa-rocksdb")
+                : inDataFolder;
         List<Throwable> failures = new ArrayList<>();
         for (Optional<Path> place : List.of(Optional.of(folder), Optional.<Path>empty())) {
             try {

@@ -1,5 +1,7 @@
 package io.balsa.cli;
 
+import io.balsa.cli.bench.ClosedLoop;
+import io.balsa.cli.bench.LoadResult;
 import io.balsa.kv.KvCommand;
 import io.balsa.show.Answer;
 import java.nio.charset.StandardCharsets;

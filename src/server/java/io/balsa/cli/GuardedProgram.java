@@ -1,5 +1,9 @@
 package io.balsa.cli;
 
+import io.balsa.cli.program.CallerContext;
+import io.balsa.cli.program.ProgramProcesses;
+import io.balsa.cli.program.StopLimits;
+import io.balsa.cli.program.Watchdog;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.time.Duration;

@@ -1,5 +1,7 @@
 package io.balsa.cli;
 
+import io.balsa.cli.prompt.HistoryFile;
+import io.balsa.cli.prompt.Suggestions;
 import io.balsa.threads.TimerThread;
 import java.io.BufferedReader;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.balsa.cli;
 
-import io.balsa.model.Platform;
+import io.balsa.model.OperatingSystem;
 import java.io.Console;
 import java.nio.charset.Charset;
 import java.util.Optional;
@@ -11,7 +11,7 @@ final class WindowsConsole {
 
     /** Returns whether this is Windows, and both standard input and output are its console. */
     static boolean isAttached() {
-        Console console = Platform.isWindows() ? System.console() : null;
+        Console console = OperatingSystem.isWindows() ? System.console() : null;
         try {
             // Java 22 has added this method, and may have a console although the streams are redirected.
             return console != null
@@ -26,7 +26,7 @@ final class WindowsConsole {
      * any other character by a similar one or a question mark. Variables reach it unchanged.
      */
     static Optional<Failure> changedArguments() {
-        String typed = Platform.isWindows() ? System.getenv("BALSA_ARGUMENTS") : null;
+        String typed = OperatingSystem.isWindows() ? System.getenv("BALSA_ARGUMENTS") : null;
         if (typed == null) {
             return Optional.empty();
         }

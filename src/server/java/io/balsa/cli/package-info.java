@@ -20,7 +20,8 @@
  * </ol>
  *
  * <p>The packages below: {@code offline} (verbs for data folders and backups), {@code bulk} (export, import, and
- * deleting a prefix) and {@code local} (clusters of processes on this machine, and {@code bin/demo.sh}).
+ * deleting a prefix), {@code program} (the processes under a lock), {@code bench}, {@code prompt}, and {@code local}
+ * (clusters of processes on this machine, and {@code bin/demo.sh}).
  */
 @InternalApi
 package io.balsa.cli;

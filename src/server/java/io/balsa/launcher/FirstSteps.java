@@ -3,8 +3,8 @@ package io.balsa.launcher;
 import io.balsa.cli.ExampleCluster;
 import io.balsa.config.NodeConfig;
 import io.balsa.http.HttpServer;
+import io.balsa.model.OperatingSystem;
 import io.balsa.model.PeerAddress;
-import io.balsa.model.Platform;
 import io.balsa.trace.RaftEvent;
 import java.nio.file.Path;
 import java.util.Map;
@@ -60,7 +60,7 @@ record FirstSteps(NodeConfig config, boolean keepsData, Path home, Map<String, S
         String endpoints = ExampleCluster.leadsTo(address, home, environment)
                 ? ""
                 : " --endpoints " + PeerAddress.parse(address).hostAndPort();
-        String client = (Platform.isWindows() ? windowsClient() : program("bin/client.sh")) + endpoints;
+        String client = (OperatingSystem.isWindows() ? windowsClient() : program("bin/client.sh")) + endpoints;
         String http = "http://" + config.http().host() + ":" + config.http().port() + "/";
         return """
 

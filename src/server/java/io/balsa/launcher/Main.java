@@ -1,7 +1,7 @@
 package io.balsa.launcher;
 
-import io.balsa.config.host.NameCache;
-import io.balsa.config.host.Preloading;
+import io.balsa.platform.host.NameCache;
+import io.balsa.platform.host.Preloading;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
 

@@ -30,7 +30,7 @@ final class PekkoBorder {
                         .map(type -> type.getName().replaceAll("\\$.*", ""))
                         .distinct())
                 .as("users of Pekko's internals: move a new use into PekkoInternals, and give it a self-test")
-                .containsExactlyInAnyOrder("io.balsa.config.system.PekkoInternals", "io.balsa.testkit.MessageFilter");
+                .containsExactlyInAnyOrder("io.balsa.platform.PekkoInternals", "io.balsa.testkit.MessageFilter");
     }
 
     /** The server brings its own Pekko. */

@@ -3,7 +3,7 @@ package io.balsa.bench;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.balsa.Applied;
-import io.balsa.cli.LoadResult;
+import io.balsa.cli.bench.LoadResult;
 import io.balsa.cli.local.LocalCluster;
 import io.balsa.client.RaftClient;
 import io.balsa.client.RequestQueue;

@@ -1,6 +1,6 @@
 package io.balsa.bench;
 
-import io.balsa.cli.LoadResult;
+import io.balsa.cli.bench.LoadResult;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.balsa.bench;
 
 import com.sun.management.ThreadMXBean;
-import io.balsa.cli.LoadResult;
+import io.balsa.cli.bench.LoadResult;
 import io.balsa.cli.local.LocalCluster;
 import io.balsa.cli.local.LocalFailure;
 import io.balsa.cli.local.NodeProcess;

@@ -1,6 +1,6 @@
 package io.balsa.bench;
 
-import io.balsa.cli.LoadResult;
+import io.balsa.cli.bench.LoadResult;
 import io.balsa.cli.local.LocalFailure;
 import java.io.IOException;
 import java.util.OptionalLong;

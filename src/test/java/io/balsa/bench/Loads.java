@@ -1,7 +1,7 @@
 package io.balsa.bench;
 
-import io.balsa.cli.ClosedLoop;
-import io.balsa.cli.LoadResult;
+import io.balsa.cli.bench.ClosedLoop;
+import io.balsa.cli.bench.LoadResult;
 import io.balsa.cli.local.LocalCluster;
 import io.balsa.cli.local.LocalFailure;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package io.balsa.bench;
 
-import io.balsa.cli.ClosedLoop;
-import io.balsa.cli.LatencyRecorder;
-import io.balsa.cli.LoadResult;
+import io.balsa.cli.bench.ClosedLoop;
+import io.balsa.cli.bench.LatencyRecorder;
+import io.balsa.cli.bench.LoadResult;
 import io.balsa.cli.local.LocalCluster;
 import io.balsa.cli.local.LocalFailure;
 import io.balsa.cli.local.NodeProcess;

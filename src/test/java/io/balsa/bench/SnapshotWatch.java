@@ -1,6 +1,6 @@
 package io.balsa.bench;
 
-import io.balsa.cli.LatencyRecorder;
+import io.balsa.cli.bench.LatencyRecorder;
 import java.io.File;
 import java.nio.file.Path;
 import java.util.HashSet;

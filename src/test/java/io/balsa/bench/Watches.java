@@ -1,7 +1,7 @@
 package io.balsa.bench;
 
-import io.balsa.cli.LatencyRecorder;
-import io.balsa.cli.LoadResult;
+import io.balsa.cli.bench.LatencyRecorder;
+import io.balsa.cli.bench.LoadResult;
 import io.balsa.cli.local.LocalFailure;
 import io.balsa.coordination.SharedMap;
 import io.balsa.threads.Waits;

@@ -3,6 +3,8 @@ package io.balsa.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.cli.program.ProgramProcesses;
+import io.balsa.cli.program.StopLimits;
 import io.balsa.threads.OwnThreads;
 import java.io.BufferedReader;
 import java.io.IOException;

@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.fail;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.balsa.config.lookup.ThisHost;
-import io.balsa.config.lookup.ThisHost.Place;
 import io.balsa.model.Configuration;
 import io.balsa.model.NodeId;
+import io.balsa.platform.lookup.ThisHost;
+import io.balsa.platform.lookup.ThisHost.Place;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.typesafe.config.ConfigException;
-import io.balsa.config.host.ListeningAddress;
 import io.balsa.config.host.MissingAddressException;
 import io.balsa.model.CorruptEntryException;
 import io.balsa.model.Entries;
@@ -12,6 +11,7 @@ import io.balsa.model.EntryId;
 import io.balsa.model.LogEntry;
 import io.balsa.model.Payload;
 import io.balsa.model.UnknownEntryException;
+import io.balsa.platform.host.ListeningAddress;
 import io.balsa.site.ApiList;
 import io.balsa.storage.CorruptionException;
 import io.balsa.storage.FolderRefusedException;

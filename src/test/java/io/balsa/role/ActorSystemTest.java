@@ -72,7 +72,7 @@ final class ActorSystemTest {
                 "pekko.actor.serialization-bindings.\"io.balsa.protocol.Rpc\" = none | lacks io.balsa.protocol.Rpc",
                 "pekko.serialization.jackson.jackson-modules = [] | jackson-modules lacks org.apache.pekko",
                 "pekko.actor.serializers.jackson-cbor = org.apache.pekko.serialization.jackson.JacksonCborSerializer"
-                        + " | jackson-cbor must be io.balsa.config.system.MessageSerializer",
+                        + " | jackson-cbor must be io.balsa.platform.MessageSerializer",
             })
     void oneInWhichItCouldNotReceiveOrWouldBeOpenToUnknownNodes(String setting, String told) throws Exception {
         assertThat(refusal(INCLUDE, setting)).contains(told.strip());

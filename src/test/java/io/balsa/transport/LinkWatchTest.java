@@ -6,8 +6,8 @@ import static io.balsa.transport.ArteryFrames.join;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
-import io.balsa.config.system.PekkoInternals.Peer;
 import io.balsa.it.fixture.Ports;
+import io.balsa.platform.PekkoInternals.Peer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;

@@ -2,12 +2,12 @@ package io.balsa.testkit;
 
 import com.typesafe.config.Config;
 import io.balsa.Raft;
-import io.balsa.config.host.ActorSystemStarter;
 import io.balsa.machine.HostedMachine;
 import io.balsa.machine.HostedMachines;
 import io.balsa.machine.StateMachine;
 import io.balsa.machine.context.ApplierMessage;
 import io.balsa.machine.context.Task;
+import io.balsa.platform.host.ActorSystemStarter;
 import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.AdminReply;

@@ -1,7 +1,2 @@
-/**
- * Starts the actor systems that Balsa creates itself: for an embedded node, a client, or the process of a node.
- *
- * <p>{@code NetworkSettings} finds the addresses at which the system listens and is reached on this host, and {@code
- * ActorSystemStarter} starts it.
- */
+/** Has the exception for an address that this host lacks. The search is in {@code io.balsa.platform.host}. */
 package io.balsa.config.host;

@@ -16,7 +16,11 @@ import scala.util.Properties;
 public final class IncompatibleLibrariesException extends IllegalStateException {
     private static final long serialVersionUID = 1;
 
-    private static final String NEEDED = "Balsa needs Java 17 or newer, " + PekkoVersions.RANGE
+    /** The versions of Pekko that Balsa is tested with, as its messages name them. */
+    @InternalApi
+    public static final String PEKKO_RANGE = "Pekko 1.1 to Pekko 1.7";
+
+    private static final String NEEDED = "Balsa needs Java 17 or newer, " + PEKKO_RANGE
             + " for one Scala (all artifacts end in _2.13, or with balsa-pekko_3 all in _3), and the Jackson of that"
             + " Pekko or a newer one";
 
@@ -26,7 +30,9 @@ public final class IncompatibleLibrariesException extends IllegalStateException 
         super(message);
     }
 
-    IncompatibleLibrariesException(String message, Throwable cause) {
+    /** Creates the exception for a self-test that has failed. */
+    @InternalApi
+    public IncompatibleLibrariesException(String message, Throwable cause) {
         super(message, cause);
     }
 

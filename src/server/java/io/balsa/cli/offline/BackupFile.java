@@ -1,6 +1,6 @@
 package io.balsa.cli.offline;
 
-import io.balsa.model.Platform;
+import io.balsa.model.OperatingSystem;
 import io.balsa.storage.StorageException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -95,7 +95,7 @@ record BackupFile(Path path, Type type) {
     }
 
     private static Type requirePipe(Path path) throws IOException {
-        if (Platform.isWindows()
+        if (OperatingSystem.isWindows()
                 || Files.isDirectory(path)
                 || ((int) Files.getAttribute(path, "unix:mode") & TYPE_BITS) != PIPE_BITS) {
             throw OfflineFailure.usage(
@@ -120,7 +120,7 @@ record BackupFile(Path path, Type type) {
     }
 
     private static boolean holdsDescriptors(Path folder) throws IOException {
-        return !Platform.isWindows()
+        return !OperatingSystem.isWindows()
                 && Files.isDirectory(folder)
                 && Files.isDirectory(DESCRIPTORS)
                 && folder.toRealPath().equals(DESCRIPTORS.toRealPath());

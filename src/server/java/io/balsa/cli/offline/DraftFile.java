@@ -1,8 +1,8 @@
 package io.balsa.cli.offline;
 
 import io.balsa.InternalApi;
+import io.balsa.model.OperatingSystem;
 import io.balsa.model.OwnerOnly;
-import io.balsa.model.Platform;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
@@ -27,7 +27,7 @@ public record DraftFile(Path path, FileChannel channel) implements AutoCloseable
         path.toFile().deleteOnExit(); // after a signal
         FileChannel channel = FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE);
         try {
-            channel.lock(Platform.LOCKED_BYTE, 1, false);
+            channel.lock(OperatingSystem.LOCKED_BYTE, 1, false);
         } catch (IOException noLocks) {
             // Then no other job gets the lock either, and none removes the draft.
         }

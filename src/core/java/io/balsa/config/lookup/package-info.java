@@ -1,2 +1,0 @@
-/** Looks up host names, and finds the addresses and the name of this machine. */
-package io.balsa.config.lookup;
