@@ -1,5 +1,6 @@
 package io.balsa.threads;
 
+import io.balsa.InternalApi;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -13,6 +14,7 @@ import org.slf4j.MDC;
  *
  * @param owner gives the logger its name
  */
+@InternalApi
 public record Log(Class<?> owner) {
     private static final String PLACEHOLDER = "{}";
 

@@ -1,5 +1,6 @@
 package io.balsa.tls;
 
+import io.balsa.InternalApi;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
@@ -13,6 +14,7 @@ import java.util.stream.Stream;
  *
  * @param subject the distinguished name of its owner
  */
+@InternalApi
 public record CertificateEnd(Use use, String subject, Instant from, Instant until) {
     /** Programs that renew certificates do so with a third or a half of their life left, so they come before this. */
     private static final int LAST_PART = 5;

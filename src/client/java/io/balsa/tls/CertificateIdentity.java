@@ -1,5 +1,6 @@
 package io.balsa.tls;
 
+import io.balsa.InternalApi;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.util.Collection;
@@ -13,6 +14,7 @@ import java.util.regex.Pattern;
  * The owner of a certificate or token. A certificate has it among its subject alternative names, as {@code
  * urn:balsa:node:node-1} or {@code urn:balsa:admin:alice}.
  */
+@InternalApi
 public record CertificateIdentity(Kind kind, String name) {
     private static final Pattern FORM = Pattern.compile("urn:balsa:(node|admin|write|read):([A-Za-z0-9._-]{1,64})");
     private static final String OURS = "urn:balsa:";

@@ -1,5 +1,6 @@
 package io.balsa.tls;
 
+import io.balsa.InternalApi;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -16,6 +17,7 @@ import javax.net.ssl.TrustManager;
  * The token, the certificate and the trusted authorities of a client on HTTP. Each is optional. Their files are read
  * again when they have changed, for the next connection.
  */
+@InternalApi
 public final class ClientCredentials {
     /** The next step for a client that has shown nothing. */
     public static final String ADVICE = "set raft.client.token in the configuration of the client (for client.sh also"

@@ -1,5 +1,6 @@
 package io.balsa.tls;
 
+import io.balsa.InternalApi;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.security.cert.CertificateParsingException;
@@ -18,6 +19,7 @@ import javax.net.ssl.X509ExtendedTrustManager;
  * @param identity owner of that certificate
  * @param ends validity of that certificate, of its chain, and of the trusted authorities
  */
+@InternalApi
 public record KeyFiles(
         List<KeyManager> keys,
         X509ExtendedTrustManager trust,

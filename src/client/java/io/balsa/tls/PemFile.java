@@ -2,6 +2,7 @@ package io.balsa.tls;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.balsa.InternalApi;
 import java.io.ByteArrayInputStream;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
@@ -18,6 +19,7 @@ import java.util.regex.Pattern;
  * anywhere in a line, because tools write descriptions there and omit the last line break. A file without blocks may be
  * a certificate in DER.
  */
+@InternalApi
 public final class PemFile {
     private static final Pattern BOUNDARY = Pattern.compile("-----(BEGIN|END) ([A-Z0-9 .#-]{1,40}?)-----");
     private static final Pattern BROKEN_BOUNDARY = Pattern.compile("--(BEGIN|END) |-----B[A-Z]{0,4}\\s*$");

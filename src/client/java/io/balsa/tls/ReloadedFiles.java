@@ -1,5 +1,6 @@
 package io.balsa.tls;
 
+import io.balsa.InternalApi;
 import io.balsa.threads.Log;
 import java.io.IOException;
 import java.io.InputStream;
@@ -19,6 +20,7 @@ import java.util.zip.CRC32C;
  *
  * @param <T> the content
  */
+@InternalApi
 public final class ReloadedFiles<T> {
     private static final Log LOG = new Log(ReloadedFiles.class);
 

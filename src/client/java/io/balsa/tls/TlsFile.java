@@ -1,5 +1,6 @@
 package io.balsa.tls;
 
+import io.balsa.InternalApi;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -11,6 +12,7 @@ import java.nio.file.Path;
  *
  * @param path empty when the setting is not set
  */
+@InternalApi
 public record TlsFile(String setting, Path path) {
     /** Far more than all public authorities of the world need. */
     static final int MOST_BYTES = 16 << 20;

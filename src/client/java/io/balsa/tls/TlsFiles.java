@@ -1,5 +1,6 @@
 package io.balsa.tls;
 
+import io.balsa.InternalApi;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Function;
@@ -9,6 +10,7 @@ import java.util.stream.Stream;
  * The files that {@code raft.tls} names. The key and the certificate of a process are either together in the key store,
  * or in a file each.
  */
+@InternalApi
 public record TlsFiles(
         TlsFile keyStore, TlsFile certificateFile, TlsFile keyFile, TlsFile trustStore, TlsFile passwordFile) {
     static final String KEY_STORE = "raft.tls.key-store";

@@ -1,6 +1,7 @@
 package io.balsa.tls;
 
 import com.typesafe.config.Config;
+import io.balsa.InternalApi;
 import java.nio.file.Path;
 import java.time.Duration;
 
@@ -14,6 +15,7 @@ import java.time.Duration;
  *     authenticate
  * @param maxHandshakes {@code raft.tls.max-handshakes}: how many connections may be waiting for authentication at once
  */
+@InternalApi
 public record TlsSettings(boolean enabled, TlsFiles files, Duration reload, Duration handshake, int maxHandshakes) {
 
     /**

@@ -1,11 +1,13 @@
 package io.balsa.tls;
 
+import io.balsa.InternalApi;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
 
 /** A file with keys or tokens cannot be used. The message has the setting that names it, and the reason. */
+@InternalApi
 public final class UnusableFileException extends RuntimeException {
     private final String key;
 

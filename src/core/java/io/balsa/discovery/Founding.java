@@ -1,5 +1,6 @@
 package io.balsa.discovery;
 
+import io.balsa.InternalApi;
 import io.balsa.config.Settings;
 import io.balsa.model.Configuration;
 import io.balsa.model.EntryId;
@@ -37,6 +38,7 @@ import java.util.TreeSet;
  *
  * <p>Later elections need a majority, as always. So does the first one of the servers in {@code raft.peers}.
  */
+@InternalApi
 public final class Founding {
     private static final String AWAITS_LOG =
             "it has heard of one with committed entries, and waits for its log. If this"

@@ -1,5 +1,6 @@
 package io.balsa.discovery;
 
+import io.balsa.InternalApi;
 import io.balsa.config.Discovery;
 import io.balsa.model.Configuration;
 import io.balsa.model.HostName;
@@ -26,6 +27,7 @@ import java.util.TreeSet;
  * <p>Each step is a change of its own. So a slow learner does not hold up an operator's change, and the next leader
  * continues as soon as it hears the node.
  */
+@InternalApi
 public final class JoinRequests {
     private final Node node;
     private final Joining joining;

@@ -1,5 +1,6 @@
 package io.balsa.discovery;
 
+import io.balsa.InternalApi;
 import io.balsa.config.Discovery;
 import io.balsa.model.Configuration;
 import io.balsa.model.EntryId;
@@ -25,6 +26,7 @@ import java.util.TreeMap;
  * takes a vote from such a configuration only if its folder has {@link ReplicaFiles#saveVoter proof} that it is meant.
  * A folder without proof may have begun empty under the name of an earlier voter.
  */
+@InternalApi
 public final class Joining {
     private final Node node;
     private final ReplicaFiles files;

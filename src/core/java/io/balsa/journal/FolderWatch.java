@@ -1,5 +1,6 @@
 package io.balsa.journal;
 
+import io.balsa.InternalApi;
 import io.balsa.storage.GuardedDisk;
 import java.time.Duration;
 import org.apache.pekko.actor.typed.Behavior;
@@ -9,6 +10,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
  * The actor that looks at intervals whether the data folder still has its files, so that an idle server notices their
  * loss too. The raft actor reads the result from the storage. Spawn it on the dispatcher for blocking work.
  */
+@InternalApi
 public final class FolderWatch {
     private static final Duration INTERVAL = Duration.ofSeconds(1);
 

@@ -1,5 +1,6 @@
 package io.balsa.journal;
 
+import io.balsa.InternalApi;
 import io.balsa.measure.Stopwatch;
 import io.balsa.model.Entries;
 import io.balsa.model.EntryId;
@@ -35,6 +36,7 @@ import org.slf4j.Logger;
  * full disk is not a failure, neither for entries nor for a truncation: the journal keeps what it has received, reports
  * {@link Local.StorageFull} to the raft actor, and tries again at intervals.
  */
+@InternalApi
 public final class Journal extends AbstractBehavior<Journal.Command> {
     /**
      * Largest batch in bytes. More is written as several batches, so that reading back never loads too much at once.

@@ -1,5 +1,6 @@
 package io.balsa.journal;
 
+import io.balsa.InternalApi;
 import io.balsa.model.Entries;
 import io.balsa.protocol.FrameLimit;
 import io.balsa.protocol.Local;
@@ -25,6 +26,7 @@ import org.slf4j.Logger;
  * <p>Spawn it on the dispatcher for blocking work. Its only queue is its mailbox, so each sender must wait for an
  * answer before it sends another request. The actor fails when the disk fails or the data is damaged.
  */
+@InternalApi
 public final class LogReader {
     /**
      * Size of the entries in a page of {@link LogRead.Page}, which keeps the answer a small message. A single entry may

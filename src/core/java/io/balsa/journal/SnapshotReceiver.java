@@ -1,5 +1,6 @@
 package io.balsa.journal;
 
+import io.balsa.InternalApi;
 import io.balsa.model.EntryId;
 import io.balsa.protocol.InstallSnapshot;
 import io.balsa.protocol.Local;
@@ -24,6 +25,7 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
  * <p>Spawn it on the dispatcher for blocking work. The actor fails when the disk fails. A full disk or a wrong chunk is
  * not a failure.
  */
+@InternalApi
 public final class SnapshotReceiver extends AbstractBehavior<SnapshotReceiver.Take> {
     private final SnapshotStore store;
     private final ActorRef<? super Local> raft;

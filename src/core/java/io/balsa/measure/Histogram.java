@@ -1,9 +1,11 @@
 package io.balsa.measure;
 
+import io.balsa.InternalApi;
 import java.util.Arrays;
 import java.util.concurrent.atomic.LongAdder;
 
 /** Counts values by size since the start. Any thread may add values and read the counts. */
+@InternalApi
 public final class Histogram {
     private final long[] bounds;
     private final LongAdder[] counts;

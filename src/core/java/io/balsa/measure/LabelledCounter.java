@@ -1,10 +1,12 @@
 package io.balsa.measure;
 
+import io.balsa.InternalApi;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.LongAdder;
 
 /** Counts events by kind since the start. Any thread may count and read. */
+@InternalApi
 public final class LabelledCounter<K> {
     private final ConcurrentMap<K, LongAdder> counts = new ConcurrentHashMap<>();
 

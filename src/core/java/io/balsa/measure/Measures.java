@@ -10,6 +10,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.LongStream;
 
 /** The measurements of one node. Any thread may add values and read them. */
+@InternalApi
 public final class Measures {
     /** The reason in {@link #refused} for messages that {@code PeerAdmission} does not admit. */
     public static final String NOT_ADMITTED = "NOT_ADMITTED";

@@ -1,8 +1,10 @@
 package io.balsa.measure;
 
+import io.balsa.InternalApi;
 import java.util.Optional;
 
 /** The version of this program, and the clock of its machine. */
+@InternalApi
 public final class ProgramInfo {
     private static final String UNPACKED = "unpacked";
 

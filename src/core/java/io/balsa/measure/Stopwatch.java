@@ -1,5 +1,6 @@
 package io.balsa.measure;
 
+import io.balsa.InternalApi;
 import java.util.function.LongSupplier;
 
 /**
@@ -7,6 +8,7 @@ import java.util.function.LongSupplier;
  *
  * @param nanos monotonic time in nanoseconds
  */
+@InternalApi
 public record Stopwatch(LongSupplier nanos, Measures measures) {
     public long now() {
         return nanos.getAsLong();

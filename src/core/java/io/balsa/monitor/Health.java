@@ -1,5 +1,6 @@
 package io.balsa.monitor;
 
+import io.balsa.InternalApi;
 import io.balsa.config.NodeConfig;
 import io.balsa.protocol.reply.AdminReply.Peer;
 import io.balsa.protocol.reply.AdminReply.Replica;
@@ -22,6 +23,7 @@ import java.util.stream.Stream;
  * <p>A ready node serves requests, and has caught up so far that a rolling restart may go on to the next one. It stays
  * ready during an election, which would otherwise make a load balancer drop all nodes at once.
  */
+@InternalApi
 public final class Health {
     /**
      * The alarms with which a node answers no reads. The others reach all nodes at once while reads and deletes still

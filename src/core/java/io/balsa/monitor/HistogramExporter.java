@@ -1,5 +1,6 @@
 package io.balsa.monitor;
 
+import io.balsa.InternalApi;
 import io.balsa.measure.Histogram;
 import io.balsa.measure.Measures;
 import io.balsa.protocol.Target;
@@ -12,6 +13,7 @@ import java.time.Duration;
 import java.util.Arrays;
 
 /** Exports the histograms of a node to Prometheus. Reads them only when Prometheus asks. */
+@InternalApi
 public final class HistogramExporter {
     private static final double SECOND = Duration.ofSeconds(1).toNanos();
 

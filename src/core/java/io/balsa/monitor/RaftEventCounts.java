@@ -1,10 +1,12 @@
 package io.balsa.monitor;
 
+import io.balsa.InternalApi;
 import io.balsa.trace.RaftEvent;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** Counts the events of a node from its start, so that a registry that comes later misses none. */
+@InternalApi
 public final class RaftEventCounts {
     private final Map<Class<?>, Long> counts = new ConcurrentHashMap<>();
     private volatile long snapshotBytes;

@@ -1,5 +1,6 @@
 package io.balsa.monitor;
 
+import io.balsa.InternalApi;
 import io.balsa.measure.Measures;
 import io.balsa.protocol.reply.AdminReply.Replica;
 import io.balsa.protocol.reply.AdminReply.Status;
@@ -25,6 +26,7 @@ import java.util.function.ToDoubleFunction;
  *   <li>{@link Measures}, which the node itself keeps for what happens to every command.
  * </ul>
  */
+@InternalApi
 public final class RaftMeters {
     private static final List<String> ROLES = List.of("Follower", "PreCandidate", "Candidate", "Leader");
 

@@ -1,5 +1,6 @@
 package io.balsa.node;
 
+import io.balsa.InternalApi;
 import io.balsa.trace.RaftEvent;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -9,6 +10,7 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /** The actor that passes the events of a node on to code that does not block. */
+@InternalApi
 public final class EventSubscriber {
     /** The size of the mailbox. Events are rare; if the listener hangs, further ones are dropped. */
     private static final int MAILBOX = 10_000;

@@ -1,5 +1,6 @@
 package io.balsa.node;
 
+import io.balsa.InternalApi;
 import io.balsa.config.NodeConfig;
 import io.balsa.config.PekkoSettings;
 import io.balsa.config.Settings;
@@ -34,6 +35,7 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
  * The first actor of a node. It spawns the raft actor and the actors around it, and ends the actor system when one of
  * them fails. It restarts nothing: a server comes back only in a new process, by recovering from its disk.
  */
+@InternalApi
 public final class Guardian extends AbstractBehavior<Guardian.Command> {
     /** How long a leader may try to transfer leadership before it is stopped anyway. */
     public static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(3);

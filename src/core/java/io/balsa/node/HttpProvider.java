@@ -1,5 +1,6 @@
 package io.balsa.node;
 
+import io.balsa.InternalApi;
 import io.balsa.config.ClassPath;
 import io.balsa.config.NodeConfig;
 import io.balsa.protocol.RaftMessage;
@@ -16,6 +17,7 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
  * Serves HTTP for a node. The artifact {@code balsa} contains an implementation and registers it as a service; the core
  * itself has no HTTP server.
  */
+@InternalApi
 public interface HttpProvider {
     /** The name of its actor. */
     String NAME = "http";

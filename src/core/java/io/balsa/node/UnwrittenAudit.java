@@ -5,6 +5,7 @@ import static java.nio.file.StandardOpenOption.APPEND;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.SYNC;
 
+import io.balsa.InternalApi;
 import io.balsa.threads.LogLine;
 import io.balsa.threads.LogQueue;
 import io.balsa.threads.OwnThreads;
@@ -24,6 +25,7 @@ import org.slf4j.Logger;
  * Keeps the audit lines that a hanging log has not taken when the node stops. They wait in a file of the data folder,
  * and the next start logs them. The file stays until they are written, so a line may appear twice.
  */
+@InternalApi
 public final class UnwrittenAudit {
     static final String FILE = "unwritten-audit.txt";
 

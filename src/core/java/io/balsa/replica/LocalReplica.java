@@ -1,6 +1,7 @@
 package io.balsa.replica;
 
 import io.balsa.Consistency;
+import io.balsa.InternalApi;
 import io.balsa.machine.StateMachine;
 import io.balsa.machine.context.AppliedIndex;
 import io.balsa.machine.quota.StoreUsage;
@@ -27,6 +28,7 @@ import java.util.function.Supplier;
  * This server's {@link Replica}. It passes each event to the part that it concerns, and combines the answers of the
  * parts.
  */
+@InternalApi
 public final class LocalReplica implements Replica {
     /** The reason for refusing a peer whose version is too old. It follows the peer's name in a message. */
     public static final String TOO_OLD =

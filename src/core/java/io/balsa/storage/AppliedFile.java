@@ -1,5 +1,6 @@
 package io.balsa.storage;
 
+import io.balsa.InternalApi;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.NavigableSet;
@@ -24,6 +25,7 @@ import java.util.zip.CRC32C;
  *
  * <p>All methods throw {@link StorageException} when the disk fails. On a full disk the file keeps its earlier range.
  */
+@InternalApi
 public final class AppliedFile implements AutoCloseable {
     /**
      * The most indexes of unreadable commands that the file keeps. With more, the range is shortened so that it begins

@@ -1,6 +1,9 @@
 package io.balsa.storage;
 
+import io.balsa.InternalApi;
+
 /** Data that was known to be on disk is damaged or missing. The server refuses to start, or stops (exit code 5). */
+@InternalApi
 public final class CorruptionException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -1,5 +1,6 @@
 package io.balsa.storage;
 
+import io.balsa.InternalApi;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -14,6 +15,7 @@ import java.util.Optional;
  * <p>A power cut keeps the bytes of a file that were written before {@link File#force}, and the name of a file that
  * existed before {@link #forceDir} of its folder. Anything later may be lost, in any order.
  */
+@InternalApi
 public interface Disk {
 
     /** An open file. Positions and sizes are in bytes. It remains usable after the file is renamed. */

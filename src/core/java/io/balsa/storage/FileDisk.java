@@ -1,5 +1,6 @@
 package io.balsa.storage;
 
+import io.balsa.InternalApi;
 import io.balsa.model.OwnerOnly;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -22,6 +23,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /** A data folder in the file system. The folder and everything in it are accessible to their owner only. */
+@InternalApi
 public final class FileDisk implements Disk {
     private static final String LOCK = "lock";
 

@@ -1,5 +1,6 @@
 package io.balsa.storage;
 
+import io.balsa.InternalApi;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
@@ -19,6 +20,7 @@ import java.util.function.BiConsumer;
  * The {@link StoreFile}s of all snapshots, each once and under its hash. A file is a hard link to the engine's own, so
  * a snapshot costs only the files that are new. Any thread may use the pool.
  */
+@InternalApi
 public final class FilePool {
     static final String FOLDER = "store/files";
 

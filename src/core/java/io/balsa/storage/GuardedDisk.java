@@ -1,5 +1,6 @@
 package io.balsa.storage;
 
+import io.balsa.InternalApi;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
@@ -23,6 +24,7 @@ import java.util.regex.Pattern;
  * changed, because the path may lead to another folder or disk: such calls fail as on a full disk. The known files can
  * still be read, which is all that a backup needs; Windows cannot keep them so. Any thread may use this class.
  */
+@InternalApi
 public final class GuardedDisk implements Disk {
     /**
      * The names of the files that a restart needs. Each of them gets its name by a rename, and keeps its size

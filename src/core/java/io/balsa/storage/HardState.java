@@ -1,5 +1,6 @@
 package io.balsa.storage;
 
+import io.balsa.InternalApi;
 import io.balsa.model.NodeId;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -17,6 +18,7 @@ import java.util.TreeMap;
  * @param storageIds the storage id that each peer had at first contact. A peer with the same name and another storage
  *     id may have lost its votes and log entries
  */
+@InternalApi
 public record HardState(long currentTerm, Optional<NodeId> votedFor, SortedMap<NodeId, Long> storageIds) {
     /** The state of a new server. */
     public static final HardState BLANK = new HardState(0, Optional.empty(), Collections.emptySortedMap());

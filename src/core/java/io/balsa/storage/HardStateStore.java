@@ -1,5 +1,6 @@
 package io.balsa.storage;
 
+import io.balsa.InternalApi;
 import io.balsa.model.Invariant;
 import java.io.IOException;
 
@@ -8,6 +9,7 @@ import java.io.IOException;
  * so term and vote always change together. The server must not send a message that depends on them before {@link #save}
  * has returned. The state follows the header of a {@link CheckedFile}.
  */
+@InternalApi
 public final class HardStateStore {
     /** The name of the file in the data folder. */
     public static final String FILE = "ballot";

@@ -1,5 +1,6 @@
 package io.balsa.storage;
 
+import io.balsa.InternalApi;
 import io.balsa.model.EntryId;
 import io.balsa.model.History;
 import io.balsa.model.Lineage;
@@ -26,6 +27,7 @@ import java.util.List;
  * long   its term
  * </pre>
  */
+@InternalApi
 public final class HistoryStore {
     /** The name of the file in the data folder. */
     public static final String FILE = "history";

@@ -1,5 +1,6 @@
 package io.balsa.storage;
 
+import io.balsa.InternalApi;
 import io.balsa.model.EntryId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -9,6 +10,7 @@ import java.util.List;
  * A snapshot that the leader is sending in chunks (Figure 13): its file, or a {@link PackedSnapshot}. It becomes valid
  * only when {@link SnapshotStore#accept} has checked it.
  */
+@InternalApi
 public final class IncomingSnapshot {
     private final Disk disk;
     private final String draft;

@@ -1,5 +1,6 @@
 package io.balsa.storage;
 
+import io.balsa.InternalApi;
 import io.balsa.model.Snapshot;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -11,6 +12,7 @@ import java.util.zip.CRC32C;
  * A snapshot that is read once from beginning to end, as a {@link PackedSnapshot} if it has files, and is checked on
  * the way. It stays readable when a newer snapshot replaces it: its space is freed after it is closed.
  */
+@InternalApi
 public final class OpenSnapshot implements AutoCloseable {
     private final SnapshotFile description;
     private final Disk.File file;

@@ -1,5 +1,6 @@
 package io.balsa.storage;
 
+import io.balsa.InternalApi;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.EOFException;
@@ -15,6 +16,7 @@ import java.util.List;
  * @param applied the content of {@code applied-1}; empty when the file is missing or damaged
  * @param machines the content of {@code machines}. It is left out when it is empty, and older releases ignore it
  */
+@InternalApi
 public record ReplayFiles(ByteBuffer schemas, ByteBuffer applied, ByteBuffer machines) {
     /**
      * How often {@code applied-1} is read at most until its checksum is right. A running server may be writing it at

@@ -2,6 +2,7 @@ package io.balsa.storage;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.balsa.InternalApi;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -26,6 +27,7 @@ import java.util.Optional;
  *
  * <p>All methods throw {@link StorageException} when the disk fails. A full disk is not a failure.
  */
+@InternalApi
 public final class ReplicaFiles {
     /** The file that an operator edits to allow another machine. */
     public static final String MACHINES = "machines";

@@ -1,5 +1,6 @@
 package io.balsa.storage;
 
+import io.balsa.InternalApi;
 import io.balsa.model.Configuration;
 import io.balsa.model.Entries;
 import io.balsa.model.EntryId;
@@ -22,6 +23,7 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
  * #removeOneDropped}. Appended entries are readable at once, and durable when {@link #sync} has returned. After one
  * failed write or sync, every further call that writes fails with a {@link StorageException}.
  */
+@InternalApi
 public final class SegmentedLog {
     private static final int SMALLEST_BUFFER = 64 << 10;
 

@@ -1,5 +1,6 @@
 package io.balsa.storage;
 
+import io.balsa.InternalApi;
 import io.balsa.model.EntryId;
 import io.balsa.model.Invariant;
 import io.balsa.model.Snapshot;
@@ -34,6 +35,7 @@ import java.util.zip.CRC32C;
  * @param machine size of the state machine
  * @param files the files of the store that belong to it
  */
+@InternalApi
 public record SnapshotFile(
         String name, Snapshot snapshot, long bytes, int head, long sessions, long machine, List<StoreFile> files) {
     static final String FOLDER = "snapshot";

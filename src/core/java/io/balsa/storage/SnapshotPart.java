@@ -1,11 +1,13 @@
 package io.balsa.storage;
 
+import io.balsa.InternalApi;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 
 /** Writes a part of the replicated state: the sessions or the state machine. */
 @FunctionalInterface
+@InternalApi
 public interface SnapshotPart {
 
     /**

@@ -1,5 +1,6 @@
 package io.balsa.storage;
 
+import io.balsa.InternalApi;
 import io.balsa.model.EntryId;
 import io.balsa.model.Snapshot;
 import java.io.IOException;
@@ -19,6 +20,7 @@ import java.util.function.Consumer;
  * <p>A snapshot is valid from the moment its final name is durable. {@link #publish} and {@link #accept} give it that
  * name, after all its bytes are synced.
  */
+@InternalApi
 public final class SnapshotStore {
     private static final String OWN = SnapshotFile.FOLDER + "/own.draft";
     private static final String RECEIVED = SnapshotFile.FOLDER + "/received.draft";

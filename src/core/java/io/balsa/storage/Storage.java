@@ -1,5 +1,6 @@
 package io.balsa.storage;
 
+import io.balsa.InternalApi;
 import io.balsa.model.EntryId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -15,6 +16,7 @@ import java.util.Optional;
  * <p>{@link #open} repairs what a crash left unfinished, or fails with {@link CorruptionException}, {@link
  * FolderRefusedException} or {@link StorageException}.
  */
+@InternalApi
 public final class Storage implements AutoCloseable {
     private final String folder;
     private final Disk.Lock lock;

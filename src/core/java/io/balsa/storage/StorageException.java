@@ -1,5 +1,6 @@
 package io.balsa.storage;
 
+import io.balsa.InternalApi;
 import java.nio.file.FileSystemException;
 
 /**
@@ -7,6 +8,7 @@ import java.nio.file.FileSystemException;
  * hold data that never reaches the disk, and a later successful sync does not prove that it did. So the process ends
  * (exit code 8), and recovery runs at the next start.
  */
+@InternalApi
 public final class StorageException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

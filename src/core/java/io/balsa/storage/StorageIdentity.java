@@ -1,5 +1,6 @@
 package io.balsa.storage;
 
+import io.balsa.InternalApi;
 import io.balsa.model.FormatLevel;
 import io.balsa.model.NodeId;
 import java.io.IOException;
@@ -18,6 +19,7 @@ import java.util.zip.CRC32C;
  * @param storageId a number that is unique to this folder. A server that returns with another number has lost its log,
  *     its term and its vote
  */
+@InternalApi
 public record StorageIdentity(int formatVersion, String clusterId, String group, NodeId nodeId, long storageId) {
     /**
      * The format version of all files, except the identity of a folder whose cluster has reached a newer format level.

@@ -1,5 +1,6 @@
 package io.balsa.storage;
 
+import io.balsa.InternalApi;
 import io.balsa.model.NodeId;
 import java.util.function.LongSupplier;
 
@@ -11,6 +12,7 @@ import java.util.function.LongSupplier;
  * @param reuseBytes how many bytes of dropped segments stay on disk to be reused
  * @param newStorageId supplies the unique id of a new folder; called only when the folder is empty
  */
+@InternalApi
 public record StorageOptions(
         String clusterId,
         String group,

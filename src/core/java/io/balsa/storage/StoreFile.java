@@ -1,5 +1,6 @@
 package io.balsa.storage;
 
+import io.balsa.InternalApi;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -20,6 +21,7 @@ import java.util.zip.CRC32C;
  * @param size in bytes
  * @param hash the first 128 bits of its SHA-256, in hexadecimal digits
  */
+@InternalApi
 public record StoreFile(String name, long size, String hash) {
     /** Largest size of an encoded list in bytes, which is enough for 300,000 files. */
     static final int LARGEST_LIST = 16 << 20;

@@ -1,6 +1,7 @@
 package io.balsa.threads;
 
 import com.typesafe.config.Config;
+import io.balsa.InternalApi;
 import java.util.concurrent.ThreadFactory;
 import org.apache.pekko.dispatch.DispatcherPrerequisites;
 import org.apache.pekko.dispatch.ExecutorServiceConfigurator;
@@ -8,6 +9,7 @@ import org.apache.pekko.dispatch.ExecutorServiceFactory;
 import org.apache.pekko.dispatch.MonitorableThreadFactory;
 
 /** Gives a dispatcher a {@link SharingPool}. Pekko creates this class by its name. */
+@InternalApi
 public final class SharingExecutor extends ExecutorServiceConfigurator {
     private final int threads;
     private final Sharing sharing;

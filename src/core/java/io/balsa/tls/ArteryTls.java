@@ -1,5 +1,6 @@
 package io.balsa.tls;
 
+import io.balsa.InternalApi;
 import io.balsa.platform.PekkoVersions;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -15,6 +16,7 @@ import scala.Option;
  * server must belong to the node that is expected at its address. A node accepts other nodes, and clients with the
  * certificate of an administrator. A client accepts only nodes. Pekko creates this class by its name.
  */
+@InternalApi
 public final class ArteryTls implements SSLEngineProvider {
     private final ActorSystem system;
     private final InstantSource clock;

@@ -1,5 +1,6 @@
 package io.balsa.tls;
 
+import io.balsa.InternalApi;
 import io.balsa.model.NodeId;
 import io.balsa.model.PeerAddress;
 import io.balsa.protocol.RaftMessage;
@@ -14,6 +15,7 @@ import org.apache.pekko.actor.ActorSystem;
  * A link over TLS to one node. It has a token that is sent to the node, by which later messages prove that they come
  * from it.
  */
+@InternalApi
 public final class AuthenticatedLink implements Link {
     private static final SecureRandom RANDOM = new SecureRandom();
 

@@ -1,5 +1,6 @@
 package io.balsa.tls;
 
+import io.balsa.InternalApi;
 import io.balsa.protocol.reply.Alarm;
 import java.time.Instant;
 import java.util.Comparator;
@@ -9,6 +10,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Says what an operator must know about the certificates and tokens of a node. */
+@InternalApi
 public final class CredentialAlarms {
     private CredentialAlarms() {}
 

@@ -1,6 +1,7 @@
 package io.balsa.tls;
 
 import com.typesafe.config.Config;
+import io.balsa.InternalApi;
 import io.balsa.model.HostName;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,6 +19,7 @@ import org.apache.pekko.actor.Extension;
  * The files with keys and tokens that one actor system uses. Artery, HTTP and the node's alarms share them, so that all
  * keep the same content when a changed file is refused. Any thread may use it.
  */
+@InternalApi
 public final class CredentialFiles implements Extension {
     private static final Id ID = new Id();
 

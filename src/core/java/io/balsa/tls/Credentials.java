@@ -1,5 +1,6 @@
 package io.balsa.tls;
 
+import io.balsa.InternalApi;
 import io.balsa.model.HostName;
 import io.balsa.threads.QueuedLogger;
 import java.security.GeneralSecurityException;
@@ -18,6 +19,7 @@ import org.slf4j.Logger;
  * The private key and the trusted authorities of this process. The files are read again when they have changed. Open
  * connections keep their certificates. Files that cannot be used are reported in the log and otherwise ignored.
  */
+@InternalApi
 public final class Credentials {
     private static final String[] PROTOCOLS = {"TLSv1.3"};
     private static final Logger LOG = QueuedLogger.of(Credentials.class);

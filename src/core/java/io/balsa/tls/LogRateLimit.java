@@ -1,5 +1,6 @@
 package io.balsa.tls;
 
+import io.balsa.InternalApi;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -10,6 +11,7 @@ import java.util.regex.Pattern;
  * Limits a log to one line of each kind per minute. Lines are of the same kind when they begin with the same words, up
  * to the first character that is neither a letter nor a space. Any thread may use it.
  */
+@InternalApi
 public final class LogRateLimit {
     private static final long MINUTE = TimeUnit.MINUTES.toMillis(1);
     private static final Pattern VARIABLE_PART = Pattern.compile("[^\\p{L} ].*", Pattern.DOTALL);

@@ -1,5 +1,6 @@
 package io.balsa.tls;
 
+import io.balsa.InternalApi;
 import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
@@ -15,6 +16,7 @@ import javax.net.ssl.SSLSession;
  * @param owner owner of the certificate
  * @param expiry when the certificate expires, or the first of those between it and its authority
  */
+@InternalApi
 public record PeerCertificate(CertificateIdentity owner, Instant expiry) {
 
     /**

@@ -1,5 +1,6 @@
 package io.balsa.tls;
 
+import io.balsa.InternalApi;
 import io.balsa.threads.QueuedLogger;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
@@ -9,6 +10,7 @@ import org.slf4j.Logger;
  * Logs events that anyone can cause at any rate. It writes one line of each kind per minute, with the number of
  * lines that were left out.
  */
+@InternalApi
 public final class RateLimitedLogger {
     private final Logger log;
     private final LogRateLimit limit = new LogRateLimit();

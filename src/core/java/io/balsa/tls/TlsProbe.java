@@ -1,5 +1,6 @@
 package io.balsa.tls;
 
+import io.balsa.InternalApi;
 import io.balsa.model.PeerAddress;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -22,6 +23,7 @@ import javax.net.ssl.X509TrustManager;
  * sees that the other closes the connection. The probe opens connections of its own, on which it requests nothing but
  * the header of a page. A server without TLS logs an error about it, so use it only when there is no other answer.
  */
+@InternalApi
 public final class TlsProbe {
     /** Accepts every certificate, because the probe only finds out whether the server presents one. */
     private static final X509TrustManager ACCEPT_ALL = new X509TrustManager() {

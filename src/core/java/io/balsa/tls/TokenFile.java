@@ -1,5 +1,6 @@
 package io.balsa.tls;
 
+import io.balsa.InternalApi;
 import io.balsa.threads.QueuedLogger;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -22,6 +23,7 @@ import org.slf4j.Logger;
  * The tokens by which HTTP clients authenticate. The file has one token on each line: {@code ROLE NAME TOKEN}. The
  * token is written as it is sent, or as {@code sha256:} and its hash in hexadecimal.
  */
+@InternalApi
 public final class TokenFile {
     /** The name that released versions log under. */
     private static final Logger LOG = QueuedLogger.of("io.balsa.http.access.Authenticator");

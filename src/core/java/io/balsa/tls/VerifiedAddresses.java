@@ -1,5 +1,6 @@
 package io.balsa.tls;
 
+import io.balsa.InternalApi;
 import io.balsa.model.HostName;
 import io.balsa.model.NodeId;
 import java.util.Collections;
@@ -15,6 +16,7 @@ import org.apache.pekko.actor.Extension;
  * Records which node has presented its certificate at which address (host and port) when this process last connected to
  * it, and which node is expected there. Any thread may use it.
  */
+@InternalApi
 public final class VerifiedAddresses implements Extension {
     private static final Id ID = new Id();
 

@@ -2,6 +2,7 @@ package io.balsa.warmup;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.balsa.InternalApi;
 import io.balsa.config.NodeConfig;
 import io.balsa.kv.KvCommand;
 import io.balsa.model.NodeId;
@@ -37,6 +38,7 @@ import org.slf4j.Logger;
  * <p>This election must not take processor time that the real cluster needs. So it waits until that has a steady
  * leader, and is put off while the process has no core to spare. The serializers cost little and come first.
  */
+@InternalApi
 public final class JvmWarmup {
     /** Time with one leader before the serializers are built. */
     private static final Duration BEFORE_SERIALIZERS = Duration.ofSeconds(2);

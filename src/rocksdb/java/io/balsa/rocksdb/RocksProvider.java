@@ -1,5 +1,6 @@
 package io.balsa.rocksdb;
 
+import io.balsa.InternalApi;
 import io.balsa.storage.CorruptionException;
 import io.balsa.storage.Disk;
 import io.balsa.storage.FolderRefusedException;
@@ -12,6 +13,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** Opens RocksDB in a data folder. A node finds this class as a service. */
+@InternalApi
 public final class RocksProvider implements Engine.Provider {
     private static final String LIBRARY = "store/lib";
 

@@ -1,6 +1,9 @@
 package io.balsa.cli;
 
+import io.balsa.InternalApi;
+
 /** The exit codes of {@code bin/client.sh}. Scripts depend on these numbers. */
+@InternalApi
 public enum ClientExitCode {
     OK(0),
     /** The state machine refused the request: a compare-and-set found another value, or the key does not exist. */

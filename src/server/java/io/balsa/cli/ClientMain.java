@@ -1,5 +1,6 @@
 package io.balsa.cli;
 
+import io.balsa.InternalApi;
 import io.balsa.cli.offline.BackupSource;
 import io.balsa.config.ClientConfig;
 import io.balsa.config.HttpEndpoint;
@@ -52,6 +53,7 @@ import picocli.CommandLine.Spec;
             "            10 a lock was lost, 11 the state is full or has too many sessions, 70 a bug,",
             "            127 a program cannot be started. lock passes on that of its program."
         })
+@InternalApi
 public final class ClientMain implements Callable<Integer>, Console, BackupSource, AutoCloseable {
     @Option(
             names = "--endpoints",

@@ -1,5 +1,6 @@
 package io.balsa.cli;
 
+import io.balsa.InternalApi;
 import io.balsa.show.DurationText;
 import java.time.Duration;
 import picocli.CommandLine.ITypeConverter;
@@ -9,6 +10,7 @@ import picocli.CommandLine.TypeConversionException;
  * Parses durations such as {@code 500ms}, {@code 5s}, {@code 1.5s}, {@code 2m} and {@code 30d}; a number without a unit
  * is in seconds. The longest is one day.
  */
+@InternalApi
 public class Durations implements ITypeConverter<Duration> {
     private final Duration shortest;
     private final int longestDays;

@@ -11,7 +11,7 @@ import io.balsa.lock.LockQuery;
 import io.balsa.lock.LockState;
 import io.balsa.platform.host.NetworkSettings;
 import io.balsa.show.Answer;
-import io.balsa.show.Table;
+import io.balsa.show.TextTable;
 import io.balsa.threads.TimerThread;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -193,7 +193,7 @@ final class ElectVerb extends Verb {
         }
         byte[] leader = state.holders().get(0).value();
         Answer.put(json, "leader", "encoding", leader);
-        String text = watch ? Table.exactLine(leader) : Answer.readable(leader);
-        return Answer.of(json, text, Table.visibleLine(leader) + "  fence " + state.fence());
+        String text = watch ? TextTable.exactLine(leader) : Answer.readable(leader);
+        return Answer.of(json, text, TextTable.visibleLine(leader) + "  fence " + state.fence());
     }
 }

@@ -1,5 +1,6 @@
 package io.balsa.cli;
 
+import io.balsa.InternalApi;
 import io.balsa.client.Connection;
 import io.balsa.client.RefusedException;
 import io.balsa.client.delivery.Outcome;
@@ -28,6 +29,7 @@ import java.util.concurrent.TimeoutException;
  * its own with another id. So that the client finds it too, both ids are accepted while only one of the addresses is in
  * use. When several are in use, the client asks only the nodes of the example.
  */
+@InternalApi
 public final class ExampleCluster {
     /** {@code raft.cluster-id} in {@code conf/cluster.conf}. */
     static final String ID = "demo";

@@ -10,7 +10,7 @@ import io.balsa.kv.KvQuery;
 import io.balsa.kv.KvReply;
 import io.balsa.show.Answer;
 import io.balsa.show.ChangeLine;
-import io.balsa.show.Table;
+import io.balsa.show.TextTable;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -222,7 +222,7 @@ final class KeyValueVerbs {
                 throw Failure.usage("--limit must be 0 or more", "without --limit, all keys are listed");
             }
             List<Map<String, Object>> entries = new ArrayList<>();
-            Table table = new Table("KEY", "VALUE");
+            TextTable table = new TextTable("KEY", "VALUE");
             for (KvReply.Pair pair : pairs(client)) {
                 table.row(pair.key(), pair.value());
                 entries.add(ChangeLine.fields(pair));

@@ -5,7 +5,7 @@ import io.balsa.protocol.reply.AdminReply.SnapshotTaken;
 import io.balsa.protocol.reply.AdminReply.Snapshots;
 import io.balsa.show.Answer;
 import io.balsa.show.ClusterView;
-import io.balsa.show.Table;
+import io.balsa.show.TextTable;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -34,7 +34,7 @@ final class SnapshotVerbs {
             for (ClusterView.Node member : answering(client.cluster().view(), node)) {
                 asked.put(member.id(), client.cluster().nodes().snapshot(member.address()));
             }
-            Table table = new Table("NODE", "INDEX", "TERM");
+            TextTable table = new TextTable("NODE", "INDEX", "TERM");
             record Taken(String node, long index, long term) {}
             List<Taken> taken = new ArrayList<>();
             asked.forEach((id, stage) -> {
@@ -87,10 +87,10 @@ final class SnapshotVerbs {
         }
 
         /** The last two columns appear only when a snapshot has files. */
-        private static Table table(List<Map<String, Object>> all) {
+        private static TextTable table(List<Map<String, Object>> all) {
             boolean withFiles = all.stream().anyMatch(one -> one.containsKey("files"));
             int columns = withFiles ? FIELDS.size() : FIELDS.size() - 2;
-            Table table = new Table(HEADINGS.subList(0, columns).toArray(String[]::new));
+            TextTable table = new TextTable(HEADINGS.subList(0, columns).toArray(String[]::new));
             all.forEach(one ->
                     table.row(FIELDS.stream().limit(columns).map(one::get).toArray()));
             return table;
@@ -117,7 +117,7 @@ final class SnapshotVerbs {
                     .findFirst()
                     .orElseThrow(() -> missing(source.id(), found));
             Map<String, Object> fields = fields(source.id(), snapshot, found.firstIndex());
-            Table table = new Table("FIELD", "VALUE");
+            TextTable table = new TextTable("FIELD", "VALUE");
             fields.forEach(table::row);
             client.print(Answer.of(fields, table));
         }

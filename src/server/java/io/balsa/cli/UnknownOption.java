@@ -1,5 +1,6 @@
 package io.balsa.cli;
 
+import io.balsa.InternalApi;
 import picocli.CommandLine;
 import picocli.CommandLine.MissingParameterException;
 import picocli.CommandLine.ParameterException;
@@ -9,6 +10,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
  * Reports a misspelt option first. Picocli would report a missing parameter, which often is what the option was to
  * give.
  */
+@InternalApi
 public final class UnknownOption {
     private UnknownOption() {}
 

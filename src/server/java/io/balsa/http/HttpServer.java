@@ -1,5 +1,6 @@
 package io.balsa.http;
 
+import io.balsa.InternalApi;
 import io.balsa.client.ActorTransport;
 import io.balsa.client.Connection;
 import io.balsa.client.RaftClient;
@@ -46,6 +47,7 @@ import org.slf4j.Logger;
  * <p>Fails when it cannot listen at its address. The actor that spawns it must watch it: a node without the HTTP that
  * it is configured for has not started.
  */
+@InternalApi
 public final class HttpServer {
     /** The name of this actor. */
     public static final String NAME = HttpProvider.NAME;

@@ -1,5 +1,6 @@
 package io.balsa.http;
 
+import io.balsa.InternalApi;
 import io.balsa.config.NodeConfig;
 import io.balsa.http.monitoring.EventListener;
 import io.balsa.kv.KeyValueMachine;
@@ -8,6 +9,7 @@ import io.balsa.node.HttpProvider;
 import io.balsa.role.Environment;
 
 /** Gives a node its {@link HttpServer}. The core finds this class as a service, named in {@code META-INF/services}. */
+@InternalApi
 public final class HttpServerProvider implements HttpProvider {
     @Override
     public Prepared prepare(NodeConfig config, Environment environment) {

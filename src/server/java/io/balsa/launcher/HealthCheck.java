@@ -1,5 +1,6 @@
 package io.balsa.launcher;
 
+import io.balsa.InternalApi;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.URI;
@@ -8,6 +9,7 @@ import java.net.URI;
  * The health check of the container image, which has a JVM but perhaps no {@code curl}. Asks for the URL in its only
  * argument, and exits with 0 when the answer is 200, and with 1 otherwise.
  */
+@InternalApi
 public final class HealthCheck {
     /** Longer than {@code raft.client.timeout}, after which a node reports that it does not answer itself. */
     private static final int TIMEOUT_MILLIS = 8000;

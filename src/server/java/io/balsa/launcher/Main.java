@@ -1,11 +1,13 @@
 package io.balsa.launcher;
 
+import io.balsa.InternalApi;
 import io.balsa.platform.host.NameCache;
 import io.balsa.platform.host.Preloading;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
 
 /** {@code bin/node.sh}: runs one node in the foreground until it is asked to stop. */
+@InternalApi
 public final class Main {
     /** A file name in printable ASCII that is neither an option nor an {@code @file} argument of picocli. */
     private static final Pattern PLAIN_FILE_NAME = Pattern.compile("[!-~&&[^-@]][ -~]*");

@@ -3,6 +3,7 @@ package io.balsa.launcher;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.filter.Filter;
 import ch.qos.logback.core.spi.FilterReply;
+import io.balsa.InternalApi;
 import io.balsa.model.HostName;
 import io.balsa.tls.LogRateLimit;
 import java.util.regex.Matcher;
@@ -12,6 +13,7 @@ import java.util.regex.Pattern;
  * A log filter that passes one line of each kind per minute. {@code conf/logback.xml} puts it on loggers whose lines an
  * unknown sender can cause without limit.
  */
+@InternalApi
 public final class OneInAMinute extends Filter<ILoggingEvent> {
     private static final Pattern UNKNOWN_ADDRESS =
             Pattern.compile(" to unknown local address \\[(pekko://.*)]\\. Local address is \\[(pekko://.*)]\\. ");

@@ -1,5 +1,6 @@
 package io.balsa.show;
 
+import io.balsa.InternalApi;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -12,6 +13,7 @@ import java.util.function.Supplier;
  * The answer of a verb or a route, in each format. Every format ends with a line feed, except the text of a single
  * value. Only the format that is asked for is built.
  */
+@InternalApi
 public final class Answer {
     private final Supplier<Object> json;
     private final Supplier<byte[]> text;
@@ -61,12 +63,12 @@ public final class Answer {
         return new Answer(json, () -> utf8(text.get() + "\n"), () -> utf8(people.get() + "\n"));
     }
 
-    public static Answer of(Object json, Table table) {
+    public static Answer of(Object json, TextTable table) {
         return new Answer(() -> json, () -> utf8(table.tabbed()), () -> utf8(table.aligned()));
     }
 
     /** Returns a table below a title, which scripts do not get. */
-    public static Answer of(Object json, String title, Table table) {
+    public static Answer of(Object json, String title, TextTable table) {
         return new Answer(() -> json, () -> utf8(table.tabbed()), () -> utf8(title + "\n" + table.aligned()));
     }
 

@@ -2,6 +2,7 @@ package io.balsa.show;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.balsa.InternalApi;
 import io.balsa.kv.KvReply;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
@@ -16,6 +17,7 @@ import java.util.Map;
  * <p>A reader that knows nothing at the beginning, takes over each {@code put} and {@code del}, and forgets everything
  * at a {@code gap} always has the present values.
  */
+@InternalApi
 public final class ChangeLine {
     private static final String MISSING = "changes are missing here; the present values follow";
 
@@ -83,6 +85,6 @@ public final class ChangeLine {
     }
 
     private static Answer line(Map<String, Object> json, Object... cells) {
-        return Answer.of(json, Table.exactLine(cells), Table.visibleLine(cells));
+        return Answer.of(json, TextTable.exactLine(cells), TextTable.visibleLine(cells));
     }
 }

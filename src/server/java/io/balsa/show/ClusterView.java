@@ -1,5 +1,6 @@
 package io.balsa.show;
 
+import io.balsa.InternalApi;
 import io.balsa.client.Survey;
 import io.balsa.model.FormatLevel;
 import io.balsa.protocol.reply.AdminReply.FormatLevels;
@@ -28,6 +29,7 @@ import java.util.TreeMap;
  *     followers do
  * @param nodes by id
  */
+@InternalApi
 public record ClusterView(
         String cluster,
         String group,
@@ -171,7 +173,7 @@ public record ClusterView(
         record Leader(String leader, String address, long term) {}
         String address = leaderAddress().orElse(null);
         return leader.map(id -> {
-            Table table = new Table("LEADER", "ADDRESS", "TERM").row(id, address, term);
+            TextTable table = new TextTable("LEADER", "ADDRESS", "TERM").row(id, address, term);
             return Answer.of(new Leader(id, address, term), id, table.aligned().stripTrailing());
         });
     }
@@ -187,7 +189,7 @@ public record ClusterView(
         json.put("voters", voters());
         json.put("nodes", nodes.values().stream().map(ClusterView::fields).toList());
         json.put("formatLevel", formatLevel());
-        Table table = new Table(HEADINGS);
+        TextTable table = new TextTable(HEADINGS);
         nodes.values().forEach(node -> table.row(cells(node)));
         String title = "cluster " + cluster + "  group " + group + "  term " + term + "  leader "
                 + leader.orElse("none") + "  quorum " + quorumWord() + " (" + attendance() + ")"

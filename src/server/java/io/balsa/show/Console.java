@@ -1,10 +1,12 @@
 package io.balsa.show;
 
+import io.balsa.InternalApi;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.Optional;
 
 /** What a verb needs that asks no cluster: the standard streams, and the configuration that its command line names. */
+@InternalApi
 public interface Console {
     Output output();
 

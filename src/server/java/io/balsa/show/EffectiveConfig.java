@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigOrigin;
 import com.typesafe.config.ConfigRenderOptions;
 import com.typesafe.config.ConfigValue;
+import io.balsa.InternalApi;
 import io.balsa.config.ClassPath;
 import io.balsa.config.Problem;
 import java.util.List;
@@ -16,6 +17,7 @@ import java.util.stream.Stream;
  * Prints the effective configuration, each key with the place where it is set. Leaves out Pekko's own defaults and
  * masks secrets.
  */
+@InternalApi
 public final class EffectiveConfig {
     private static final List<String> SECRET = List.of("password", "secret", "token");
 

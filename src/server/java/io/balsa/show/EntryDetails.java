@@ -1,5 +1,6 @@
 package io.balsa.show;
 
+import io.balsa.InternalApi;
 import io.balsa.model.MachineAddress;
 import io.balsa.model.Payload;
 import io.balsa.protocol.reply.Digests;
@@ -11,6 +12,7 @@ import java.util.Map;
  * One entry with the exact bytes of its command. The words of an {@link EntryLine} are only a guess for a machine that
  * Balsa does not know.
  */
+@InternalApi
 public final class EntryDetails {
     private static final int BYTES_IN_A_ROW = 16;
 
@@ -26,13 +28,13 @@ public final class EntryDetails {
         byte[] bytes = named ? MachineAddress.content(command.command()) : command.command();
         json.put("machine", named ? MachineAddress.name(command.command()) : Digests.MAIN);
         json.put("size", bytes.length);
-        Table fields = table(json);
+        TextTable fields = table(json);
         json.put("bytes", Base64.getEncoder().encodeToString(bytes));
         return Answer.of(json, bytes, () -> fields.aligned() + "\n" + dump(bytes));
     }
 
-    private static Table table(Map<String, Object> fields) {
-        Table table = new Table("FIELD", "VALUE");
+    private static TextTable table(Map<String, Object> fields) {
+        TextTable table = new TextTable("FIELD", "VALUE");
         fields.forEach(table::row);
         return table;
     }

@@ -1,5 +1,6 @@
 package io.balsa.show;
 
+import io.balsa.InternalApi;
 import io.balsa.model.Configuration;
 import io.balsa.model.Decisions;
 import io.balsa.model.DiskQuota;
@@ -26,6 +27,7 @@ import java.util.stream.LongStream;
  * @param binary whether parts of it are not text and are shown in base64
  * @param committed whether the entry is known to be committed
  */
+@InternalApi
 public record EntryLine(
         LogEntry entry, String kind, String operation, String command, boolean binary, boolean committed) {
 
@@ -92,7 +94,7 @@ public record EntryLine(
     }
 
     /** Adds this entry to a table with the columns of a {@link LogListing}. */
-    void addTo(Table table, Answer.Format format) {
+    void addTo(TextTable table, Answer.Format format) {
         Object shown = format == Answer.Format.TEXT ? exact() : command;
         table.row(entry.index(), entry.term(), kind, committed ? "yes" : "no", shown);
     }
@@ -113,9 +115,9 @@ public record EntryLine(
         return Answer.lazy(
                 this::fieldsWithQuotes,
                 () -> command.isEmpty()
-                        ? Table.exactLine(entry.index(), entry.term(), kind)
-                        : Table.exactLine(entry.index(), entry.term(), kind, exact()),
-                () -> Table.visibleLine(entry.index(), entry.term(), kind, command)
+                        ? TextTable.exactLine(entry.index(), entry.term(), kind)
+                        : TextTable.exactLine(entry.index(), entry.term(), kind, exact()),
+                () -> TextTable.visibleLine(entry.index(), entry.term(), kind, command)
                         .stripTrailing());
     }
 
@@ -127,7 +129,7 @@ public record EntryLine(
         EntryLine line = of(entry, false);
         return Answer.lazy(
                 line::dumpedFields,
-                () -> Table.exactLine(entry.index(), entry.term(), entry.time(), line.kind, line.exact()),
+                () -> TextTable.exactLine(entry.index(), entry.term(), entry.time(), line.kind, line.exact()),
                 line::dumpedRow);
     }
 
@@ -138,7 +140,7 @@ public record EntryLine(
     }
 
     private String dumpedRow() {
-        String cells = Table.visibleLine(entry.index(), entry.term(), entry.time(), kind, command);
+        String cells = TextTable.visibleLine(entry.index(), entry.term(), entry.time(), kind, command);
         return String.format(Locale.ROOT, DUMP_ROW, (Object[]) cells.split("\t", -1))
                 .stripTrailing();
     }

@@ -1,11 +1,13 @@
 package io.balsa.show;
 
+import io.balsa.InternalApi;
 import io.balsa.protocol.reply.AdminReply.Peer;
 import io.balsa.protocol.reply.AdminReply.Status;
 import java.util.ArrayList;
 import java.util.List;
 
 /** The progress of each follower, as the leader reports it. */
+@InternalApi
 public final class FollowerTable {
     private FollowerTable() {}
 
@@ -14,7 +16,7 @@ public final class FollowerTable {
     private record Follower(String id, long nextIndex, Long matchIndex, Long trails, Long lastContact, String state) {}
 
     public static Answer of(Status leader) {
-        Table table = new Table("NODE", "NEXT", "MATCH", "TRAILS", "CONTACT", "STATE");
+        TextTable table = new TextTable("NODE", "NEXT", "MATCH", "TRAILS", "CONTACT", "STATE");
         List<Follower> followers = new ArrayList<>();
         for (Peer peer : followersOf(leader)) {
             // A new leader does not know what is on a follower's disk before the follower has answered.

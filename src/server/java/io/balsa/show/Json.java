@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
+import io.balsa.InternalApi;
 import io.balsa.model.Configuration;
 import io.balsa.model.NodeId;
 import java.io.IOException;
@@ -23,6 +24,7 @@ import java.util.function.Function;
  * empty {@code Optional} is null, a {@link NodeId} is its name, a {@link Duration} is in milliseconds, and a
  * {@link Configuration} has the names of its members.
  */
+@InternalApi
 public final class Json {
     private static final ObjectMapper MAPPER = new ObjectMapper()
             .registerModule(new Jdk8Module())

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.io.JsonEOFException;
+import io.balsa.InternalApi;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -25,6 +26,7 @@ import java.util.regex.Pattern;
  * Says where and why bytes are not one JSON document. Jackson finds the place. The cause comes from the characters
  * there, because Jackson's messages speak of its own classes and features.
  */
+@InternalApi
 public final class JsonSyntax {
     /** It builds no tree and converts no number, so it needs no limits of its own. */
     private static final JsonFactory PARSERS = JsonFactory.builder()

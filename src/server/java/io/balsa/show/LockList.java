@@ -1,5 +1,6 @@
 package io.balsa.show;
 
+import io.balsa.InternalApi;
 import io.balsa.lock.LockState;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -7,11 +8,12 @@ import java.util.List;
 import java.util.Map;
 
 /** The list of locks, semaphores and elections that are in use: who holds them, and who waits for them. */
+@InternalApi
 public final class LockList {
     private LockList() {}
 
     public static Answer of(List<LockState> states) {
-        Table table = new Table("NAME", "STATE", "FENCE", "PERMITS", "CLIENT");
+        TextTable table = new TextTable("NAME", "STATE", "FENCE", "PERMITS", "CLIENT");
         for (LockState state : states) {
             for (LockState.Holder holder : state.holders()) {
                 String permits = holder.permits() + "/" + state.limit();
@@ -29,7 +31,7 @@ public final class LockList {
     }
 
     /** Adds a row for the clients that the nodes do not list, because there are too many. */
-    private static void addRest(Table table, LockState state, String what, int count) {
+    private static void addRest(TextTable table, LockState state, String what, int count) {
         if (count > 0) {
             table.row(state.name(), what, null, null, "and " + count + " more");
         }

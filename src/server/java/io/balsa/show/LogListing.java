@@ -1,5 +1,6 @@
 package io.balsa.show;
 
+import io.balsa.InternalApi;
 import io.balsa.protocol.reply.AdminReply.LogPage;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -9,9 +10,10 @@ import java.util.stream.Collectors;
  * Prints a log in parts, so that a long log needs no more memory than one part. All parts together are one answer: one
  * JSON document, or one table.
  */
+@InternalApi
 public final class LogListing {
     private final Answer.Format format;
-    private final Table table = new Table("INDEX", "TERM", "KIND", "COMMITTED", "COMMAND");
+    private final TextTable table = new TextTable("INDEX", "TERM", "KIND", "COMMITTED", "COMMAND");
     private boolean begun;
 
     public LogListing(Answer.Format format) {

@@ -1,5 +1,6 @@
 package io.balsa.show;
 
+import io.balsa.InternalApi;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -9,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** Where verbs print. Standard output gets answers only, in the chosen format; standard error gets everything else. */
+@InternalApi
 public final class Output {
     private final OutputStream answers;
     private final PrintStream remarks;

@@ -1,5 +1,6 @@
 package io.balsa.show;
 
+import io.balsa.InternalApi;
 import io.balsa.protocol.reply.Alarm;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -12,6 +13,7 @@ import java.util.Map;
  *
  * @param where a member, or {@code cluster} when several members answer and all report it in the same words
  */
+@InternalApi
 public record RaisedAlarm(String where, Alarm alarm) {
     /** Returns the alarms of the members that answered, the critical ones first. */
     public static List<RaisedAlarm> in(ClusterView view) {
@@ -31,7 +33,7 @@ public record RaisedAlarm(String where, Alarm alarm) {
 
     /** Returns the alarms as a table for people, after an empty line; nothing when there are none. */
     static String table(List<RaisedAlarm> alarms) {
-        Table table = new Table("ALARM", "WHERE", "WHAT", "NEXT");
+        TextTable table = new TextTable("ALARM", "WHERE", "WHAT", "NEXT");
         alarms.forEach(one -> table.row(one.alarm.name(), one.where, one.alarm.problem(), one.alarm.nextStep()));
         return alarms.isEmpty() ? "" : "\n" + table.aligned();
     }

@@ -1,5 +1,6 @@
 package io.balsa.show;
 
+import io.balsa.InternalApi;
 import io.balsa.client.Verification;
 import io.balsa.protocol.reply.Digests;
 import java.util.ArrayList;
@@ -14,6 +15,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The answers to {@code verify}, {@code refill} and {@code log skip}. */
+@InternalApi
 public final class ReplicaAnswers {
     private ReplicaAnswers() {}
 
@@ -84,10 +86,10 @@ public final class ReplicaAnswers {
                                 .orElse("; no index is known at which all agreed");
     }
 
-    private static Table table(List<Machine> machines, Verification result) {
+    private static TextTable table(List<Machine> machines, Verification result) {
         List<String> headings = new ArrayList<>(List.of("MACHINE", "RESULT"));
         headings.addAll(result.digests().keySet());
-        Table table = new Table(headings.toArray(String[]::new));
+        TextTable table = new TextTable(headings.toArray(String[]::new));
         for (Machine machine : machines) {
             List<String> cells = new ArrayList<>(List.of(machine.name(), machine.result(result)));
             result.digests().keySet().forEach(id -> cells.add(machine.digests().get(id)));

@@ -1,5 +1,6 @@
 package io.balsa.show;
 
+import io.balsa.InternalApi;
 import io.balsa.model.Holding;
 import io.balsa.protocol.SessionList;
 import java.util.LinkedHashMap;
@@ -8,17 +9,18 @@ import java.util.Locale;
 import java.util.Map;
 
 /** The list of sessions, with a row for each thing that a session holds. */
+@InternalApi
 public final class SessionTable {
     private SessionTable() {}
 
     public static Answer of(List<SessionList.Row> sessions) {
-        Table table = new Table("SESSION", "IDLE", "HOLDS", "NAME", "FENCE", "CLIENT");
+        TextTable table = new TextTable("SESSION", "IDLE", "HOLDS", "NAME", "FENCE", "CLIENT");
         sessions.forEach(session -> addRows(table, session));
         return Answer.of(
                 Map.of("sessions", sessions.stream().map(SessionTable::fields).toList()), table);
     }
 
-    private static void addRows(Table table, SessionList.Row session) {
+    private static void addRows(TextTable table, SessionList.Row session) {
         String idle = session.idleMillis() / 1000 + "s";
         for (Holding one : session.holdings()) {
             Long fence = one.fence() == 0 ? null : one.fence();

@@ -26,7 +26,7 @@ final class StoreTable {
     /** Returns the table after an empty line; nothing when no member has state on disk. */
     static String of(ClusterView view) {
         List<Status> members = view.statuses();
-        Table table = new Table("NODE", "KEY-VALUES", "TABLES", "MEMORY", "TO COMPACT", "DAMAGES");
+        TextTable table = new TextTable("NODE", "KEY-VALUES", "TABLES", "MEMORY", "TO COMPACT", "DAMAGES");
         for (Status member : members) {
             Optional<StoreStatus> store = member.store();
             table.row(

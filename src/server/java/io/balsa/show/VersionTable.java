@@ -18,7 +18,7 @@ final class VersionTable {
                 .distinct()
                 .sorted()
                 .toList();
-        Table table = new Table("MACHINE", "NODE", "VERSION", "SUPPORTS");
+        TextTable table = new TextTable("MACHINE", "NODE", "VERSION", "SUPPORTS");
         for (String machine : machines) {
             for (Status member : members) {
                 Optional<MachineVersion> own = member.versions().stream()

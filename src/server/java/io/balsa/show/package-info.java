@@ -2,8 +2,8 @@
  * Output that the command line and HTTP share, so that both show the same.
  *
  * <ul>
- *   <li>{@link io.balsa.show.Answer} is one answer as a table, as JSON and as plain text. {@code Table}, {@code Json}
- *       and {@code LogListing} write these formats.
+ *   <li>{@link io.balsa.show.Answer} is one answer as a table, as JSON and as plain text. {@code TextTable}, {@code
+ * Json}       and {@code LogListing} write these formats.
  *   <li>{@link io.balsa.client.Survey} asks all members for their status, and {@link io.balsa.show.ClusterView}
  *       combines the answers. Begin here to see what {@code client.sh status} and {@code /api/v1/status} report.
  *   <li>{@code MemberList}, {@code FollowerTable}, {@code EntryLine} and {@code EffectiveConfig} each turn one subject

@@ -93,7 +93,6 @@ final class PublicApiTest {
     static boolean isPublic(JavaClass type) {
         return isOpen(type.getModifiers())
                 && !type.isAnnotatedWith(InternalApi.class)
-                && !type.getPackage().isAnnotatedWith(InternalApi.class)
                 && type.getEnclosingClass().map(PublicApiTest::isPublic).orElse(true);
     }
 

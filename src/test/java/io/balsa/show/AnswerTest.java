@@ -38,7 +38,7 @@ final class AnswerTest {
     @Test
     void putsTheTitleAboveATableButNotIntoText() {
         Answer answer =
-                Answer.of(Map.of(), "two keys", new Table("KEY").row("a").row("b"));
+                Answer.of(Map.of(), "two keys", new TextTable("KEY").row("a").row("b"));
 
         assertThat(answer.in(TABLE)).asString().isEqualTo("two keys\nKEY\na\nb\n");
         assertThat(answer.in(TEXT)).asString().isEqualTo("a\nb\n");

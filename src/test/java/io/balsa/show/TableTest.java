@@ -7,8 +7,9 @@ import org.junit.jupiter.api.Test;
 final class TableTest {
     @Test
     void alignsWordsLeftAndNumbersRight() {
-        Table table =
-                new Table("NODE", "LAST", "CONTACT").row("node-1", 7, "12 ms").row("n2", 1234567, null);
+        TextTable table = new TextTable("NODE", "LAST", "CONTACT")
+                .row("node-1", 7, "12 ms")
+                .row("n2", 1234567, null);
 
         assertThat(table.aligned()).isEqualTo("""
                         NODE       LAST  CONTACT
@@ -19,19 +20,19 @@ final class TableTest {
 
     @Test
     void putsTabsBetweenCellsForScripts() {
-        assertThat(new Table("KEY", "VALUE").row("a", "1").row("b", null).tabbed())
+        assertThat(new TextTable("KEY", "VALUE").row("a", "1").row("b", null).tabbed())
                 .isEqualTo("a\t1\nb\t-\n");
     }
 
     @Test
     void keepsARowOnOneLine() {
-        assertThat(new Table("KEY", "VALUE").row("a\tb", "1\n2\u001b[0m").tabbed())
+        assertThat(new TextTable("KEY", "VALUE").row("a\tb", "1\n2\u001b[0m").tabbed())
                 .isEqualTo("a\\tb\t1\\n2\\x1b[0m\n");
     }
 
     @Test
     void aLongTableIsPrintedInParts() {
-        Table table = new Table("N", "WORD").row(1000, "some");
+        TextTable table = new TextTable("N", "WORD").row(1000, "some");
         String first = table.aligned();
         table.clear();
 
@@ -44,6 +45,6 @@ final class TableTest {
 
     @Test
     void showsHeadingsEvenWithoutRows() {
-        assertThat(new Table("KEY", "VALUE").aligned()).isEqualTo("KEY  VALUE\n");
+        assertThat(new TextTable("KEY", "VALUE").aligned()).isEqualTo("KEY  VALUE\n");
     }
 }

@@ -1,5 +1,6 @@
 package io.balsa.client.link;
 
+import io.balsa.InternalApi;
 import io.balsa.protocol.Request;
 import io.balsa.protocol.Target;
 import io.balsa.threads.Backoff;
@@ -9,6 +10,7 @@ import java.time.Duration;
  * One server from the view of a client. While the server answers, the client sends it requests. While it does not, the
  * client only probes it, less and less often.
  */
+@InternalApi
 public abstract class Endpoint {
     /** The timeout of a request that the client never gives up. */
     public static final long NO_TIMEOUT = Long.MAX_VALUE;

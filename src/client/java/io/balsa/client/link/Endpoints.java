@@ -1,5 +1,6 @@
 package io.balsa.client.link;
 
+import io.balsa.InternalApi;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -18,6 +19,7 @@ import java.util.function.Function;
  *
  * @param <E> the kind of server
  */
+@InternalApi
 public final class Endpoints<E extends Endpoint> {
     /**
      * Largest number of servers to remember. It is more than any cluster has members, and limits memory if servers name

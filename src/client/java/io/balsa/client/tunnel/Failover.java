@@ -1,5 +1,6 @@
 package io.balsa.client.tunnel;
 
+import io.balsa.InternalApi;
 import io.balsa.client.delivery.Outcome.Refusal;
 import io.balsa.client.link.Endpoint;
 import io.balsa.config.HttpClientSettings;
@@ -23,6 +24,7 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>Only {@link #requestWork} is thread-safe.
  */
+@InternalApi
 public final class Failover extends Endpoint {
     /** After this time without the answer to a request, the client pings the node. */
     private static final long PING_AFTER = Duration.ofMillis(100).toNanos();

@@ -1,5 +1,6 @@
 package io.balsa.client.tunnel;
 
+import io.balsa.InternalApi;
 import io.balsa.client.delivery.Outcome;
 import io.balsa.client.delivery.Outcome.Refusal;
 import io.balsa.protocol.AdminQuestion;
@@ -10,6 +11,7 @@ import io.balsa.protocol.reply.ClientReply;
 import java.util.Optional;
 
 /** A message in a tunnel. The node answers each {@link Relay} and {@link Ask} exactly once, unless the tunnel ends. */
+@InternalApi
 public sealed interface Frame {
     /** Returns the number that the client has given to the request or subscription; 0 for other frames. */
     long id();

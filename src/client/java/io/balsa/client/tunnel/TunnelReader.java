@@ -1,11 +1,13 @@
 package io.balsa.client.tunnel;
 
+import io.balsa.InternalApi;
 import io.balsa.machine.codec.ByteReader;
 import java.net.ProtocolException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /** Reads the frames of one tunnel from the bytes of its WebSocket, which may arrive in pieces of any size. */
+@InternalApi
 public final class TunnelReader {
     private static final int OPCODE = 0x0F;
     private static final int RESERVED = 0x70;

@@ -1,5 +1,6 @@
 package io.balsa.client.tunnel;
 
+import io.balsa.InternalApi;
 import io.balsa.client.delivery.Outcome.Refusal;
 import io.balsa.config.HttpEndpoint;
 import io.balsa.model.HostName;
@@ -37,6 +38,7 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 
 /** The client's end of one tunnel, with a thread that connects and reads, and one that writes. No method blocks. */
+@InternalApi
 public final class TunnelSocket {
     private static final int CONNECT_TIMEOUT_MILLIS = 15_000;
     private static final int BUFFER_BYTES = 64 * 1024;

@@ -2,6 +2,7 @@ package io.balsa.client.tunnel;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.balsa.InternalApi;
 import io.balsa.machine.codec.ByteWriter;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
@@ -16,6 +17,7 @@ import java.util.function.IntSupplier;
  * Encodes the part of RFC 6455 that a tunnel sends; {@link TunnelReader} decodes it. The JDK's own client does not fit:
  * in Java 17 its threads cannot be ended, and it takes longer to start than a whole verb should.
  */
+@InternalApi
 public final class WebSocket {
     /** The path of the tunnel on a node. */
     public static final String PATH = "/api/v1/tunnel";

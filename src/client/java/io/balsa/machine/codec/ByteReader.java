@@ -2,6 +2,7 @@ package io.balsa.machine.codec;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.balsa.InternalApi;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -15,6 +16,7 @@ import java.util.function.ToIntFunction;
  *
  * @param <E> the exception for invalid bytes; each state machine has released its own
  */
+@InternalApi
 public final class ByteReader<E extends Exception> {
     private static final char REPLACEMENT = '\uFFFD';
 

@@ -2,6 +2,7 @@ package io.balsa.machine.codec;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.balsa.InternalApi;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Collection;
@@ -9,6 +10,7 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 
 /** Encodes a command, query, reply or frame. {@link ByteReader} has a method of the same name for each part. */
+@InternalApi
 public final class ByteWriter {
     /** The version of the format of commands and queries. */
     static final byte VERSION = 1;

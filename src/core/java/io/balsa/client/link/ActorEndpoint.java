@@ -1,5 +1,6 @@
 package io.balsa.client.link;
 
+import io.balsa.InternalApi;
 import io.balsa.protocol.Client;
 import io.balsa.protocol.ClientRequest;
 import io.balsa.protocol.RaftMessage;
@@ -9,6 +10,7 @@ import io.balsa.protocol.link.Link;
 import java.util.Optional;
 
 /** A server that a client actor sends messages to. */
+@InternalApi
 public final class ActorEndpoint extends Endpoint {
     private final Link link;
     private final Client client;

@@ -1,11 +1,13 @@
 package io.balsa.client.link;
 
+import io.balsa.InternalApi;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.link.Link;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
 /** Opens a client's links to servers. */
 @FunctionalInterface
+@InternalApi
 public interface Dialer {
     Link dial(String address, ActorContext<?> context);
 

@@ -1,5 +1,6 @@
 package io.balsa.client.link;
 
+import io.balsa.InternalApi;
 import io.balsa.config.Settings;
 import io.balsa.model.HostName;
 import io.balsa.protocol.RaftMessage;
@@ -17,6 +18,7 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
  *
  * @param own returns the cluster and the history of that server
  */
+@InternalApi
 public record LocalFirstDialer(Settings settings, ActorRef<RaftMessage> server, Supplier<Target> own)
         implements Dialer {
 

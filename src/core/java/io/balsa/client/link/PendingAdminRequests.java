@@ -1,5 +1,6 @@
 package io.balsa.client.link;
 
+import io.balsa.InternalApi;
 import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.reply.AdminReply;
 import java.time.Duration;
@@ -17,6 +18,7 @@ import java.util.function.LongFunction;
  * Admin requests to single servers that change nothing and are not answered yet. The client repeats each until it is
  * answered or its time is up. {@code PendingAdminChanges} has the others.
  */
+@InternalApi
 public final class PendingAdminRequests {
     /**
      * The longest pause before a probe is repeated. Without this limit, a single late answer, as from a server that was

@@ -1,5 +1,6 @@
 package io.balsa.client.link;
 
+import io.balsa.InternalApi;
 import io.balsa.config.ActorSystemCheck;
 import io.balsa.protocol.link.ArteryLink;
 import io.balsa.protocol.link.Link;
@@ -7,6 +8,7 @@ import io.balsa.transport.PeerPortCheck;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
 /** Connects to servers over Artery. The actor system may belong to the application. */
+@InternalApi
 public final class RemoteDialer implements Dialer {
     /**
      * @throws io.balsa.config.BadConfigException when the actor system's use of TLS does not match its own {@code

@@ -1,5 +1,6 @@
 package io.balsa.config.file;
 
+import io.balsa.InternalApi;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -9,6 +10,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /** The text of a configuration file as it was saved, to find mistakes that editors make. */
+@InternalApi
 public final class FileText {
     private static final Pattern TYPOGRAPHIC = Pattern.compile("[\u201C-\u201F\u2018-\u201B]");
 

@@ -10,6 +10,7 @@ import com.typesafe.config.ConfigIncluderFile;
 import com.typesafe.config.ConfigIncluderURL;
 import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigParseOptions;
+import io.balsa.InternalApi;
 import java.io.File;
 import java.net.URL;
 import java.nio.file.Path;
@@ -22,6 +23,7 @@ import java.util.function.Supplier;
  * Reports included files that are missing. HOCON ignores them silently, and a node could then miss its peers without a
  * visible reason.
  */
+@InternalApi
 public final class Includes implements ConfigIncluder, ConfigIncluderFile, ConfigIncluderClasspath, ConfigIncluderURL {
     private static final String MISSING = "no such file";
 

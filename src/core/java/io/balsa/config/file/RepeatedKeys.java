@@ -4,6 +4,7 @@ import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigOrigin;
 import com.typesafe.config.parser.ConfigDocument;
 import com.typesafe.config.parser.ConfigDocumentFactory;
+import io.balsa.InternalApi;
 import java.io.File;
 import java.util.HashMap;
 import java.util.Map;
@@ -12,6 +13,7 @@ import java.util.function.BiFunction;
 import java.util.regex.Pattern;
 
 /** Finds keys that a file sets twice. HOCON silently uses the last value. */
+@InternalApi
 public final class RepeatedKeys {
     /** A text that does not occur in configurations. */
     private static final String MARK = "\"\uE000\"";

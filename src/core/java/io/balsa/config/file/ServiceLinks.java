@@ -1,5 +1,6 @@
 package io.balsa.config.file;
 
+import io.balsa.InternalApi;
 import java.util.regex.Pattern;
 
 /**
@@ -7,6 +8,7 @@ import java.util.regex.Pattern;
  * of a Service named {@code raft-http} look like settings of a node: {@code RAFT_HTTP_PORT} is {@code
  * tcp://10.96.0.12:8051}.
  */
+@InternalApi
 public final class ServiceLinks {
     private static final Pattern ADDRESS = Pattern.compile("(tcp|udp|sctp)://.*");
     private static final String PROTOCOL = "_(TCP|UDP|SCTP)(_(PROTO|PORT|ADDR))?";

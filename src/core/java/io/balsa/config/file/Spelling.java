@@ -1,5 +1,6 @@
 package io.balsa.config.file;
 
+import io.balsa.InternalApi;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
@@ -7,6 +8,7 @@ import java.util.Locale;
 import java.util.Optional;
 
 /** Suggests a known word for a misspelled one. */
+@InternalApi
 public final class Spelling {
     private Spelling() {}
 

@@ -2,6 +2,7 @@ package io.balsa.config.file;
 
 import com.typesafe.config.ConfigOrigin;
 import com.typesafe.config.ConfigUtil;
+import io.balsa.InternalApi;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -13,6 +14,7 @@ import java.util.regex.Pattern;
  * {@code "${DATA}/x"} in quotes, {@code $DATA/x}, {@code %DATA%/x} or {@code ~/x}. Others are in quotes that HOCON does
  * not know, such as {@code '/srv/x'}. HOCON uses all of them literally, so they name a folder with these characters.
  */
+@InternalApi
 public final class UnexpandedPath {
     private static final String STEP = "(?<![^/])";
     private static final Pattern MEANT = Pattern.compile(

@@ -1,5 +1,6 @@
 package io.balsa.machine.apply;
 
+import io.balsa.InternalApi;
 import io.balsa.machine.context.ApplierContext;
 import io.balsa.machine.context.ApplierMessage;
 import io.balsa.machine.context.ApplierParts;
@@ -45,6 +46,7 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
  * machine throws while it applies a command, this actor stops and with it the node, because a replica that missed an
  * entry must not continue; see {@link PoisonCommands}.
  */
+@InternalApi
 public final class Applier extends AbstractBehavior<ApplierMessage> implements StoreHost.OnApplier {
     private static final int PAGE_BYTES = 1024 * 1024;
 

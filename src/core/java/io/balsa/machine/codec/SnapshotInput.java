@@ -1,5 +1,6 @@
 package io.balsa.machine.codec;
 
+import io.balsa.InternalApi;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -8,6 +9,7 @@ import java.util.zip.CRC32C;
 import java.util.zip.CheckedInputStream;
 
 /** Reads what {@link SnapshotOutput} has written, and no byte after it. */
+@InternalApi
 public final class SnapshotInput extends DataInputStream {
     private final String machine;
 

@@ -1,5 +1,6 @@
 package io.balsa.machine.codec;
 
+import io.balsa.InternalApi;
 import io.balsa.storage.SnapshotPart;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -10,6 +11,7 @@ import java.util.zip.CRC32C;
 import java.util.zip.CheckedOutputStream;
 
 /** Writes a snapshot that ends with the CRC32C of everything before it. {@link SnapshotInput} reads it. */
+@InternalApi
 public final class SnapshotOutput extends DataOutputStream {
     public SnapshotOutput(OutputStream to) {
         super(new CheckedOutputStream(to, new CRC32C()));

@@ -1,5 +1,6 @@
 package io.balsa.machine.codec;
 
+import io.balsa.InternalApi;
 import java.io.OutputStream;
 import java.util.zip.CRC32;
 import java.util.zip.CRC32C;
@@ -11,6 +12,7 @@ import java.util.zip.CRC32C;
  * <p>It detects accidental differences. It gives no protection against states that were made to have the same hash.
  * Members of different versions compare these hashes, so the function must not change.
  */
+@InternalApi
 public final class StateHash extends OutputStream {
     private final CRC32C high = new CRC32C();
     private final CRC32 low = new CRC32();

@@ -1,5 +1,6 @@
 package io.balsa.machine.context;
 
+import io.balsa.InternalApi;
 import io.balsa.machine.SessionMachine;
 import io.balsa.machine.quota.Usage;
 import io.balsa.store.Engine;
@@ -9,6 +10,7 @@ import java.util.Optional;
  * How far a server has applied its log, and when something will expire. The applier updates it once per batch;
  * any thread may read it.
  */
+@InternalApi
 public final class AppliedIndex {
     private volatile long index;
     private volatile long generation;

@@ -1,5 +1,6 @@
 package io.balsa.machine.context;
 
+import io.balsa.InternalApi;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -7,6 +8,7 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.slf4j.Logger;
 
 /** A running applier, as its parts see it: with the threads on which the store is written, read and checked. */
+@InternalApi
 public record ApplierContext(
         ApplierParts parts, ActorContext<ApplierMessage> actor, TimerScheduler<ApplierMessage> timers, Logger log) {
     private static final String DISPATCHER = "raft.store-dispatcher";

@@ -1,5 +1,6 @@
 package io.balsa.machine.context;
 
+import io.balsa.InternalApi;
 import io.balsa.config.Settings;
 import io.balsa.machine.HostedMachine;
 import io.balsa.model.EntryId;
@@ -18,6 +19,7 @@ import org.apache.pekko.actor.typed.ActorRef;
  * @param recovered the last entry of the log at the server's start
  * @param nanos the server's monotonic clock
  */
+@InternalApi
 public record ApplierParts(
         HostedMachine machine,
         ActorRef<? super LogRead.Read> reader,

@@ -1,5 +1,6 @@
 package io.balsa.machine.context;
 
+import io.balsa.InternalApi;
 import io.balsa.config.Settings;
 import io.balsa.storage.Disk;
 import io.balsa.store.Engine;
@@ -11,6 +12,7 @@ import java.time.Duration;
  * @param heapQuota this server's {@code raft.quota}; 0 for none
  * @param fullRetry interval between attempts on a full disk
  */
+@InternalApi
 public record DiskParts(
         Disk disk, Engine.Provider engines, Settings.Store settings, long heapQuota, Duration fullRetry) {
     public static DiskParts of(Disk disk, Engine.Provider engines, Settings all) {

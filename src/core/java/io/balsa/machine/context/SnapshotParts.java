@@ -1,5 +1,6 @@
 package io.balsa.machine.context;
 
+import io.balsa.InternalApi;
 import io.balsa.config.Settings;
 import io.balsa.machine.snapshot.SnapshotWriter;
 import io.balsa.model.Snapshot;
@@ -15,6 +16,7 @@ import org.apache.pekko.actor.typed.ActorRef;
  * @param newest the snapshot whose state the machine begins with, if there is one
  * @param writer writes the frozen state of a {@link Freezable} machine
  */
+@InternalApi
 public record SnapshotParts(
         SnapshotStore store,
         Optional<Snapshot> newest,

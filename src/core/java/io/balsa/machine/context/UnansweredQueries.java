@@ -1,5 +1,6 @@
 package io.balsa.machine.context;
 
+import io.balsa.InternalApi;
 import io.balsa.config.HeapDefaults;
 import io.balsa.protocol.ClientRequest;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -13,6 +14,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * <p>Queries that wait for a change of the state are counted apart, with the same limits. So they never keep the server
  * from accepting others.
  */
+@InternalApi
 public final class UnansweredQueries {
     private static final long FEWEST_ANSWER_BYTES = 4 << 20;
 

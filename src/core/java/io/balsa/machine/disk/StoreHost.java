@@ -1,5 +1,6 @@
 package io.balsa.machine.disk;
 
+import io.balsa.InternalApi;
 import io.balsa.config.Settings;
 import io.balsa.machine.HostedMachine;
 import io.balsa.machine.HostedMachines;
@@ -44,6 +45,7 @@ import java.util.function.Function;
  *       nevertheless, writes wait in the buffer, and then the applier waits.
  * </ul>
  */
+@InternalApi
 public final class StoreHost {
     /**
      * If the engine still writes nothing after this many attempts on a disk that has room again, the server ends,

@@ -1,5 +1,6 @@
 package io.balsa.machine.query;
 
+import io.balsa.InternalApi;
 import io.balsa.machine.context.ApplierContext;
 import io.balsa.machine.context.ApplierMessage;
 import io.balsa.machine.context.ApplierParts;
@@ -24,6 +25,7 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
  * <p>A request for a receipt follows an answer on its connection. It is Pekko's {@link Identify}, which every actor
  * answers, so clients need not know of it. Answers of up to {@link Client#SMALL} bytes are not counted.
  */
+@InternalApi
 public final class AnswersInFlight {
     /** Answers without a receipt count as lost after this time. */
     public static final Duration EXPIRY = Duration.ofSeconds(2);

@@ -1,5 +1,6 @@
 package io.balsa.machine.query;
 
+import io.balsa.InternalApi;
 import io.balsa.machine.context.ApplierMessage;
 import io.balsa.protocol.ClientRequest;
 
@@ -9,6 +10,7 @@ import io.balsa.protocol.ClientRequest;
  *
  * @param arrivedAt when the server has received it, by the clock in {@code ApplierParts}
  */
+@InternalApi
 public record PendingQuery(long readIndex, ClientRequest.Query query, long arrivedAt) implements ApplierMessage {
     /** Returns whether the client no longer waits for the answer. */
     boolean isAbandoned(long now) {

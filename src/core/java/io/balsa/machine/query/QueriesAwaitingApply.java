@@ -1,6 +1,7 @@
 package io.balsa.machine.query;
 
 import io.balsa.Consistency;
+import io.balsa.InternalApi;
 import io.balsa.machine.HostAware;
 import io.balsa.machine.HostedMachine;
 import io.balsa.machine.Interrupts;
@@ -32,6 +33,7 @@ import org.slf4j.Logger;
  * Queries that wait until the state machine has applied their read index (thesis §6.4), and their way to an answer. A
  * query whose client has given up is refused before the machine sees it.
  */
+@InternalApi
 public final class QueriesAwaitingApply {
     /**
      * The most queries that are given back to the readers at once. The room for answers does not limit them, because a

@@ -1,5 +1,6 @@
 package io.balsa.machine.quota;
 
+import io.balsa.InternalApi;
 import io.balsa.machine.HostedMachine;
 import io.balsa.machine.HostedMachines;
 import io.balsa.machine.SessionMachine.Origin;
@@ -24,6 +25,7 @@ import java.util.Optional;
  * <p>The {@link Stored} machines have a limit of their own. The key-value store counts towards that one when the log
  * says so, wherever this server has it.
  */
+@InternalApi
 public final class Quota {
     private static final int SHARES = 8;
     private static final long SMALLEST_SHARE = 1024 * 1024;

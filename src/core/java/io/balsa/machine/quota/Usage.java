@@ -1,5 +1,6 @@
 package io.balsa.machine.quota;
 
+import io.balsa.InternalApi;
 import io.balsa.protocol.reply.Alarm;
 import java.util.List;
 
@@ -12,6 +13,7 @@ import java.util.List;
  * @param alarms the limits that are near or reached
  * @param onDisk the state on disk, which has its own quota
  */
+@InternalApi
 public record Usage(long usedBytes, long quotaBytes, int sessions, List<Alarm> alarms, StoreUsage onDisk) {
     public static final Usage NONE = new Usage(0, 0, 0, List.of(), StoreUsage.NONE);
 

@@ -1,5 +1,6 @@
 package io.balsa.machine.replica;
 
+import io.balsa.InternalApi;
 import io.balsa.machine.HostedMachine;
 import io.balsa.machine.Stored;
 import io.balsa.machine.codec.StateHash;
@@ -36,6 +37,7 @@ import org.apache.pekko.actor.typed.ActorRef;
  * <p>A user's {@link Freezable} may support only one frozen view at a time. So it is left out while a snapshot or a
  * digest is in progress, and a snapshot waits for a digest that has such a view.
  */
+@InternalApi
 public final class Digester {
     private final ApplierParts parts;
     private final Sessions sessions;

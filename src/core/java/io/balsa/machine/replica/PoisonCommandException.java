@@ -1,8 +1,10 @@
 package io.balsa.machine.replica;
 
+import io.balsa.InternalApi;
 import io.balsa.machine.DueHandlerException;
 
 /** A state machine has thrown an exception or an error while it applied a committed command. */
+@InternalApi
 public final class PoisonCommandException extends IllegalStateException {
     private static final int LONGEST_CAUSE = 500;
 

@@ -1,5 +1,6 @@
 package io.balsa.machine.replica;
 
+import io.balsa.InternalApi;
 import io.balsa.machine.Interrupts;
 import io.balsa.machine.context.ApplierContext;
 import io.balsa.machine.context.ApplierParts;
@@ -49,6 +50,7 @@ import org.slf4j.Logger;
  * the configuration, and is suspended. This needs a server to know whether it has skipped the command, so it takes no
  * snapshot between the command and the configuration.
  */
+@InternalApi
 public final class PoisonCommands {
     private static final Duration FIRST_PAUSE = Duration.ofSeconds(4);
     private static final int MOST_DOUBLINGS = 4;

@@ -1,5 +1,6 @@
 package io.balsa.machine.session;
 
+import io.balsa.InternalApi;
 import io.balsa.protocol.reply.ClientReply.Status;
 import io.balsa.protocol.reply.RefusedCommand;
 
@@ -10,6 +11,7 @@ import io.balsa.protocol.reply.RefusedCommand;
  * @param index index at which the command was first applied; if it was refused, the index of its entry
  * @param reply the state machine's reply; empty if the session refused the command, or a {@link RefusedCommand}
  */
+@InternalApi
 public record CommandResult(Status status, long index, byte[] reply) {
     private static final byte[] NOTHING = new byte[0];
 

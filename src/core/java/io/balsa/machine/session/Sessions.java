@@ -1,5 +1,6 @@
 package io.balsa.machine.session;
 
+import io.balsa.InternalApi;
 import io.balsa.machine.HostedMachine;
 import io.balsa.machine.SessionMachine;
 import io.balsa.machine.quota.Usage;
@@ -30,6 +31,7 @@ import java.util.Optional;
  * <p>A {@link SessionMachine} releases what a session holds when the session ends, so sessions end at the same entry on
  * every server: at the first one whose time is past their expiry.
  */
+@InternalApi
 public final class Sessions {
     /** After so many commands the sessions free the room that bursts of replies have left behind. */
     private static final int TRIM_INTERVAL = 32_768;

@@ -1,5 +1,6 @@
 package io.balsa.machine.snapshot;
 
+import io.balsa.InternalApi;
 import io.balsa.config.Settings;
 import io.balsa.model.Entries;
 import io.balsa.model.EntryId;
@@ -11,6 +12,7 @@ import java.util.Optional;
 /**
  * Decides when a snapshot is due (§7). Counts what was applied since the last one, and keeps the metadata for the next.
  */
+@InternalApi
 public final class SnapshotPolicy {
     private final Settings.Snapshots limits;
     private EntryId last = EntryId.NONE;

@@ -1,5 +1,6 @@
 package io.balsa.machine.snapshot;
 
+import io.balsa.InternalApi;
 import io.balsa.config.Settings;
 import io.balsa.model.EntryId;
 import io.balsa.model.Snapshot;
@@ -26,6 +27,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
  *
  * <p>Spawn it on the dispatcher for blocking work. The actor fails when the disk fails. A full disk is not a failure.
  */
+@InternalApi
 public final class SnapshotWriter {
     private final SnapshotStore store;
     private final ActorRef<? super Local> raft;

@@ -1,6 +1,9 @@
 package io.balsa.machine.snapshot;
 
+import io.balsa.InternalApi;
+
 /** A state would not come back from its snapshot. It fails only that snapshot, so the log stays. */
+@InternalApi
 public final class UnreadableStateException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

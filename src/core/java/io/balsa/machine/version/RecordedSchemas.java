@@ -1,5 +1,6 @@
 package io.balsa.machine.version;
 
+import io.balsa.InternalApi;
 import io.balsa.machine.Encoding;
 import io.balsa.machine.HostedMachine;
 import io.balsa.machine.HostedMachines;
@@ -22,6 +23,7 @@ import java.util.stream.Collectors;
  * Remembers the schemas of each version that a data folder has run, and refuses code that has other ones. Such code
  * could not read some commands of the log, so a restart would refuse commands that were acknowledged.
  */
+@InternalApi
 public final class RecordedSchemas {
     private final ReplicaFiles files;
     private final SortedSet<String> saved = new TreeSet<>();

@@ -1,5 +1,6 @@
 package io.balsa.machine.version;
 
+import io.balsa.InternalApi;
 import io.balsa.machine.HostedMachine;
 import io.balsa.machine.HostedMachines;
 import io.balsa.machine.SchemaMachine;
@@ -21,6 +22,7 @@ import org.slf4j.Logger;
  * cannot tell them from acknowledged commands that changed code no longer reads. The {@link AppliedFile} can. It is
  * written before any client gets an answer, and only if there is or was a typed machine.
  */
+@InternalApi
 public final class ReplayCheck {
     private static final int MOST_WARNINGS = 10;
     private static final String IF_WRONG_BEFORE =

@@ -1,5 +1,6 @@
 package io.balsa.machine.version;
 
+import io.balsa.InternalApi;
 import io.balsa.machine.HostedMachines;
 import io.balsa.machine.StateMachine;
 import io.balsa.model.Decisions;
@@ -14,6 +15,7 @@ import java.util.List;
  *
  * @param machines only the {@link Versioned} ones; all others run version 1
  */
+@InternalApi
 public record SupportedVersions(List<MachineVersion> machines) {
 
     /**

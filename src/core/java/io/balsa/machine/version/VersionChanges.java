@@ -1,5 +1,6 @@
 package io.balsa.machine.version;
 
+import io.balsa.InternalApi;
 import io.balsa.machine.HostedMachine;
 import io.balsa.machine.HostedMachines;
 import io.balsa.machine.Interrupts;
@@ -12,6 +13,7 @@ import java.util.Map;
 import org.slf4j.Logger;
 
 /** Keeps each {@link Versioned} machine at the version that the applied log has for it. */
+@InternalApi
 public final class VersionChanges {
     private final HostedMachines all;
     private final Map<String, HostedMachine> machines;

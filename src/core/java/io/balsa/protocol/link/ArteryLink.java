@@ -1,5 +1,6 @@
 package io.balsa.protocol.link;
 
+import io.balsa.InternalApi;
 import io.balsa.model.HostName;
 import io.balsa.protocol.RaftMessage;
 import org.apache.pekko.actor.ActorSelection;
@@ -13,6 +14,7 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
  * so that it survives a restart of the server. After a graceful stop of the server Artery quarantines the association;
  * sending to a selection opens it again.
  */
+@InternalApi
 public final class ArteryLink implements Link {
     /**
      * The name of the server's child that receives large messages and forwards them. Its path is listed as a

@@ -1,5 +1,6 @@
 package io.balsa.protocol.link;
 
+import io.balsa.InternalApi;
 import io.balsa.protocol.RaftMessage;
 
 /**
@@ -9,6 +10,7 @@ import io.balsa.protocol.RaftMessage;
  * <p>Between processes there are three ways to send, all over Artery. Within one process they are all the same. The
  * simulator has a link that injects faults.
  */
+@InternalApi
 public interface Link {
     /** Sends a small message on the connection that heartbeats use. */
     void tell(RaftMessage message);

@@ -1,5 +1,6 @@
 package io.balsa.protocol.link;
 
+import io.balsa.InternalApi;
 import io.balsa.protocol.RaftMessage;
 import java.util.function.Consumer;
 
@@ -8,6 +9,7 @@ import java.util.function.Consumer;
  *
  * @param observer receives each message before it is sent
  */
+@InternalApi
 public record ObservedLink(Link link, Consumer<RaftMessage> observer) implements Link {
     @Override
     public void tell(RaftMessage message) {

@@ -1,5 +1,6 @@
 package io.balsa.role.admin;
 
+import io.balsa.InternalApi;
 import io.balsa.measure.Measures;
 import io.balsa.measure.ProgramInfo;
 import io.balsa.protocol.AdminRequest;
@@ -14,6 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /** The answers to operators that are the same in every role, unless a leader has a rule of its own for the request. */
+@InternalApi
 public final class AdminAnswers {
     private final Node node;
     private final PeerAdmission admission;

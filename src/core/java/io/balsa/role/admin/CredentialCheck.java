@@ -1,5 +1,6 @@
 package io.balsa.role.admin;
 
+import io.balsa.InternalApi;
 import io.balsa.measure.Measures;
 import io.balsa.model.NodeId;
 import io.balsa.protocol.reply.Alarm;
@@ -24,6 +25,7 @@ import org.slf4j.Logger;
  * changed file even while no new connection makes it read the file. The actor reads files, and needs a dispatcher that
  * may block.
  */
+@InternalApi
 public final class CredentialCheck {
     private static final Logger LOG = QueuedLogger.of(CredentialCheck.class);
     private static final Duration INTERVAL = Duration.ofSeconds(1);

@@ -1,5 +1,6 @@
 package io.balsa.role.admin;
 
+import io.balsa.InternalApi;
 import io.balsa.model.NodeId;
 import io.balsa.role.command.Proposals;
 import io.balsa.role.observer.Observer;
@@ -8,6 +9,7 @@ import io.balsa.role.replication.Progress;
 import java.util.OptionalLong;
 
 /** Shows a leader to tests, which can change nothing through it. */
+@InternalApi
 public record LeaderInspection(Followers followers, Proposals proposals) implements Observer.Leadership {
     @Override
     public OptionalLong matchIndex(NodeId follower) {

@@ -1,5 +1,6 @@
 package io.balsa.role.admin;
 
+import io.balsa.InternalApi;
 import io.balsa.measure.Measures;
 import io.balsa.measure.TimerDelays;
 import io.balsa.model.NodeId;
@@ -23,6 +24,7 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
  * <p>The intervals are random. A container gets its time in periods of 100 ms, and a regular timer would fall into step
  * with them and seldom be late.
  */
+@InternalApi
 public final class ProcessorCheck extends AbstractBehavior<ProcessorCheck.Tick> {
     private static final Duration SHORTEST = Duration.ofMillis(100);
     private static final Duration LONGEST = Duration.ofMillis(300);

@@ -1,5 +1,6 @@
 package io.balsa.role.admin;
 
+import io.balsa.InternalApi;
 import io.balsa.model.Configuration;
 import io.balsa.model.NodeId;
 import io.balsa.protocol.reply.AdminReply;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Builds the status of this server for operators. */
+@InternalApi
 public final class StatusReport {
     private final Node node;
     private final String role;

@@ -1,5 +1,6 @@
 package io.balsa.role.admission;
 
+import io.balsa.InternalApi;
 import io.balsa.config.Settings;
 import io.balsa.model.NodeId;
 import io.balsa.protocol.AdminRequest;
@@ -26,6 +27,7 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
  * answered, so this actor asks the other members as an operator would, and writes the reason to the log and to
  * {@code NodeView#refusal}. While the server hears a leader, it asks nothing.
  */
+@InternalApi
 public final class AdmissionCheck extends AbstractBehavior<AdmissionCheck.Command> {
     private static final Duration INTERVAL = Duration.ofSeconds(5);
 

@@ -1,5 +1,6 @@
 package io.balsa.role.admission;
 
+import io.balsa.InternalApi;
 import io.balsa.model.HistoryTag.Claim;
 import io.balsa.protocol.Target;
 import io.balsa.role.history.OwnHistory;
@@ -10,6 +11,7 @@ import java.util.Optional;
  * Decides whether a client's request is meant for this server. The client inside a node names that node's {@link
  * OwnHistory#position position} in each request, so that no node passes requests on to another history.
  */
+@InternalApi
 public final class ClientAdmission {
     private final Node node;
     private final HistoryAdmission histories;

@@ -1,5 +1,6 @@
 package io.balsa.role.admission;
 
+import io.balsa.InternalApi;
 import io.balsa.discovery.Joining;
 import io.balsa.model.EntryId;
 import io.balsa.model.Sender;
@@ -10,6 +11,7 @@ import java.time.Duration;
 import java.util.Optional;
 
 /** Tells the peers which server this is, in a {@link Hello}. {@link PeerAdmission} reads the greetings of the peers. */
+@InternalApi
 public final class Greetings {
     private static final Duration REPORT_OWN_DISK_AFTER = Duration.ofSeconds(3);
 

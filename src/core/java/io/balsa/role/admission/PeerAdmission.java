@@ -1,5 +1,6 @@
 package io.balsa.role.admission;
 
+import io.balsa.InternalApi;
 import io.balsa.discovery.Founding;
 import io.balsa.discovery.Joining;
 import io.balsa.measure.Measures;
@@ -28,6 +29,7 @@ import java.util.TreeSet;
  * cluster, one whose sender is not the peer it claims to be, and one from another history. Each case is logged once,
  * with the next step for the operator.
  */
+@InternalApi
 public final class PeerAdmission {
     private static final Duration BETWEEN_REPORTS = Duration.ofSeconds(1);
 

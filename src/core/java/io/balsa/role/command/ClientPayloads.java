@@ -1,5 +1,6 @@
 package io.balsa.role.command;
 
+import io.balsa.InternalApi;
 import io.balsa.config.Settings;
 import io.balsa.model.Payload;
 import io.balsa.protocol.ClientRequest;
@@ -7,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Turns the requests of clients into the content of entries. */
+@InternalApi
 public final class ClientPayloads {
     private ClientPayloads() {}
 

@@ -1,5 +1,6 @@
 package io.balsa.role.command;
 
+import io.balsa.InternalApi;
 import io.balsa.machine.apply.Applier;
 import io.balsa.model.Entries;
 import io.balsa.model.Payload;
@@ -11,6 +12,7 @@ import io.balsa.role.state.Node;
 import java.util.List;
 
 /** The requests of clients that a leader turns into entries, from their arrival until they are committed (§5.3, §8). */
+@InternalApi
 public final class Proposals {
     private final Node node;
     private final LeaderLog log;

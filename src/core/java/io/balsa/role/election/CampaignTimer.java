@@ -1,5 +1,6 @@
 package io.balsa.role.election;
 
+import io.balsa.InternalApi;
 import io.balsa.model.Configuration;
 import io.balsa.model.NodeId;
 import io.balsa.role.state.Node;
@@ -12,6 +13,7 @@ import java.util.Optional;
  * Watches the leader on behalf of a follower, and chooses the moment at which the follower begins to campaign. Safety
  * does not depend on this class. It makes elections early and rare, and lets the preferred server win them.
  */
+@InternalApi
 public final class CampaignTimer {
     private static final int TIMEOUTS_BEFORE_LAST_RESORT = 4;
 

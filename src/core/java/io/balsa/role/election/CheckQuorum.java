@@ -1,5 +1,6 @@
 package io.balsa.role.election;
 
+import io.balsa.InternalApi;
 import io.balsa.role.time.Clock;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -12,6 +13,7 @@ import java.util.Deque;
  * <p>The second condition protects a leader whose process was paused. It has sent no heartbeats, so it first sends some
  * and reads the answers that have queued up. Timer ticks that have queued up during the pause count as one heartbeat.
  */
+@InternalApi
 public final class CheckQuorum {
     private final Clock clock;
     private final long needed;

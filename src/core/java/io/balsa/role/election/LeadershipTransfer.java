@@ -1,5 +1,6 @@
 package io.balsa.role.election;
 
+import io.balsa.InternalApi;
 import io.balsa.model.NodeId;
 import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.Local;
@@ -33,6 +34,7 @@ import org.apache.pekko.actor.typed.ActorRef;
  * election timeout, or then does not take over within the shortest election timeout and the time of its syncs, the
  * transfer fails and this server continues to lead.
  */
+@InternalApi
 public final class LeadershipTransfer {
     private static final int MOST_DOUBLINGS = 6;
     private static final long TIMEOUTS_BEFORE_PREFERRED = 10;

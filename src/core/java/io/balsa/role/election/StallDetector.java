@@ -1,5 +1,6 @@
 package io.balsa.role.election;
 
+import io.balsa.InternalApi;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -13,6 +14,7 @@ import java.util.function.Supplier;
  * to each other: after each attempt the detector waits twice as long before it asks for another transfer. All moments
  * are nanoseconds on the server's own monotonic clock.
  */
+@InternalApi
 public final class StallDetector {
     private static final int MAX_DOUBLINGS = 6;
 

@@ -1,11 +1,13 @@
 package io.balsa.role.election;
 
+import io.balsa.InternalApi;
 import io.balsa.model.Configuration;
 import io.balsa.model.NodeId;
 import java.util.Set;
 import java.util.TreeSet;
 
 /** The answers of an election or pre-vote, by voter, so that a repeated answer counts once (§5.2). */
+@InternalApi
 public final class Votes {
     private final Configuration configuration;
     private final boolean unanimous;

@@ -1,5 +1,6 @@
 package io.balsa.role.history;
 
+import io.balsa.InternalApi;
 import io.balsa.model.History;
 import io.balsa.model.NodeId;
 import io.balsa.protocol.reply.Alarm;
@@ -14,6 +15,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /** The peers whose logs belong to another history than this server's, and the alarms about histories. */
+@InternalApi
 public final class OtherHistories {
     /**
      * A peer of another history is forgotten when it has not been heard for this time. A running peer is heard far more

@@ -1,5 +1,6 @@
 package io.balsa.role.history;
 
+import io.balsa.InternalApi;
 import io.balsa.journal.Journal;
 import io.balsa.model.EntryId;
 import io.balsa.model.FormatLevel;
@@ -19,6 +20,7 @@ import java.util.function.LongSupplier;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /** The history and the lineage of this server's log, and how much of the log it knows as committed. */
+@InternalApi
 public final class OwnHistory {
     private static final Duration BETWEEN_SAVES = Duration.ofMillis(500);
     private static final long NEVER = Long.MAX_VALUE;

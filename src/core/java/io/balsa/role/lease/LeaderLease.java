@@ -1,5 +1,6 @@
 package io.balsa.role.lease;
 
+import io.balsa.InternalApi;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -12,6 +13,7 @@ import java.util.Deque;
  * the leader ({@link VoterLease}), which was after the round had begun. {@link io.balsa.config.Settings.Timing#lease()}
  * explains why the lease is shorter than that. All moments are nanoseconds on the leader's own monotonic clock.
  */
+@InternalApi
 public final class LeaderLease {
     private static final long NEVER = Long.MIN_VALUE;
 

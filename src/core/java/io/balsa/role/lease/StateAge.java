@@ -1,10 +1,13 @@
 package io.balsa.role.lease;
 
+import io.balsa.InternalApi;
+
 /**
  * How old a server's state is. It records one moment and one index: every entry that was committed anywhere at that
  * moment is at or below that index, and is committed on this server. Moments are nanoseconds on the server's own
  * monotonic clock.
  */
+@InternalApi
 public final class StateAge {
     private boolean known;
     private long since;

@@ -1,5 +1,6 @@
 package io.balsa.role.lease;
 
+import io.balsa.InternalApi;
 import java.time.Duration;
 
 /**
@@ -10,6 +11,7 @@ import java.time.Duration;
  * when its former process can no longer have sent anything. Moments are nanoseconds on the server's own monotonic
  * clock.
  */
+@InternalApi
 public final class VoterLease {
     private final long span;
     private final long startedAt;

@@ -1,5 +1,6 @@
 package io.balsa.role.log;
 
+import io.balsa.InternalApi;
 import io.balsa.machine.apply.Applier;
 import io.balsa.machine.context.ApplierMessage;
 import io.balsa.model.Entries;
@@ -15,6 +16,7 @@ import org.apache.pekko.actor.typed.ActorRef;
  * Hands committed entries to the state machine's actor, the applier, in the order of the log. Only a few messages are
  * in flight at a time. If entries are no longer in memory, the applier reads them from disk itself.
  */
+@InternalApi
 public final class CommitQueue {
     private static final int MAX_MESSAGES = 4;
     private static final int MAX_BYTES = 1024 * 1024;

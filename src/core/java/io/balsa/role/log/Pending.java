@@ -1,5 +1,6 @@
 package io.balsa.role.log;
 
+import io.balsa.InternalApi;
 import io.balsa.machine.apply.Applier;
 import io.balsa.model.EntryId;
 import io.balsa.protocol.reply.ClientReply;
@@ -14,6 +15,7 @@ import java.util.Optional;
  * The clients of a leader that wait for their entries to be committed. Each is kept with the index and term of its
  * entries, so that no client gets the outcome of another client's entry.
  */
+@InternalApi
 public final class Pending {
     private final Deque<Batch> batches = new ArrayDeque<>();
     private long bytes;

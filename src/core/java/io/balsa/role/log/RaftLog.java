@@ -1,5 +1,6 @@
 package io.balsa.role.log;
 
+import io.balsa.InternalApi;
 import io.balsa.config.Settings;
 import io.balsa.journal.Journal;
 import io.balsa.model.Configuration;
@@ -28,6 +29,7 @@ import org.apache.pekko.actor.typed.ActorRef;
  * is handed to the journal in order, together with the log's epoch. A truncation raises the epoch, so that late answers
  * of the journal are recognized.
  */
+@InternalApi
 public final class RaftLog {
     private TermRanges terms;
     private final LogTail tail = new LogTail();

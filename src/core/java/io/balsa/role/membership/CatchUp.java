@@ -1,5 +1,6 @@
 package io.balsa.role.membership;
 
+import io.balsa.InternalApi;
 import java.time.Duration;
 
 /**
@@ -9,6 +10,7 @@ import java.time.Duration;
  * round began. When a round takes less than an election timeout, the server is close enough: the entries it still lacks
  * delay a commit no longer than an election would.
  */
+@InternalApi
 public final class CatchUp {
     private final Limits limits;
     private final long startedAt;

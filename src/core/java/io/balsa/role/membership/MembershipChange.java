@@ -1,5 +1,6 @@
 package io.balsa.role.membership;
 
+import io.balsa.InternalApi;
 import io.balsa.model.Configuration;
 import io.balsa.model.HostName;
 import io.balsa.model.NodeId;
@@ -31,6 +32,7 @@ import java.util.function.Predicate;
  * @param remove members that are to leave the cluster
  * @param renew voters whose data folder is lost: they lose their vote and get it back as if they were promoted
  */
+@InternalApi
 public record MembershipChange(
         SortedMap<NodeId, String> add,
         SortedSet<NodeId> promote,

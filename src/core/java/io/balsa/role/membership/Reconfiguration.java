@@ -1,5 +1,6 @@
 package io.balsa.role.membership;
 
+import io.balsa.InternalApi;
 import io.balsa.config.Settings;
 import io.balsa.model.Configuration;
 import io.balsa.model.NodeId;
@@ -33,6 +34,7 @@ import java.util.stream.Stream;
  * <p>If the leader fails during a change, the next leader completes what is in the log: a joint configuration is always
  * followed by the new one. Steps that are not in the log yet are not taken.
  */
+@InternalApi
 public final class Reconfiguration {
     private static final int MOST_EQUAL_REQUESTS = 64;
 

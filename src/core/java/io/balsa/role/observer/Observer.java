@@ -1,5 +1,6 @@
 package io.balsa.role.observer;
 
+import io.balsa.InternalApi;
 import io.balsa.model.Configuration;
 import io.balsa.model.EntryId;
 import io.balsa.model.NodeId;
@@ -10,6 +11,7 @@ import java.util.OptionalLong;
 
 /** Gives tests access to a server's state, so that they can check invariants. */
 @FunctionalInterface
+@InternalApi
 public interface Observer {
     /** Called on the server's thread when it has recovered from its disk, before it takes part in the cluster. */
     void recovered(Inspection inspection);

@@ -1,5 +1,6 @@
 package io.balsa.role.observer;
 
+import io.balsa.InternalApi;
 import io.balsa.measure.Measures;
 import io.balsa.model.Configuration;
 import io.balsa.model.Entries;
@@ -33,6 +34,7 @@ import org.slf4j.Logger;
  * Records what this server does: all events in the trace, some of them as {@link RaftEvent}s for applications, and the
  * number of messages to and from peers. Without a trace an event costs one comparison.
  */
+@InternalApi
 public final class Recorder {
     private static final Logger AUDIT = QueuedLogger.of(LogLine.AUDIT);
     private static final int MAX_AUDIT_LENGTH = 20 * 1024;

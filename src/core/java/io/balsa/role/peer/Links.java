@@ -1,5 +1,6 @@
 package io.balsa.role.peer;
 
+import io.balsa.InternalApi;
 import io.balsa.config.Settings;
 import io.balsa.model.NodeId;
 import io.balsa.protocol.RaftMessage;
@@ -9,6 +10,7 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
 /** Opens the links to peers. The simulator has its own implementation. */
 @FunctionalInterface
+@InternalApi
 public interface Links {
     /**
      * Checks whether the actor system can carry these links. Called once, before the server opens its disk.

@@ -1,5 +1,6 @@
 package io.balsa.role.peer;
 
+import io.balsa.InternalApi;
 import io.balsa.config.Settings;
 import io.balsa.model.Configuration;
 import io.balsa.model.HostName;
@@ -28,6 +29,7 @@ import java.util.stream.Stream;
  * <p>The leader then records the new address in the configuration. A voter accepts only the move of another voter,
  * because the folder of a learner is not known: an earlier member of that name could take its place.
  */
+@InternalApi
 public final class MemberAddresses {
     private final Settings settings;
     private final Clock clock;

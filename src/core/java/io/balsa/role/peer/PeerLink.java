@@ -1,5 +1,6 @@
 package io.balsa.role.peer;
 
+import io.balsa.InternalApi;
 import io.balsa.model.HistoryTag;
 import io.balsa.model.NodeId;
 import io.balsa.model.Sender;
@@ -20,6 +21,7 @@ import java.util.stream.Stream;
  * entries and fewer greetings, because they would pile up before a broken connection. Votes and heartbeats are always
  * sent: the peer may only be slow.
  */
+@InternalApi
 public final class PeerLink {
     private static final long NEVER = Long.MIN_VALUE / 2;
     private static final int EAGER_PROBES = 3;

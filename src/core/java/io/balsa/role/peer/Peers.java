@@ -1,5 +1,6 @@
 package io.balsa.role.peer;
 
+import io.balsa.InternalApi;
 import io.balsa.config.Settings;
 import io.balsa.model.Configuration;
 import io.balsa.model.NodeId;
@@ -32,6 +33,7 @@ import org.slf4j.Logger;
  * configuration. This server answers those too, because its configuration may be older or newer than theirs (thesis
  * §4.2).
  */
+@InternalApi
 public final class Peers {
     private final NavigableMap<NodeId, PeerLink> links = new TreeMap<>();
     private final Map<NodeId, String> unknownAddresses = new TreeMap<>();

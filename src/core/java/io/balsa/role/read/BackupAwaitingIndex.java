@@ -1,5 +1,6 @@
 package io.balsa.role.read;
 
+import io.balsa.InternalApi;
 import io.balsa.model.EntryId;
 import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.LogRead;
@@ -10,6 +11,7 @@ import io.balsa.role.state.Node;
  * A backup that waits for its read index, like a linearizable read (thesis §6.4). It then has every entry that was
  * committed when its request arrived. It does not wait for the state machine.
  */
+@InternalApi
 public record BackupAwaitingIndex(Node node, AdminRequest.GetBackup request) implements ReadAwaitingIndex {
     /**
      * Begins a backup that ends at the commit index. That index has reached the read index, and unlike the read index

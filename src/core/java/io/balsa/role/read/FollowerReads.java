@@ -1,5 +1,6 @@
 package io.balsa.role.read;
 
+import io.balsa.InternalApi;
 import io.balsa.model.NodeId;
 import io.balsa.protocol.Rpc;
 import io.balsa.role.state.Node;
@@ -17,6 +18,7 @@ import java.util.function.LongSupplier;
  * Only an answer with that number counts: an answer to an earlier request, perhaps of this server's former process, may
  * be older than a read that has arrived since.
  */
+@InternalApi
 public final class FollowerReads {
     private final Node node;
     private final LongSupplier random;

@@ -1,5 +1,6 @@
 package io.balsa.role.read;
 
+import io.balsa.InternalApi;
 import io.balsa.machine.apply.Applier;
 import io.balsa.model.NodeId;
 import io.balsa.protocol.AdminRequest;
@@ -24,6 +25,7 @@ import java.util.TreeMap;
  * a read index is treated like a read. When a follower sends another one, its earlier request is dropped, so that there
  * is at most one for each follower.
  */
+@InternalApi
 public final class LeaderReads {
     private static final long NONE = Long.MAX_VALUE;
 

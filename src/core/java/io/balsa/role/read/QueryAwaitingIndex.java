@@ -1,5 +1,6 @@
 package io.balsa.role.read;
 
+import io.balsa.InternalApi;
 import io.balsa.machine.query.PendingQuery;
 import io.balsa.protocol.ClientRequest;
 import io.balsa.protocol.reply.ClientReply;
@@ -9,6 +10,7 @@ import java.time.Duration;
 import java.util.Optional;
 
 /** A client's query that counts as open until it is answered or refused, which happens exactly once. */
+@InternalApi
 public record QueryAwaitingIndex(Node node, ClientRequest.Query query, long arrivedAt) implements ReadAwaitingIndex {
     /** Upper bound for the maximum age of a stale query. Prevents overflow when durations are added. */
     private static final Duration LONGEST_AGE = Duration.ofDays(365);

@@ -1,5 +1,6 @@
 package io.balsa.role.replication;
 
+import io.balsa.InternalApi;
 import io.balsa.model.Configuration;
 import io.balsa.model.NodeId;
 import io.balsa.protocol.AppendEntries;
@@ -17,6 +18,7 @@ import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 
 /** The followers of a leader, each with its {@link Progress}, and what a quorum of them has reached. */
+@InternalApi
 public final class Followers {
     private final Node node;
     private final NavigableMap<NodeId, Progress> followers = new TreeMap<>();

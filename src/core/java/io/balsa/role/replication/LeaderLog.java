@@ -1,5 +1,6 @@
 package io.balsa.role.replication;
 
+import io.balsa.InternalApi;
 import io.balsa.model.Entries;
 import io.balsa.model.EntryId;
 import io.balsa.model.LogEntry;
@@ -10,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** The end of the log as its leader sees it: makes the entries of this term, and knows where they begin. */
+@InternalApi
 public final class LeaderLog {
     private final Node node;
     private final Followers followers;

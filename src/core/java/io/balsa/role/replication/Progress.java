@@ -1,5 +1,6 @@
 package io.balsa.role.replication;
 
+import io.balsa.InternalApi;
 import io.balsa.config.Settings;
 import io.balsa.model.Entries;
 import io.balsa.model.EntryId;
@@ -30,6 +31,7 @@ import java.util.Optional;
  *
  * <p>A silent follower ({@code PeerLink#isQuiet}) is in {@code PROBE} and is sent only heartbeats until it answers.
  */
+@InternalApi
 public final class Progress {
     private final Deque<Sent> inFlight = new ArrayDeque<>();
     private long bytesInFlight;

@@ -1,5 +1,6 @@
 package io.balsa.role.replication;
 
+import io.balsa.InternalApi;
 import io.balsa.model.CorruptEntryException;
 import io.balsa.model.Entries;
 import io.balsa.protocol.AppendEntries;
@@ -7,6 +8,7 @@ import io.balsa.role.state.Node;
 import java.util.Optional;
 
 /** Reads the entries of an AppendEntries request on a follower. */
+@InternalApi
 public final class ReceivedEntries {
     private ReceivedEntries() {}
 

@@ -1,5 +1,6 @@
 package io.balsa.role.replication;
 
+import io.balsa.InternalApi;
 import io.balsa.config.Settings;
 import io.balsa.model.Entries;
 import io.balsa.model.EntryId;
@@ -17,6 +18,7 @@ import java.time.Duration;
  * A leader's side of log replication (§5.3): decides which entries each follower is sent, and begins the rounds that
  * confirm the leadership.
  */
+@InternalApi
 public final class Replication {
     private static final byte[] NOTHING = {};
 

@@ -1,5 +1,6 @@
 package io.balsa.role.state;
 
+import io.balsa.InternalApi;
 import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.reply.AdminReply;
 import java.util.HashMap;
@@ -13,6 +14,7 @@ import java.util.stream.Stream;
  * sends the same request again, with the same number. The last refusals are kept too, because a copy that is still on
  * its way must not be carried out after the operator was told that nothing has happened.
  */
+@InternalApi
 public final class CompletedAdminRequests {
     private final Map<Class<? extends AdminRequest>, Completed> last = new HashMap<>();
     private final Map<Class<? extends AdminRequest>, Completed> lastRefused = new HashMap<>();

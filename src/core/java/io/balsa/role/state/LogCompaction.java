@@ -1,5 +1,6 @@
 package io.balsa.role.state;
 
+import io.balsa.InternalApi;
 import io.balsa.config.Settings;
 import io.balsa.journal.Journal;
 import io.balsa.machine.apply.Applier;
@@ -20,6 +21,7 @@ import java.util.OptionalLong;
  * state becomes valid only when all entries that it includes are on this server's disk. Log entries are deleted only
  * after that.
  */
+@InternalApi
 public final class LogCompaction {
     private static final int MAX_WAITING = 100;
 

@@ -1,5 +1,6 @@
 package io.balsa.role.state;
 
+import io.balsa.InternalApi;
 import io.balsa.model.Configuration;
 import io.balsa.model.NodeId;
 import java.util.Optional;
@@ -12,6 +13,7 @@ import java.util.Optional;
  * @param joined whether the server began with an empty folder in an existing cluster, perhaps under the name of an
  *     earlier voter
  */
+@InternalApi
 public record MemberStatus(
         Configuration configuration, Optional<Configuration> before, NodeId self, long storage, boolean joined) {
 

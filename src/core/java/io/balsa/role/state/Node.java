@@ -1,5 +1,6 @@
 package io.balsa.role.state;
 
+import io.balsa.InternalApi;
 import io.balsa.config.Settings;
 import io.balsa.measure.Measures;
 import io.balsa.model.Configuration;
@@ -39,6 +40,7 @@ import org.slf4j.Logger;
  * The state and the parts that a server keeps when its role changes: the persistent state of Figure 2, its log, clock
  * and links, and the actors that work for it.
  */
+@InternalApi
 public final class Node {
     private final ActorContext<RaftMessage> context;
     private final Settings settings;

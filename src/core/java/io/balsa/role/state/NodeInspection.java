@@ -1,5 +1,6 @@
 package io.balsa.role.state;
 
+import io.balsa.InternalApi;
 import io.balsa.model.Configuration;
 import io.balsa.model.EntryId;
 import io.balsa.model.NodeId;
@@ -10,6 +11,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /** Shows a {@link Node} to the recorder and to tests, which can change nothing through it. */
+@InternalApi
 public record NodeInspection(Node node, Supplier<String> roleName) implements Observer.Inspection {
     @Override
     public NodeId id() {

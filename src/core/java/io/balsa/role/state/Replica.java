@@ -1,5 +1,6 @@
 package io.balsa.role.state;
 
+import io.balsa.InternalApi;
 import io.balsa.model.Configuration;
 import io.balsa.model.NodeId;
 import io.balsa.model.Payload;
@@ -16,6 +17,7 @@ import java.util.function.ToLongFunction;
  * equal too, fit on their servers, and are run by code that can read the log is the care of the package {@code
  * io.balsa.replica}. The roles ask for the consequences, and never for the reasons.
  */
+@InternalApi
 public interface Replica {
     /** Whether a member may lead. For another member than this server, the answer rests on its last greeting. */
     Eligibility eligibility(NodeId member);

@@ -1,5 +1,6 @@
 package io.balsa.role.state;
 
+import io.balsa.InternalApi;
 import io.balsa.journal.Journal;
 import io.balsa.journal.SnapshotReceiver;
 import io.balsa.machine.context.ApplierMessage;
@@ -11,6 +12,7 @@ import io.balsa.storage.Storage;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /** The recovered storage, the actors that work for the server, and the counts that it shares with them. */
+@InternalApi
 public record Workers(
         Storage storage,
         ActorRef<Journal.Command> journal,

@@ -1,5 +1,6 @@
 package io.balsa.role.time;
 
+import io.balsa.InternalApi;
 import io.balsa.config.Settings.Timing;
 import io.balsa.protocol.Local.Tick;
 import io.balsa.protocol.RaftMessage;
@@ -14,6 +15,7 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
  *
  * <p>The {@link ElectionTimeout} follows the measured delay of messages, and doubles when elections keep failing.
  */
+@InternalApi
 public final class Clock {
     /** This many elections in a row have the usual timeout, because a split vote does not show that it is too short. */
     private static final int USUAL_ELECTIONS = 2;

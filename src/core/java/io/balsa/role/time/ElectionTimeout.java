@@ -1,5 +1,6 @@
 package io.balsa.role.time;
 
+import io.balsa.InternalApi;
 import io.balsa.config.Settings.Timing;
 import java.time.Duration;
 
@@ -9,6 +10,7 @@ import java.time.Duration;
  *
  * <p>Only liveness depends on these bounds. Leases count with the configured minimum, which they never fall below.
  */
+@InternalApi
 public record ElectionTimeout(Duration min, Duration max) {
     /** The minimum election timeout is at least this many times the delay of messages. */
     private static final int DELAYS = 3;

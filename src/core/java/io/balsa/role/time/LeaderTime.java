@@ -1,5 +1,6 @@
 package io.balsa.role.time;
 
+import io.balsa.InternalApi;
 import io.balsa.machine.SessionMachine;
 
 /**
@@ -9,6 +10,7 @@ import io.balsa.machine.SessionMachine;
  * <p>The next leader continues from the time of the last entry. So the time since that entry is lost with the leader,
  * and everything expires that much later. While something will expire, the leader limits this loss with empty entries.
  */
+@InternalApi
 public final class LeaderTime {
     private static final long SHORTEST_SILENCE = 250;
     private static final long LONGEST_SILENCE = 60_000;

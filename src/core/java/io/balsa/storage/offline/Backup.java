@@ -1,5 +1,6 @@
 package io.balsa.storage.offline;
 
+import io.balsa.InternalApi;
 import io.balsa.model.Configuration;
 import io.balsa.model.Entries;
 import io.balsa.storage.CorruptionException;
@@ -22,6 +23,7 @@ import java.util.function.Consumer;
  * @param name the file's name in that folder
  * @param draft its name while it is written, which no other writer may use meanwhile
  */
+@InternalApi
 public record Backup(Disk disk, String name, String draft) implements StoredBackup {
     static final byte HEAD = 1;
     static final byte ENTRIES = 2;

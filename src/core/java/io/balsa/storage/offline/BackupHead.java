@@ -1,5 +1,6 @@
 package io.balsa.storage.offline;
 
+import io.balsa.InternalApi;
 import io.balsa.model.EntryId;
 import io.balsa.model.NodeId;
 import io.balsa.storage.ReplayFiles;
@@ -19,6 +20,7 @@ import java.io.UncheckedIOException;
  * @param last the newest entry in the backup
  * @param replayFiles come last, so that releases which do not know them ignore them. Their backups have none
  */
+@InternalApi
 public record BackupHead(
         String cluster, String group, NodeId node, long term, EntryId base, EntryId last, ReplayFiles replayFiles) {
 

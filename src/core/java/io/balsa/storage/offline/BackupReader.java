@@ -1,5 +1,6 @@
 package io.balsa.storage.offline;
 
+import io.balsa.InternalApi;
 import io.balsa.model.Configuration;
 import io.balsa.model.CorruptEntryException;
 import io.balsa.model.Entries;
@@ -16,6 +17,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Reads and checks the bytes of a {@link Backup} once from beginning to end, so they may come from a pipe. */
+@InternalApi
 public final class BackupReader {
     private final String name;
     private final Records in;

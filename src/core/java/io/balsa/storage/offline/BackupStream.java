@@ -1,5 +1,6 @@
 package io.balsa.storage.offline;
 
+import io.balsa.InternalApi;
 import io.balsa.model.Entries;
 import io.balsa.storage.OpenSnapshot;
 import io.balsa.storage.SegmentedLog;
@@ -13,6 +14,7 @@ import java.util.Optional;
  * Produces the bytes of a {@link Backup} from a snapshot and the log after it, one record at a time. The server may be
  * stopped or running.
  */
+@InternalApi
 public final class BackupStream implements Iterator<byte[]>, AutoCloseable {
     private final BackupHead head;
     private final Optional<OpenSnapshot> snapshot;

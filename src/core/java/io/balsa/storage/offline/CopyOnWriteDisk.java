@@ -1,5 +1,6 @@
 package io.balsa.storage.offline;
 
+import io.balsa.InternalApi;
 import io.balsa.storage.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -18,6 +19,7 @@ import java.util.TreeSet;
  *
  * <p>Only pages of {@value #PAGE} bytes that differ from the folder on disk take memory.
  */
+@InternalApi
 public final class CopyOnWriteDisk implements Disk {
     private static final int PAGE = 4096;
 

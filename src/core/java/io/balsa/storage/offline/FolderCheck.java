@@ -1,5 +1,6 @@
 package io.balsa.storage.offline;
 
+import io.balsa.InternalApi;
 import io.balsa.model.Configuration;
 import io.balsa.model.CorruptEntryException;
 import io.balsa.model.Entries;
@@ -29,6 +30,7 @@ import java.util.function.Consumer;
  * Checks a data folder with the same code as a server start, but does not change it. Holds the folder's lock until it
  * is closed.
  */
+@InternalApi
 public final class FolderCheck implements AutoCloseable {
     private static final int PAGE_BYTES = 1 << 20;
     private static final int SMALLEST_SEGMENT = 4 << 10;

@@ -2,6 +2,7 @@ package io.balsa.storage.offline;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.balsa.InternalApi;
 import io.balsa.model.Configuration;
 import io.balsa.model.Decisions;
 import io.balsa.model.Entries;
@@ -54,6 +55,7 @@ import java.util.zip.CRC32C;
  * <p>The entry names no storage ids either. So the folder gets {@link ReplicaFiles#saveVoter a file} that lets its
  * server vote even with {@code raft.join = on}. A folder that only copies the entry from a leader lacks that file.
  */
+@InternalApi
 public final class ForcedConfiguration {
     private static final int TERMS = 1000;
 

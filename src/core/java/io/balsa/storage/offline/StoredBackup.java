@@ -1,10 +1,12 @@
 package io.balsa.storage.offline;
 
+import io.balsa.InternalApi;
 import io.balsa.model.Entries;
 import io.balsa.storage.StorageException;
 import java.util.function.Consumer;
 
 /** A backup that can be read more than once. */
+@InternalApi
 public interface StoredBackup {
     /**
      * Reads and checks the whole backup, as {@link BackupReader#read} does.

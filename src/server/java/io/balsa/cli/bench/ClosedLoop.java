@@ -1,5 +1,6 @@
 package io.balsa.cli.bench;
 
+import io.balsa.InternalApi;
 import io.balsa.threads.TimerThread;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
@@ -12,6 +13,7 @@ import java.util.function.Supplier;
  * Closed-loop load: each loop sends its next command when the one before is answered, on the thread that delivers the
  * answer. Latency is measured from sending to the answer.
  */
+@InternalApi
 public final class ClosedLoop {
     /** The most loops: a {@link Phaser} can count 65535 parties. */
     public static final int MAX_LOOPS = 65_000;

@@ -1,10 +1,12 @@
 package io.balsa.cli.bench;
 
+import io.balsa.InternalApi;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import org.HdrHistogram.ConcurrentHistogram;
 
 /** Records the latency of successful commands and counts the failed ones. Thread-safe. */
+@InternalApi
 public final class LatencyRecorder {
     /** The longest latency that is recorded, ns. Longer ones are recorded as this one. */
     private static final long MAX_LATENCY = TimeUnit.MINUTES.toNanos(1);

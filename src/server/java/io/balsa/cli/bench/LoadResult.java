@@ -1,5 +1,6 @@
 package io.balsa.cli.bench;
 
+import io.balsa.InternalApi;
 import org.HdrHistogram.Histogram;
 
 /**
@@ -9,6 +10,7 @@ import org.HdrHistogram.Histogram;
  * @param errors commands that failed or whose outcome is unknown
  * @param nanos from the first command sent to the last one answered
  */
+@InternalApi
 public record LoadResult(Histogram times, long errors, long nanos) {
     public double opsPerSecond() {
         return times.getTotalCount() * 1e9 / nanos;

@@ -1,6 +1,7 @@
 package io.balsa.cli.local;
 
 import io.balsa.Applied;
+import io.balsa.InternalApi;
 import io.balsa.kv.KvCommand;
 import io.balsa.model.Entries;
 import io.balsa.show.ClusterView;
@@ -31,6 +32,7 @@ import picocli.CommandLine.Option;
         description = "Starts a cluster, kills its leader, and shows that nothing is lost.",
         mixinStandardHelpOptions = true,
         usageHelpAutoWidth = true)
+@InternalApi
 public final class Demo implements Callable<Integer> {
     private static final int FAILED = 1;
 

@@ -3,6 +3,7 @@ package io.balsa.cli.local;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigUtil;
 import io.balsa.Applied;
+import io.balsa.InternalApi;
 import io.balsa.client.Connection;
 import io.balsa.client.Survey;
 import io.balsa.model.Entries;
@@ -31,6 +32,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 
 /** A cluster of real processes on free ports of this machine, with all their files in one folder, and a client. */
+@InternalApi
 public final class LocalCluster implements AutoCloseable {
     /** The cluster id and group of the nodes. */
     public static final Target TARGET = new Target("demo", "main");

@@ -1,5 +1,6 @@
 package io.balsa.cli.local;
 
+import io.balsa.InternalApi;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -9,6 +10,7 @@ import java.util.List;
  * @param command the words of the command, without the node's configuration file, which comes last
  * @param javaOpts flags for the JVM in {@code JAVA_OPTS}; flags that the variable has already take precedence
  */
+@InternalApi
 public record NodeCommandLine(List<String> command, String javaOpts) {
     /**
      * Returns the command {@code bin/node.sh}.

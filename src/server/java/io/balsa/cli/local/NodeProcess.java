@@ -1,5 +1,6 @@
 package io.balsa.cli.local;
 
+import io.balsa.InternalApi;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * A node as a process of its own. Its process id is in a file beside its configuration, so that a script can clean up.
  */
+@InternalApi
 public final class NodeProcess {
     /** How long to wait for the end of the process, s; longer than a node takes to stop in order. */
     private static final int STOP_TIMEOUT = 15;

@@ -1,5 +1,6 @@
 package io.balsa.cli.offline;
 
+import io.balsa.InternalApi;
 import io.balsa.cli.offline.OfflineFailure.Kind;
 import io.balsa.config.NodeConfig;
 import io.balsa.config.Settings;
@@ -9,7 +10,7 @@ import io.balsa.model.FormatLevel;
 import io.balsa.model.NodeId;
 import io.balsa.show.Answer;
 import io.balsa.show.Console;
-import io.balsa.show.Table;
+import io.balsa.show.TextTable;
 import io.balsa.storage.CorruptionException;
 import io.balsa.storage.StorageOptions;
 import io.balsa.storage.offline.Backup;
@@ -36,6 +37,7 @@ import picocli.CommandLine.Parameters;
         name = "backup",
         description = "Saves a running cluster or a stopped node in one file, or restores it.",
         subcommands = {BackupTools.Save.class, BackupTools.Inspect.class, BackupTools.Restore.class})
+@InternalApi
 public final class BackupTools {
     private static final int SEGMENT_BYTES = 16 << 20;
     private static final String INPUT = "A file, a named pipe, or - for standard input.";
@@ -249,7 +251,7 @@ public final class BackupTools {
         if (summary.files() > 0) {
             json.put("files", summary.files());
         }
-        Table table = new Table("WHAT", "FOUND")
+        TextTable table = new TextTable("WHAT", "FOUND")
                 .row("file", file + ", " + summary.bytes() + " bytes")
                 .row("of", head.node() + " of cluster " + head.cluster())
                 .row("snapshot", head.base().index() == 0 ? "none: the log is whole" : snapshot(summary))

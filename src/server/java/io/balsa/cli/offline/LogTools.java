@@ -1,5 +1,6 @@
 package io.balsa.cli.offline;
 
+import io.balsa.InternalApi;
 import io.balsa.show.Answer;
 import io.balsa.show.Console;
 import io.balsa.show.EntryLine;
@@ -14,6 +15,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The verbs {@code log dump}, {@code verify} and {@code repair}, for the log of a stopped node. */
+@InternalApi
 public final class LogTools {
     private LogTools() {}
 

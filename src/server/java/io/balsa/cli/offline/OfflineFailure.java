@@ -1,10 +1,12 @@
 package io.balsa.cli.offline;
 
+import io.balsa.InternalApi;
 import io.balsa.storage.CorruptionException;
 import io.balsa.storage.FolderRefusedException;
 import io.balsa.storage.StorageException;
 
 /** Why a verb for data folders failed, and what to try next. */
+@InternalApi
 public final class OfflineFailure extends RuntimeException {
     private static final String MANUAL = "see Disaster tools in backup.md";
 

@@ -1,5 +1,6 @@
 package io.balsa.cli.offline;
 
+import io.balsa.InternalApi;
 import io.balsa.cli.offline.OfflineFailure.Kind;
 import io.balsa.config.NodeConfig;
 import io.balsa.config.Settings;
@@ -8,7 +9,7 @@ import io.balsa.model.EntryId;
 import io.balsa.model.FormatLevel;
 import io.balsa.show.Answer;
 import io.balsa.show.Console;
-import io.balsa.show.Table;
+import io.balsa.show.TextTable;
 import io.balsa.storage.Disk;
 import io.balsa.storage.StorageOptions;
 import io.balsa.storage.offline.FolderCheck;
@@ -35,6 +36,7 @@ import picocli.CommandLine.Option;
                     + " folder and raft.join = on. Without --i-accept-data-loss it only shows what would be lost"
                     + " and kept, and exits with 7."
         })
+@InternalApi
 public final class Recover extends OfflineVerb {
     @Mixin
     private DataOption data;
@@ -54,7 +56,7 @@ public final class Recover extends OfflineVerb {
         Disk disk = data.disk();
         StorageOptions options = options(settings);
         Map<String, Object> json = new LinkedHashMap<>();
-        Table table = new Table("WHAT", "FOUND");
+        TextTable table = new TextTable("WHAT", "FOUND");
         try (FolderCheck found = FolderCheck.of(disk)) {
             requireUsable(found, options);
             describe(found, settings.bootstrap(), json, table);
@@ -110,7 +112,7 @@ public final class Recover extends OfflineVerb {
         found.storeFiles();
     }
 
-    private static void describe(FolderCheck found, Configuration after, Map<String, Object> json, Table table) {
+    private static void describe(FolderCheck found, Configuration after, Map<String, Object> json, TextTable table) {
         Configuration before = found.configuration().map(Map.Entry::getValue).orElse(after);
         Set<Object> forgotten = new TreeSet<>(found.hardState().storageIds().keySet());
         json.put("folder", found.toString());

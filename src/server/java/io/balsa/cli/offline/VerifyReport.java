@@ -5,7 +5,7 @@ import io.balsa.model.EntryId;
 import io.balsa.model.NodeId;
 import io.balsa.model.Snapshot;
 import io.balsa.show.Answer;
-import io.balsa.show.Table;
+import io.balsa.show.TextTable;
 import io.balsa.storage.CorruptionException;
 import io.balsa.storage.HardState;
 import io.balsa.storage.StoreFile;
@@ -66,10 +66,10 @@ record VerifyReport(FolderCheck found, FolderCheck.Contents contents, List<Store
         }
     }
 
-    private Table table() {
+    private TextTable table() {
         HardState hardState = found.hardState();
         String vote = hardState.votedFor().map(node -> ", voted for " + node).orElse(", no vote in it");
-        Table table = new Table("WHAT", "FOUND")
+        TextTable table = new TextTable("WHAT", "FOUND")
                 .row("folder", found)
                 .row("identity", found.identity().nodeId() + " of cluster " + cluster() + ", storage id " + storageId())
                 .row("history", found.history().describe())

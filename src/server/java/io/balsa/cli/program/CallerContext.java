@@ -1,5 +1,6 @@
 package io.balsa.cli.program;
 
+import io.balsa.InternalApi;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.Charset;
@@ -23,6 +24,7 @@ import java.util.stream.Stream;
  * <p>Java passes on only text and three descriptors. When a program needs more, bash starts it, with what Linux shows
  * of this process in {@code /proc}.
  */
+@InternalApi
 public final class CallerContext {
     /** From {@code client.sh}: an equals sign and the caller's {@code LC_ALL}, or nothing if the caller has none. */
     private static final String LOCALE = "balsa.caller.locale";

@@ -1,5 +1,6 @@
 package io.balsa.cli.program;
 
+import io.balsa.InternalApi;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -25,6 +26,7 @@ import java.util.stream.Stream;
  *
  * <p>This class uses only the JDK, because {@link Watchdog} runs it without libraries.
  */
+@InternalApi
 public final class ProgramProcesses {
     /** The variable that holds the marks: one for each run, because a program may run another one under a lock. */
     public static final String MARKS = "BALSA_RUN";

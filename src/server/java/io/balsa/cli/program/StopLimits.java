@@ -1,5 +1,6 @@
 package io.balsa.cli.program;
 
+import io.balsa.InternalApi;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -9,6 +10,7 @@ import java.util.Optional;
  * @param timeout the user's limit for the stop, if there is one
  * @param afterLoss the limit when the lock is lost, because another client may then get it
  */
+@InternalApi
 public record StopLimits(Optional<Duration> timeout, Duration afterLoss) {
     /** The time for a stop that no signal has asked for. */
     private static final Duration UNATTENDED = Duration.ofSeconds(5);

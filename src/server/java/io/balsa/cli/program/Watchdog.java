@@ -1,5 +1,6 @@
 package io.balsa.cli.program;
 
+import io.balsa.InternalApi;
 import io.balsa.model.OperatingSystem;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
@@ -15,6 +16,7 @@ import java.util.stream.Stream;
  * A process that ends a program when this client is killed or crashes. It is a shell that reads from a pipe, which the
  * system closes when the client ends. Only then does it start a JVM, for {@link ProgramProcesses#main}.
  */
+@InternalApi
 public final class Watchdog implements AutoCloseable {
     private static final String SCRIPT =
             "trap '' HUP INT QUIT TERM USR1 USR2; read -r first; read -r nothing; exec \"$@\" $first";

@@ -1,5 +1,6 @@
 package io.balsa.cli.prompt;
 
+import io.balsa.InternalApi;
 import io.balsa.model.OperatingSystem;
 import io.balsa.model.OwnerOnly;
 import java.io.IOException;
@@ -11,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** The file with the history of the prompt. It holds keys and values, so only its owner may read it. */
+@InternalApi
 public final class HistoryFile {
     private static final Set<PosixFilePermission> OWNER_ONLY = PosixFilePermissions.fromString("rw-------");
 

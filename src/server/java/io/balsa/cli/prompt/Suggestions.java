@@ -1,5 +1,6 @@
 package io.balsa.cli.prompt;
 
+import io.balsa.InternalApi;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -16,6 +17,7 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
 /** Suggests the words that may come next in a command line, for completion with Tab. */
+@InternalApi
 public final class Suggestions {
     /** The labels of parameters that take the id of a member. */
     private static final Set<String> MEMBER_LABELS = Set.of("ID", "OLD");

@@ -1,5 +1,6 @@
 package io.balsa.http.access;
 
+import io.balsa.InternalApi;
 import io.balsa.threads.LogLine;
 import io.balsa.threads.LogQueue;
 import io.balsa.threads.QueuedLogger;
@@ -13,6 +14,7 @@ import org.slf4j.Logger;
  * Writes one line for each administrative request to the logger {@code io.balsa.audit}: the sender, the request, and
  * the outcome.
  */
+@InternalApi
 public final class AuditLog {
     private static final Logger LOG = QueuedLogger.of(LogLine.AUDIT);
 

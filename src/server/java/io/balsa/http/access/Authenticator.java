@@ -1,5 +1,6 @@
 package io.balsa.http.access;
 
+import io.balsa.InternalApi;
 import io.balsa.config.HttpSettings;
 import io.balsa.http.handler.HttpProblem;
 import io.balsa.http.handler.ProblemType;
@@ -16,6 +17,7 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.headers.TlsSessionInfo;
 
 /** Authenticates the sender of a request by token or certificate, and checks the sender's role. Thread-safe. */
+@InternalApi
 public final class Authenticator {
     private static final String SCHEME = "Bearer ";
 

@@ -1,5 +1,6 @@
 package io.balsa.http.access;
 
+import io.balsa.InternalApi;
 import io.balsa.model.HostName;
 import java.util.List;
 import java.util.Optional;
@@ -17,6 +18,7 @@ import org.apache.pekko.japi.function.Function;
  * dashboard shows; pages of other servers may read nothing. Browsers render no response but the dashboard, and none in
  * a frame.
  */
+@InternalApi
 public record CrossOriginPolicy(HttpAddresses httpAddresses) {
     /** The paths that the dashboard requests from other nodes than its own. */
     private static final Set<String> SHARED_WITH_MEMBERS = Set.of(

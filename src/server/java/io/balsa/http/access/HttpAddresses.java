@@ -1,5 +1,6 @@
 package io.balsa.http.access;
 
+import io.balsa.InternalApi;
 import io.balsa.config.HttpSettings;
 import io.balsa.config.NodeConfig;
 import io.balsa.model.HostName;
@@ -21,6 +22,7 @@ import java.util.regex.Pattern;
  * The HTTP addresses of the members, as {@code HOST:PORT}. Nodes do not exchange them: they come from
  * {@code raft.http.peers}, or this node assumes that the others are configured like itself.
  */
+@InternalApi
 public final class HttpAddresses {
     private static final Pattern ADDRESS = Pattern.compile("[0-9]{1,3}(\\.[0-9]{1,3}){3}|\\[[0-9A-Fa-f:.]+]");
     private static final Set<String> LOOPBACK = Set.of("localhost", "127.0.0.1", "[::1]");

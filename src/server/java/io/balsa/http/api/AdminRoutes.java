@@ -1,5 +1,6 @@
 package io.balsa.http.api;
 
+import io.balsa.InternalApi;
 import io.balsa.config.PeerList;
 import io.balsa.http.handler.Gateway;
 import io.balsa.http.handler.HttpProblem;
@@ -33,6 +34,7 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
  *
  * @param timeout how long to wait for the next leader
  */
+@InternalApi
 public record AdminRoutes(Gateway gateway, Duration timeout) {
     private static final Duration SHORT_DELAY = Duration.ofMillis(50);
 

@@ -1,5 +1,6 @@
 package io.balsa.http.api;
 
+import io.balsa.InternalApi;
 import io.balsa.http.handler.Gateway;
 import io.balsa.http.handler.HttpProblem;
 import io.balsa.http.handler.Responses;
@@ -22,6 +23,7 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
  *
  * @param keyValues whether the state machine is the built-in one, which can append a text
  */
+@InternalApi
 public record AliasRoutes(Gateway gateway, boolean keyValues) {
     private static final long MAX_ENTRIES = 1000;
 

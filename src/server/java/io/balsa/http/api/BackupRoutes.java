@@ -1,5 +1,6 @@
 package io.balsa.http.api;
 
+import io.balsa.InternalApi;
 import io.balsa.client.BackupDownload;
 import io.balsa.client.NodeAdmin;
 import io.balsa.client.RefusedException;
@@ -29,6 +30,7 @@ import org.apache.pekko.util.ByteString;
  * The route for a backup of the running cluster. The response begins when the leader has sent the first piece. After a
  * later failure the connection is closed without the last chunk, so that the client sees an incomplete response.
  */
+@InternalApi
 public record BackupRoutes(Gateway gateway) {
     public List<Route> routes() {
         return List.of(Route.get("/api/v1/backup", this::backup).forAdministrators());

@@ -1,6 +1,7 @@
 package io.balsa.http.api;
 
 import com.typesafe.config.Config;
+import io.balsa.InternalApi;
 import io.balsa.http.handler.Gateway;
 import io.balsa.http.handler.HttpProblem;
 import io.balsa.http.handler.ProblemType;
@@ -31,6 +32,7 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
  * Routes that show the cluster: members, leader, replication, log and configuration. The answers have the same fields
  * as those of {@code client.sh -o json}.
  */
+@InternalApi
 public final class ClusterRoutes {
     private static final long DEFAULT_ENTRIES = 100;
     private static final long MAX_ENTRIES = 1000;

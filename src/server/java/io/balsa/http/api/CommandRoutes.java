@@ -1,6 +1,7 @@
 package io.balsa.http.api;
 
 import io.balsa.Applied;
+import io.balsa.InternalApi;
 import io.balsa.http.handler.Gateway;
 import io.balsa.http.handler.HttpProblem;
 import io.balsa.http.handler.IdempotencyKey;
@@ -27,6 +28,7 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
  *
  * @param keyValues whether the state machine is the built-in one, which alone takes commands in JSON
  */
+@InternalApi
 public record CommandRoutes(Gateway gateway, boolean keyValues) {
     private static final String COMMANDS = "/api/v1/commands";
     private static final String SESSIONS = "/api/v1/sessions";

@@ -4,6 +4,7 @@ import static io.balsa.http.handler.RouteInputs.IF_MATCH;
 import static io.balsa.http.handler.RouteInputs.IF_NONE_MATCH;
 
 import io.balsa.Consistency;
+import io.balsa.InternalApi;
 import io.balsa.client.delivery.Freshness;
 import io.balsa.http.handler.Gateway;
 import io.balsa.http.handler.HttpProblem;
@@ -31,6 +32,7 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
  * Routes for the values of the built-in key-value machine, byte for byte. The entity tag of a value is a hash of it, so
  * a client can make a write depend on the value that it has read, and nothing else has to be stored.
  */
+@InternalApi
 public record KeyValueRoutes(Gateway gateway, WaitingRequests waiting, int maxValueBytes) {
     private static final String PATH = "/api/v1/kv/{key}";
 

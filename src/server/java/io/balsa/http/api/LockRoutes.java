@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.balsa.Applied;
 import io.balsa.Consistency;
+import io.balsa.InternalApi;
 import io.balsa.coordination.CoordinationMachines;
 import io.balsa.coordination.Decoding;
 import io.balsa.http.handler.Gateway;
@@ -31,6 +32,7 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
  * Routes for locks, semaphores and elections. They are one thing: a name with permits. Its holders show a value, such
  * as the address of an elected leader.
  */
+@InternalApi
 public record LockRoutes(Gateway gateway, WaitingRequests waiting) {
     private static final String LOCKS = "/api/v1/locks";
     private static final String LOCK = LOCKS + "/{name}";

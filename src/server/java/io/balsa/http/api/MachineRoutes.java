@@ -1,6 +1,7 @@
 package io.balsa.http.api;
 
 import io.balsa.Applied;
+import io.balsa.InternalApi;
 import io.balsa.client.delivery.Freshness;
 import io.balsa.http.handler.Gateway;
 import io.balsa.http.handler.HttpProblem;
@@ -21,6 +22,7 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /** Routes for the commands and queries of typed machines, in JSON. */
+@InternalApi
 public record MachineRoutes(Gateway gateway, WaitingRequests waiting) {
     /** The parameter that names another machine than the main one. */
     static final String MACHINE = "machine";

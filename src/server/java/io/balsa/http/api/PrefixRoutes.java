@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.balsa.Applied;
 import io.balsa.Consistency;
+import io.balsa.InternalApi;
 import io.balsa.coordination.CoordinationMachines;
 import io.balsa.http.handler.Gateway;
 import io.balsa.http.handler.HttpProblem;
@@ -26,6 +27,7 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
  * The route for all keys that begin with a prefix: a list of them, and their changes. A client lists the keys once and
  * then asks for the changes after the index of that answer.
  */
+@InternalApi
 public record PrefixRoutes(Gateway gateway, WaitingRequests waiting) {
     static final String GENERATION = "generation";
 

@@ -2,6 +2,7 @@ package io.balsa.http.api;
 
 import static io.balsa.http.api.MachineRoutes.MACHINE;
 
+import io.balsa.InternalApi;
 import io.balsa.http.handler.Gateway;
 import io.balsa.http.handler.HttpProblem;
 import io.balsa.http.handler.Responses;
@@ -19,6 +20,7 @@ import java.util.function.Function;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /** Routes for the events of typed machines, and for their readers. Each request may be repeated. */
+@InternalApi
 public record ReaderRoutes(Gateway gateway, WaitingRequests waiting) {
     private static final String READERS = "/api/v1/readers";
     private static final String READER = READERS + "/{reader}";

@@ -2,6 +2,7 @@ package io.balsa.http.handler;
 
 import io.balsa.Applied;
 import io.balsa.Consistency;
+import io.balsa.InternalApi;
 import io.balsa.client.ActorTransport;
 import io.balsa.client.Connection;
 import io.balsa.client.MachineClient;
@@ -39,6 +40,7 @@ import java.util.stream.Collectors;
  * The access of all routes to the cluster: through this node's client, which asks its own node first and finds the
  * leader. Stages complete on another thread than the client's.
  */
+@InternalApi
 public final class Gateway {
     /**
      * How long to wait for slow members. Short, because the client's connections are open already, and the dashboard

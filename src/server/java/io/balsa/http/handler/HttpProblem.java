@@ -1,5 +1,6 @@
 package io.balsa.http.handler;
 
+import io.balsa.InternalApi;
 import io.balsa.client.OutcomeUnknownException;
 import io.balsa.client.RefusedException;
 import io.balsa.client.UnavailableException;
@@ -17,6 +18,7 @@ import org.apache.pekko.http.scaladsl.model.EntityStreamSizeException;
 import org.apache.pekko.http.scaladsl.model.IllegalUriException;
 
 /** Why a request was not done, or why its outcome is unknown. Answered as a problem document (RFC 9457). */
+@InternalApi
 public final class HttpProblem extends RuntimeException {
     private static final String RETRY_AFTER_SECONDS = "1";
 

@@ -1,5 +1,6 @@
 package io.balsa.http.handler;
 
+import io.balsa.InternalApi;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -8,6 +9,7 @@ import java.util.regex.Pattern;
  * The session and sequence of an {@code Idempotency-Key} header. A command with a key is applied once, whichever node
  * it is sent to and whenever, because the key is stored in the replicated log.
  */
+@InternalApi
 public record IdempotencyKey(long session, long sequence) {
     public static final String HEADER = "Idempotency-Key";
 

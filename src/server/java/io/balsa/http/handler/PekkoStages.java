@@ -1,8 +1,10 @@
 package io.balsa.http.handler;
 
+import io.balsa.InternalApi;
 import java.util.concurrent.CompletionStage;
 
 /** The stages that Pekko returns run every callback on the JDK's common pool, which other code may block. */
+@InternalApi
 public final class PekkoStages {
     private PekkoStages() {}
 

@@ -1,11 +1,13 @@
 package io.balsa.http.handler;
 
+import io.balsa.InternalApi;
 import java.util.Locale;
 
 /**
  * The kinds of problems, each with its status. Programs depend on the code, which is the name of the constant, and on
  * the status. People read the title.
  */
+@InternalApi
 public enum ProblemType {
     BAD_REQUEST(400, "the request is malformed"),
     UNSUPPORTED_PRECONDITION(400, "this condition is not supported"),

@@ -1,5 +1,6 @@
 package io.balsa.http.handler;
 
+import io.balsa.InternalApi;
 import io.balsa.show.Json;
 import java.io.IOException;
 import java.io.InputStream;
@@ -12,6 +13,7 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
 /** Creates responses. No cache may store them, because they describe one moment. */
+@InternalApi
 public final class Responses {
     public static final int OK = 200;
     public static final int CREATED = 201;

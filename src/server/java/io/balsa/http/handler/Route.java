@@ -1,5 +1,6 @@
 package io.balsa.http.handler;
 
+import io.balsa.InternalApi;
 import io.balsa.tls.CertificateIdentity;
 import java.util.List;
 import java.util.Optional;
@@ -14,6 +15,7 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
  * @param least the least role that may send the request; empty if it needs none
  * @param inputs what the handler reads; at first nothing but the path
  */
+@InternalApi
 public record Route(
         String method, String template, Optional<CertificateIdentity.Kind> least, RouteInputs inputs, Handler handler) {
     private static final Optional<CertificateIdentity.Kind> READERS = Optional.of(CertificateIdentity.Kind.READ);

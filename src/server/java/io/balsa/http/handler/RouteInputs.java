@@ -1,5 +1,6 @@
 package io.balsa.http.handler;
 
+import io.balsa.InternalApi;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +18,7 @@ import java.util.regex.Pattern;
  * @param body whether it reads a body
  * @param anyParameters whether it ignores all parameters: links, caches and probes add theirs
  */
+@InternalApi
 public record RouteInputs(List<String> parameters, List<String> headers, boolean body, boolean anyParameters) {
     public static final String IF_MATCH = "If-Match";
     public static final String IF_NONE_MATCH = "If-None-Match";

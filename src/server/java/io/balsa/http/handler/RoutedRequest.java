@@ -1,5 +1,6 @@
 package io.balsa.http.handler;
 
+import io.balsa.InternalApi;
 import io.balsa.config.HttpSettings;
 import io.balsa.show.DurationText;
 import java.time.Duration;
@@ -20,6 +21,7 @@ import org.apache.pekko.http.javadsl.model.Query;
  *
  * @param words the values of the words in braces in the route's template
  */
+@InternalApi
 public record RoutedRequest(
         HttpRequest request, Map<String, String> words, ActorSystem<?> system, HttpSettings.Limits limits) {
     /** Replaces bytes that are not valid UTF-8. */

@@ -1,8 +1,10 @@
 package io.balsa.http.handler;
 
+import io.balsa.InternalApi;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Memory that the requests or the tunnels of a node share. Thread-safe. */
+@InternalApi
 public final class SharedBytes {
     private final long limit;
     private final AtomicLong taken = new AtomicLong();

@@ -1,5 +1,6 @@
 package io.balsa.http.monitoring;
 
+import io.balsa.InternalApi;
 import io.balsa.config.Settings;
 import io.balsa.http.access.HttpAddresses;
 import io.balsa.http.handler.HttpProblem;
@@ -20,6 +21,7 @@ import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /** Routes for the dashboard: its files, which are all in the jar, and the addresses of the other members. */
+@InternalApi
 public final class DashboardRoutes {
     /** All files of the dashboard, among the resources in {@code io/balsa/http/browser}. */
     static final List<String> FILES = List.of(

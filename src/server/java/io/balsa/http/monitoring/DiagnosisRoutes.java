@@ -1,5 +1,6 @@
 package io.balsa.http.monitoring;
 
+import io.balsa.InternalApi;
 import io.balsa.http.handler.Gateway;
 import io.balsa.http.handler.Responses;
 import io.balsa.http.handler.Route;
@@ -22,6 +23,7 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
  * The route for the findings of {@code client.sh diagnose}, as this node sees the cluster. A diagnosis waits for silent
  * members and tries their ports, so a node runs one at a time, and all requests that arrive meanwhile get its result.
  */
+@InternalApi
 public final class DiagnosisRoutes {
     private final Gateway gateway;
     private CompletableFuture<Diagnosis> newest = CompletableFuture.completedFuture(null);

@@ -1,5 +1,6 @@
 package io.balsa.http.monitoring;
 
+import io.balsa.InternalApi;
 import io.balsa.config.NodeConfig;
 import io.balsa.config.Settings;
 import io.balsa.monitor.Health;
@@ -10,6 +11,7 @@ import java.security.SecureRandom;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
 /** Receives the events of a node and passes them on to the event stream, the health checks and the meters. */
+@InternalApi
 public record EventListener(EventRing ring, Health health, NodeMeters meters) {
     private static final String NAME = "events";
 

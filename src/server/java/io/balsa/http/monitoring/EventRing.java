@@ -1,5 +1,6 @@
 package io.balsa.http.monitoring;
 
+import io.balsa.InternalApi;
 import io.balsa.threads.TimerThread;
 import io.balsa.trace.RaftEvent;
 import java.time.Duration;
@@ -20,6 +21,7 @@ import java.util.concurrent.CompletionStage;
  * <p>Events are numbered from 1 in each process. The id that readers see also contains a random id of the process,
  * because a number says nothing about the events of another process.
  */
+@InternalApi
 public final class EventRing {
     private final String processId;
     private final int capacity;

@@ -1,5 +1,6 @@
 package io.balsa.http.monitoring;
 
+import io.balsa.InternalApi;
 import io.balsa.http.handler.HttpProblem;
 import io.balsa.http.handler.PekkoStages;
 import io.balsa.http.handler.Responses;
@@ -31,6 +32,7 @@ import org.apache.pekko.util.ByteString;
  * Routes for the events of this node: a stream of server-sent events, which a reader can resume where it stopped, and
  * the newest events as one document.
  */
+@InternalApi
 public final class EventRoutes {
     private static final ContentType STREAM = MediaTypes.TEXT_EVENT_STREAM.toContentType();
     private static final String LOST = "events between your last one and the next are no longer stored";

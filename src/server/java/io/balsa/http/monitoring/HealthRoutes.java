@@ -1,5 +1,6 @@
 package io.balsa.http.monitoring;
 
+import io.balsa.InternalApi;
 import io.balsa.http.handler.Gateway;
 import io.balsa.http.handler.ProblemType;
 import io.balsa.http.handler.Responses;
@@ -23,6 +24,7 @@ import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /** Routes for load balancers, supervisors and Prometheus. {@code /ready} asks the leader, {@code /health} all. */
+@InternalApi
 public final class HealthRoutes {
     private static final ContentType EXPOSITION = ContentTypes.parse("text/plain; version=0.0.4; charset=utf-8");
 

@@ -1,5 +1,6 @@
 package io.balsa.http.monitoring;
 
+import io.balsa.InternalApi;
 import io.balsa.measure.Measures;
 import io.balsa.monitor.HistogramExporter;
 import io.balsa.monitor.RaftEventCounts;
@@ -23,6 +24,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /** What a node serves at {@code /metrics}: its {@link RaftMeters}, and the metrics of HTTP and of the JVM. */
+@InternalApi
 public final class NodeMeters {
     private static final Duration[] LATENCIES = {
         Duration.ofMillis(1),

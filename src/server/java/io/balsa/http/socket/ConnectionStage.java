@@ -1,5 +1,6 @@
 package io.balsa.http.socket;
 
+import io.balsa.InternalApi;
 import io.balsa.http.handler.HttpProblem;
 import io.balsa.http.handler.IdempotencyKey;
 import io.balsa.http.handler.PekkoStages;
@@ -42,6 +43,7 @@ import org.apache.pekko.util.ByteString;
  * <p>The stage closes a connection on which no request has been under way for a while. Pekko's own idle timeout would
  * also close one on which a client waits for an answer.
  */
+@InternalApi
 public final class ConnectionStage extends GraphStage<FlowShape<HttpRequest, HttpResponse>> {
     /**
      * The attribute by which a handler learns that the client is gone. Without it, Pekko continues a streamed response

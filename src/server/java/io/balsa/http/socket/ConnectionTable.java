@@ -1,5 +1,6 @@
 package io.balsa.http.socket;
 
+import io.balsa.InternalApi;
 import io.balsa.config.HttpSettings;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -22,6 +23,7 @@ import java.util.function.Consumer;
  * of ordinary requests. While there is a backlog of unread answers, new work is held back, and clients that have
  * stopped reading lose their connections.
  */
+@InternalApi
 public final class ConnectionTable {
     /**
      * Reserved slots beyond the limit for ordinary requests. There are as many again for connections that are being

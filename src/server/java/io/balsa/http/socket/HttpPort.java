@@ -1,5 +1,6 @@
 package io.balsa.http.socket;
 
+import io.balsa.InternalApi;
 import io.balsa.config.HttpSettings;
 import io.balsa.threads.ActorLog;
 import io.balsa.threads.TimerThread;
@@ -44,6 +45,7 @@ import org.apache.pekko.util.ByteString;
  * <p>Pekko's own binding has no room for a stage that sees the bytes of a connection. Without one, each of thousands
  * of connections could hold the largest head of a request.
  */
+@InternalApi
 public record HttpPort(ActorSystem<?> system, HttpSettings http, ConnectionTable table) {
     public static final String DISPATCHER = "raft.http-dispatcher";
 

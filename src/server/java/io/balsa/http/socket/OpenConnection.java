@@ -1,5 +1,6 @@
 package io.balsa.http.socket;
 
+import io.balsa.InternalApi;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
@@ -16,6 +17,7 @@ import org.apache.pekko.stream.Attributes;
  * attributes of their stream, and may run on different threads. It tells the {@link ConnectionTable} whether the
  * connection is large.
  */
+@InternalApi
 public final class OpenConnection implements ConnectionTable.Connection, Attributes.Attribute {
     /** A request with more bytes makes its connection large. */
     public static final int SMALL_BYTES = 4096;

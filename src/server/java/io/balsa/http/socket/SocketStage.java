@@ -1,5 +1,6 @@
 package io.balsa.http.socket;
 
+import io.balsa.InternalApi;
 import java.time.Duration;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.ActorRef;
@@ -28,6 +29,7 @@ import scala.runtime.BoxedUnit;
  * an unread answer is left without a time limit. It reads one piece ahead of the server, because the server asks for
  * nothing while a request waits, and would otherwise not notice that the client has closed the connection.
  */
+@InternalApi
 public final class SocketStage extends GraphStage<FlowShape<ByteString, ByteString>> {
     /** The most bytes that the socket gets at once. Each piece that it takes shows that its client reads. */
     public static final int PIECE = 32 * 1024;

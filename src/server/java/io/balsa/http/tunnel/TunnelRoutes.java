@@ -1,6 +1,7 @@
 package io.balsa.http.tunnel;
 
 import io.balsa.Consistency;
+import io.balsa.InternalApi;
 import io.balsa.client.tunnel.WebSocket;
 import io.balsa.config.NodeConfig;
 import io.balsa.http.access.AuditLog;
@@ -33,6 +34,7 @@ import org.apache.pekko.http.javadsl.model.headers.Connection;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
 /** The route that opens a {@link Tunnel} for the Java client. Each tunnel has the slot of one waiting request. */
+@InternalApi
 public final class TunnelRoutes {
     private static final String KEY = "Sec-WebSocket-Key";
     private static final String VERSION = "Sec-WebSocket-Version";

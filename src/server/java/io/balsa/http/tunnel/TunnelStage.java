@@ -1,5 +1,6 @@
 package io.balsa.http.tunnel;
 
+import io.balsa.InternalApi;
 import io.balsa.http.socket.OpenConnection;
 import java.time.Duration;
 import org.apache.pekko.Done;
@@ -25,6 +26,7 @@ import org.apache.pekko.util.ByteString;
  * <p>Pekko's own WebSockets start two streams for each message, and keep a message in memory before its receiver can
  * refuse it.
  */
+@InternalApi
 public final class TunnelStage
         extends GraphStage<BidiShape<SslTlsOutbound, SslTlsOutbound, SslTlsInbound, SslTlsInbound>> {
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(5);

@@ -1,5 +1,6 @@
 package io.balsa.http.waiting;
 
+import io.balsa.InternalApi;
 import io.balsa.http.handler.HttpProblem;
 import io.balsa.threads.TimerThread;
 import java.time.Duration;
@@ -15,6 +16,7 @@ import java.util.function.Supplier;
  * Lets a few reads run at a time, and the others in their order. Thousands of waiting requests may begin or end
  * together, and the answer to each may have a megabyte. Thread-safe.
  */
+@InternalApi
 public final class Turns {
     private static final Duration BEAT = Duration.ofMillis(100);
 

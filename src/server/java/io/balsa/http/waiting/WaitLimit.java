@@ -1,5 +1,6 @@
 package io.balsa.http.waiting;
 
+import io.balsa.InternalApi;
 import io.balsa.http.handler.HttpProblem;
 import io.balsa.threads.TimerThread;
 import java.time.Duration;
@@ -21,6 +22,7 @@ import java.util.function.Predicate;
  * over. The more requests wait, the longer are their queries and pauses, so that the leader gets about the same number
  * of messages.
  */
+@InternalApi
 public final class WaitLimit {
     /** The time of a query while few requests wait, and the longest one. */
     private static final Duration USUAL_QUERY = Duration.ofSeconds(10);

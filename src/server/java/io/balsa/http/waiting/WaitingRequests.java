@@ -1,5 +1,6 @@
 package io.balsa.http.waiting;
 
+import io.balsa.InternalApi;
 import io.balsa.http.handler.HttpProblem;
 import io.balsa.http.handler.RoutedRequest;
 import io.balsa.http.socket.ConnectionStage;
@@ -20,6 +21,7 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
  * The requests that wait for a lock or a change. Each of them keeps a connection for minutes, so their number has a
  * limit. They take no slots of ordinary requests.
  */
+@InternalApi
 public final class WaitingRequests {
     /** The longest time that a request may wait. */
     static final Duration LONGEST = ClientRequest.Query.LONGEST_WAIT;

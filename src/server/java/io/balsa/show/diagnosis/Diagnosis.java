@@ -1,10 +1,11 @@
 package io.balsa.show.diagnosis;
 
+import io.balsa.InternalApi;
 import io.balsa.protocol.reply.AdminReply.Status;
 import io.balsa.show.Answer;
 import io.balsa.show.ClusterView;
 import io.balsa.show.RaisedAlarm;
-import io.balsa.show.Table;
+import io.balsa.show.TextTable;
 import io.balsa.show.diagnosis.Finding.Kind;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -23,6 +24,7 @@ import java.util.stream.Stream;
  * @param findings the worst first
  * @param versions of Balsa, by the id of each node that has named its own
  */
+@InternalApi
 public record Diagnosis(Optional<ClusterView> view, List<Finding> findings, Map<String, String> versions) {
     /**
      * Runs all checks on the answers.
@@ -109,7 +111,7 @@ public record Diagnosis(Optional<ClusterView> view, List<Finding> findings, Map<
         if (findings.isEmpty()) {
             return Answer.of(json, "ok", "nothing looks wrong: " + summary());
         }
-        Table table = new Table("FINDING", "WHERE", "SINCE", "WHAT", "NEXT");
+        TextTable table = new TextTable("FINDING", "WHERE", "SINCE", "WHAT", "NEXT");
         findings.forEach(one -> table.row(one.kind(), one.where(), one.age(), one.what(), one.next()));
         return Answer.of(json, table);
     }

@@ -1,5 +1,6 @@
 package io.balsa.show.diagnosis;
 
+import io.balsa.InternalApi;
 import io.balsa.client.RefusedException;
 import io.balsa.client.Survey;
 import io.balsa.protocol.reply.AdminReply.Condition;
@@ -30,6 +31,7 @@ import java.util.function.Predicate;
  *
  * <p>A member that stays silent is down only if no other one has heard it meanwhile, and its port is closed.
  */
+@InternalApi
 public final class DiagnosisCollector {
     /** How long a member may usually take to answer after another one has answered. */
     public static final Duration TIMEOUT = Duration.ofSeconds(2);

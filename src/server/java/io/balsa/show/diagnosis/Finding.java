@@ -1,5 +1,6 @@
 package io.balsa.show.diagnosis;
 
+import io.balsa.InternalApi;
 import io.balsa.protocol.reply.Alarm;
 import io.balsa.show.RaisedAlarm;
 import java.time.Duration;
@@ -15,6 +16,7 @@ import java.util.stream.Stream;
  * @param what the problem in one line, without a full stop
  * @param next what to do about it
  */
+@InternalApi
 public record Finding(Kind kind, String where, Optional<Duration> since, String what, String next) {
     /** The kinds of problems, the worst first. */
     public enum Kind {

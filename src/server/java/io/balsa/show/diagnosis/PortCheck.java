@@ -1,5 +1,6 @@
 package io.balsa.show.diagnosis;
 
+import io.balsa.InternalApi;
 import io.balsa.model.PeerAddress;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -7,6 +8,7 @@ import java.net.Proxy;
 import java.net.Socket;
 
 /** Finds out whether the port of a silent node accepts connections. A check blocks for up to a second. */
+@InternalApi
 public final class PortCheck {
     private static final int TIMEOUT_MILLIS = 1000;
 

@@ -1,5 +1,6 @@
 package io.balsa.show.diagnosis;
 
+import io.balsa.InternalApi;
 import io.balsa.protocol.reply.AdminReply.Replica;
 import io.balsa.protocol.reply.AdminReply.Status;
 import io.balsa.protocol.reply.Digests;
@@ -19,6 +20,7 @@ import java.util.function.Function;
 import java.util.stream.LongStream;
 
 /** Finds the readers of events that have gone, long before their events fill the quota. */
+@InternalApi
 public final class ReaderChecks {
     private static final Duration LONGEST_LAG = Duration.ofHours(1);
 

@@ -1,5 +1,6 @@
 package io.balsa.show.diagnosis;
 
+import io.balsa.InternalApi;
 import java.time.Duration;
 
 /**
@@ -9,6 +10,7 @@ import java.time.Duration;
  * @param sync the longest average time of a sync; a single one may take ten times as long
  * @param drift how much a clock may differ from those of the other members
  */
+@InternalApi
 public record Thresholds(long lag, Duration sync, Duration drift) {
     /** The limits unless an operator gives others. */
     public static final Thresholds DEFAULT = new Thresholds(10_000, Duration.ofMillis(100), Duration.ofSeconds(1));

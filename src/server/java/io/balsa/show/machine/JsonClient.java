@@ -3,6 +3,7 @@ package io.balsa.show.machine;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.balsa.Applied;
+import io.balsa.InternalApi;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.Connection;
 import io.balsa.client.RefusedException;
@@ -30,6 +31,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.regex.Pattern;
 
 /** The client of one typed machine, for requests in JSON. Its stages also fail with a {@link MachineRefusal}. */
+@InternalApi
 public final class JsonClient {
     /** The simple name of a record. It has no point, so it is never that of a request of Balsa's own. */
     private static final Pattern NAME = Pattern.compile("[\\p{L}_$][\\p{L}\\p{M}\\p{N}_$]{0,254}");

@@ -1,6 +1,9 @@
 package io.balsa.show.machine;
 
+import io.balsa.InternalApi;
+
 /** Why a request in JSON was not carried out. The command line and HTTP add how to name a machine or a sequence. */
+@InternalApi
 public final class MachineRefusal extends RuntimeException {
     private final Kind kind;
 

@@ -2,10 +2,11 @@ package io.balsa.show.machine;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.balsa.InternalApi;
 import io.balsa.client.RefusedException;
 import io.balsa.client.delivery.Outcome.Refusal;
 import io.balsa.show.Answer;
-import io.balsa.show.Table;
+import io.balsa.show.TextTable;
 import io.balsa.typed.Event;
 import io.balsa.typed.Readers;
 import java.util.ArrayList;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 
 /** The answers to the readers of events, and to the operator who looks at them. */
+@InternalApi
 public final class ReaderAnswers {
     /** What to do when events are kept, and there is no reader. */
     public static final String WITHOUT_READER = "events are kept until the first reader is added: start one, or add one"
@@ -29,7 +31,7 @@ public final class ReaderAnswers {
     private record Position(boolean ok, long confirmed) {}
 
     public static Answer of(Readers readers) {
-        Table table = new Table("READER", "CONFIRMED", "BEHIND", "LAG");
+        TextTable table = new TextTable("READER", "CONFIRMED", "BEHIND", "LAG");
         List<Row> rows = new ArrayList<>();
         for (Readers.Reader one : readers.readers()) {
             table.row(one.name(), one.confirmed(), one.behind(), one.lag().toSeconds() + " s");
@@ -57,7 +59,7 @@ public final class ReaderAnswers {
 
     /** @param events each is the name of its record, a blank, and the record */
     public static Answer of(List<Event<byte[]>> events) {
-        Table table = new Table("POSITION", "TYPE", "EVENT");
+        TextTable table = new TextTable("POSITION", "TYPE", "EVENT");
         List<Map<String, Object>> all = new ArrayList<>();
         for (Event<byte[]> event : events) {
             byte[] bytes = event.value();

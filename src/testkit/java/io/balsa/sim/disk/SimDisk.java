@@ -1,5 +1,6 @@
 package io.balsa.sim.disk;
 
+import io.balsa.InternalApi;
 import io.balsa.storage.Disk;
 import io.balsa.storage.FolderRefusedException;
 import io.balsa.storage.StorageFullException;
@@ -25,6 +26,7 @@ import java.util.random.RandomGenerator;
  * <p>After {@link #crashProcess} everything is still there, and what was not synced still is not. After
  * {@link #crashPower} any part of the unsynced changes may be gone. Files that were opened before a crash fail.
  */
+@InternalApi
 public final class SimDisk implements Disk {
     /**
      * The largest file in bytes that still fits on a full disk: enough for small files, but not for a segment. The

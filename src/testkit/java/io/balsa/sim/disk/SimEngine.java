@@ -2,6 +2,7 @@ package io.balsa.sim.disk;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.balsa.InternalApi;
 import io.balsa.storage.CorruptionException;
 import io.balsa.storage.Disk;
 import io.balsa.storage.StorageException;
@@ -29,6 +30,7 @@ import java.util.stream.Collectors;
  * opened from a checkpoint, it gives names again that its predecessor gave to other bytes. It finds damage only when it
  * reads the table. Unlike RocksDB it does not notice an intact table with the wrong content.
  */
+@InternalApi
 public final class SimEngine implements Engine {
     private static final String MANIFEST = "MANIFEST";
     private static final String TABLE = ".table";

@@ -1,5 +1,6 @@
 package io.balsa.sim.disk;
 
+import io.balsa.InternalApi;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -8,6 +9,7 @@ import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 
 /** The bytes of one file: what a reader sees, what is on the disk, and the changes in between. */
+@InternalApi
 public final class SimFile {
     private static final int SECTOR = 512;
 

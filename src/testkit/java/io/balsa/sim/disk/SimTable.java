@@ -1,5 +1,6 @@
 package io.balsa.sim.disk;
 
+import io.balsa.InternalApi;
 import io.balsa.storage.CorruptionException;
 import io.balsa.storage.Disk;
 import io.balsa.store.Engine;
@@ -18,6 +19,7 @@ import java.util.zip.CRC32C;
  * An open file of the {@link SimEngine}: sorted pairs, among them deletions, and a checksum of them all. It stays
  * readable after its name is deleted.
  */
+@InternalApi
 public final class SimTable {
     private static final int DELETION = -1;
 

@@ -2,6 +2,7 @@ package io.balsa.sim.effects;
 
 import static io.balsa.sim.effects.HandlerCall.text;
 
+import io.balsa.InternalApi;
 import io.balsa.machine.SessionMachine.Origin;
 import io.balsa.sim.effects.HandlerCall.Kind;
 import io.balsa.store.SortedPairs;
@@ -11,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Notes the calls of the handlers of one replica. */
+@InternalApi
 public final class HandlerSpy {
     private final List<HandlerCall> calls = new ArrayList<>();
 

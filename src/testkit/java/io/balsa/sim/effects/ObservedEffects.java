@@ -1,5 +1,6 @@
 package io.balsa.sim.effects;
 
+import io.balsa.InternalApi;
 import io.balsa.machine.SessionMachine.Origin;
 import io.balsa.model.EntryId;
 import io.balsa.model.NodeId;
@@ -17,6 +18,7 @@ import java.util.Optional;
  * The calls of the handlers of one machine during a seed, on all its replicas. A machine that is not typed has none.
  * The calls at a step are those of the replica that takes it first, and the others must make the same.
  */
+@InternalApi
 public final class ObservedEffects {
     private final String machine;
     private final SentEntries entries;

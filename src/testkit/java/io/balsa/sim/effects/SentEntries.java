@@ -1,5 +1,6 @@
 package io.balsa.sim.effects;
 
+import io.balsa.InternalApi;
 import io.balsa.model.EntryId;
 import io.balsa.model.LogEntry;
 import io.balsa.protocol.AppendEntries;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 
 /** The entries that leaders have sent. Each committed entry is among them. They are decoded only when asked for. */
+@InternalApi
 public final class SentEntries implements SimNetwork.Tap {
     private final List<AppendEntries.Request> unread = new ArrayList<>();
     private final Map<EntryId, Link> links = new HashMap<>();

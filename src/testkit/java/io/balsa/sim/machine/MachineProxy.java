@@ -1,5 +1,6 @@
 package io.balsa.sim.machine;
 
+import io.balsa.InternalApi;
 import io.balsa.machine.HostAware;
 import io.balsa.machine.HostedMachine;
 import io.balsa.machine.StateMachine;
@@ -10,6 +11,7 @@ import java.lang.reflect.Proxy;
 import java.util.stream.Stream;
 
 /** Puts an observer between a server and a state machine of any kind. */
+@InternalApi
 public final class MachineProxy {
 
     private MachineProxy() {}

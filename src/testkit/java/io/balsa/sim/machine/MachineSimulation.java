@@ -1,5 +1,6 @@
 package io.balsa.sim.machine;
 
+import io.balsa.InternalApi;
 import io.balsa.machine.HostedMachine;
 import io.balsa.machine.HostedMachines;
 import io.balsa.machine.SchemaMachine;
@@ -33,6 +34,7 @@ import java.util.random.RandomGenerator;
  * Runs the seeds of a user's simulation on a thread of their own, which has its own {@code SimRuntime}. So
  * simulations can run side by side, and the caller can give up on a machine that never returns.
  */
+@InternalApi
 public final class MachineSimulation {
     /** The limit until the first step, in which the actor system starts. */
     private static final Duration LONGEST_START = Duration.ofMinutes(2);

@@ -1,5 +1,6 @@
 package io.balsa.sim.network;
 
+import io.balsa.InternalApi;
 import java.time.Duration;
 
 /**
@@ -11,6 +12,7 @@ import java.time.Duration;
  * @param jitter the most that is added to the delay of most messages
  * @param stragglers the share of messages to which up to {@code straggle} is added instead
  */
+@InternalApi
 public record NetworkConditions(
         double loss, double duplication, Duration delay, Duration jitter, double stragglers, Duration straggle) {
     /** Every message arrives once, after a millisecond, in order. */

@@ -1,5 +1,6 @@
 package io.balsa.sim.network;
 
+import io.balsa.InternalApi;
 import io.balsa.model.Invariant;
 import io.balsa.model.NodeId;
 import io.balsa.protocol.ClientRequest;
@@ -23,6 +24,7 @@ import java.util.function.Consumer;
  * Delivers messages between servers and clients under {@link NetworkConditions}; each route can be cut by itself. Every
  * message is encoded when it is sent and decoded when it arrives, unless {@link #passObjects} was called.
  */
+@InternalApi
 public final class SimNetwork {
     /**
      * The largest frame that may take the path of heartbeats: 64 KiB and its envelope. Larger ones take the path for

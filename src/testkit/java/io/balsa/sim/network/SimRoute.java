@@ -1,8 +1,10 @@
 package io.balsa.sim.network;
 
+import io.balsa.InternalApi;
 import io.balsa.model.NodeId;
 
 /** One direction between two parties, servers or clients. */
+@InternalApi
 public record SimRoute(NodeId from, NodeId to) implements Comparable<SimRoute> {
     public SimRoute back() {
         return new SimRoute(to, from);

@@ -1,5 +1,6 @@
 package io.balsa.sim.network;
 
+import io.balsa.InternalApi;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.serialization.Serialization;
@@ -8,6 +9,7 @@ import org.apache.pekko.serialization.Serializer;
 import org.apache.pekko.serialization.Serializers;
 
 /** Encodes and decodes with the serializers of production: what two parties share is bytes, never an object. */
+@InternalApi
 public final class WireCodec {
     private final Serialization serialization;
 

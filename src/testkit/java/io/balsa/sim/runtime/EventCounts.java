@@ -1,10 +1,12 @@
 package io.balsa.sim.runtime;
 
+import io.balsa.InternalApi;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.stream.Collectors;
 
 /** Counts what happened in one run or in many, by name. */
+@InternalApi
 public final class EventCounts {
     private final Map<String, Long> counts = new LinkedHashMap<>();
 

@@ -1,6 +1,7 @@
 package io.balsa.sim.runtime;
 
 import com.typesafe.config.Config;
+import io.balsa.InternalApi;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import org.apache.pekko.actor.ActorRef;
@@ -11,6 +12,7 @@ import org.apache.pekko.dispatch.MessageQueue;
 import scala.Option;
 
 /** A mailbox that gets a message only when the sender has finished waiting for its disk. */
+@InternalApi
 public final class SimMailbox implements MailboxType {
     public SimMailbox(ActorSystem.Settings settings, Config config) {}
 

@@ -1,5 +1,6 @@
 package io.balsa.sim.runtime;
 
+import io.balsa.InternalApi;
 import io.balsa.model.Invariant;
 import java.util.HashMap;
 import java.util.Map;
@@ -12,6 +13,7 @@ import org.apache.pekko.actor.ActorPath;
  * One incarnation of a process: a top actor and all actors below it. It runs, is paused, or is dead. What the actors of
  * a dead process still do, while they are being stopped, reaches no other process.
  */
+@InternalApi
 public final class SimProcess {
     /** For actors of the simulation itself: never paused, never dead. */
     public static final SimProcess NONE = new SimProcess("");

@@ -1,5 +1,6 @@
 package io.balsa.sim.runtime;
 
+import io.balsa.InternalApi;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -20,6 +21,7 @@ import org.apache.pekko.dispatch.Mailbox;
  * chooses the next; time passes only when no task is ready. An actor that waits for its disk ({@link #stall}) delays
  * only itself: what it sends, schedules and reads from the clock later in the same task happens after the wait.
  */
+@InternalApi
 public final class SimRuntime {
     /**
      * There is one for each thread, because the actor system creates executors, mailboxes and the scheduler by the

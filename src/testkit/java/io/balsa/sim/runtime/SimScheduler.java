@@ -1,6 +1,7 @@
 package io.balsa.sim.runtime;
 
 import com.typesafe.config.Config;
+import io.balsa.InternalApi;
 import io.balsa.sim.runtime.SimRuntime.Timer;
 import java.util.concurrent.ThreadFactory;
 import org.apache.pekko.actor.AbstractScheduler;
@@ -10,6 +11,7 @@ import scala.concurrent.ExecutionContext;
 import scala.concurrent.duration.FiniteDuration;
 
 /** Timers in virtual time. */
+@InternalApi
 public final class SimScheduler extends AbstractScheduler {
     public SimScheduler(Config config, LoggingAdapter log, ThreadFactory threads) {}
 

@@ -2,6 +2,7 @@ package io.balsa.sim.runtime;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.balsa.InternalApi;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -25,6 +26,7 @@ import org.apache.pekko.serialization.SerializationExtension;
  * <p>Its dispatchers have the names that they have in production; its mailboxes, scheduler and executors are those of
  * the simulator.
  */
+@InternalApi
 public final class SimSystem {
     private static final String DISPATCHER =
             "{ type = Dispatcher, executor = \"io.balsa.sim.runtime.SimExecutor$Configurator\", throughput = 1 }";

@@ -1,6 +1,9 @@
 package io.balsa.sim.runtime;
 
+import io.balsa.InternalApi;
+
 /** A hash over the messages of a run, in order: equal hashes mean equal runs. */
+@InternalApi
 public final class TraceHash {
     private static final long PRIME = 0x100000001b3L;
 

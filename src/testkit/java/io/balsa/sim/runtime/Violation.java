@@ -1,6 +1,9 @@
 package io.balsa.sim.runtime;
 
+import io.balsa.InternalApi;
+
 /** A check has failed in a run. */
+@InternalApi
 public final class Violation extends AssertionError {
     private static final long serialVersionUID = 1L;
 

@@ -1,5 +1,6 @@
 package io.balsa.sim.server;
 
+import io.balsa.InternalApi;
 import io.balsa.model.NodeId;
 import io.balsa.sim.runtime.SimRuntime;
 import io.balsa.sim.runtime.Violation;
@@ -7,6 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /** The checks that every run has, also that of a user: no process ends by itself, and traffic is limited. */
+@InternalApi
 public final class BasicChecks {
     /**
      * Events in a second of virtual time. Usually there are some 3,000; with more than this, servers keep each other

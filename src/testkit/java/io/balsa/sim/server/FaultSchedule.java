@@ -1,10 +1,12 @@
 package io.balsa.sim.server;
 
+import io.balsa.InternalApi;
 import java.time.Duration;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 
 /** Schedules the steps of faults in virtual time, until the faults end. */
+@InternalApi
 public final class FaultSchedule {
     private final SimEnvironment environment;
     private boolean over;

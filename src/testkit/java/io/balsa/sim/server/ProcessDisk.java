@@ -1,5 +1,6 @@
 package io.balsa.sim.server;
 
+import io.balsa.InternalApi;
 import io.balsa.sim.disk.SimDisk;
 import io.balsa.sim.runtime.SimProcess;
 import io.balsa.sim.runtime.SimRuntime;
@@ -17,6 +18,7 @@ import java.util.function.LongSupplier;
  * uses the disk again within that time, the sync takes effect at once, because it could not be undone later. A crash
  * may then leave bytes that are synced although no server ever heard of it, as on real disks.
  */
+@InternalApi
 public final class ProcessDisk implements Disk {
     private final SimDisk disk;
     private final SimRuntime runtime;

@@ -1,5 +1,6 @@
 package io.balsa.sim.server;
 
+import io.balsa.InternalApi;
 import io.balsa.client.link.Dialer;
 import io.balsa.model.NodeId;
 import io.balsa.protocol.AdminRequest;
@@ -28,6 +29,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
  * system of the simulator these would lead straight to the client; so each request gets the references of forwarders
  * instead, which send the replies over the simulated network.
  */
+@InternalApi
 public final class SimDialer implements Dialer {
     private final NodeId id;
     private final SimEnvironment environment;

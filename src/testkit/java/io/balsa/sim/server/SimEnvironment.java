@@ -1,5 +1,6 @@
 package io.balsa.sim.server;
 
+import io.balsa.InternalApi;
 import io.balsa.model.Configuration;
 import io.balsa.model.NodeId;
 import io.balsa.protocol.Target;
@@ -16,6 +17,7 @@ import java.util.TreeMap;
  * What all servers and clients of one run share: the runtime, the actor system, the network, the random numbers, the
  * wall clock, and how slow disks are.
  */
+@InternalApi
 public class SimEnvironment {
     public static final String CLUSTER = "simulated";
     public static final String GROUP = "main";

@@ -1,5 +1,6 @@
 package io.balsa.sim.server;
 
+import io.balsa.InternalApi;
 import io.balsa.config.Settings;
 import io.balsa.machine.StateMachine;
 import io.balsa.model.EntryId;
@@ -31,6 +32,7 @@ import org.apache.pekko.actor.typed.Behavior;
  * One production server with its disk, which stays, and its processes, which come and go. A subclass decides its
  * settings and its state machine, and hears how its processes end.
  */
+@InternalApi
 public abstract class SimServer {
     private final SimEnvironment environment;
     private final NodeId id;

@@ -1,5 +1,6 @@
 package io.balsa.sim.server;
 
+import io.balsa.InternalApi;
 import io.balsa.config.Settings;
 import io.balsa.model.Configuration;
 import io.balsa.model.FormatLevel;
@@ -9,6 +10,7 @@ import java.time.Duration;
 import java.util.Optional;
 
 /** Makes the settings of a simulated server from the parts that differ between runs. */
+@InternalApi
 public record SimSettings(
         Tuning tuning,
         Settings.Timing timing,

@@ -1,5 +1,6 @@
 package io.balsa.sim.server;
 
+import io.balsa.InternalApi;
 import io.balsa.config.Settings;
 import java.time.Duration;
 
@@ -7,6 +8,7 @@ import java.time.Duration;
  * Settings that differ between tests and seeds. With small sizes a short log already has several segments, is read
  * back from disk, and reaches the limits.
  */
+@InternalApi
 public record Tuning(
         int segmentBytes,
         long tailBytes,

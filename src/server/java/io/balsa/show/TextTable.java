@@ -1,5 +1,6 @@
 package io.balsa.show;
 
+import io.balsa.InternalApi;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -13,7 +14,8 @@ import java.util.stream.Stream;
  * A table. For people, columns are as wide as their widest cell, and numbers are aligned to the right. For scripts, it
  * has no headings and tabs between the cells, so that {@code cut} and {@code awk} can read it.
  */
-public final class Table {
+@InternalApi
+public final class TextTable {
     private static final String GAP = "  ";
 
     private static final Pattern NUMBER = Pattern.compile("-|-?[0-9][0-9.,]*( ms)?");
@@ -23,7 +25,7 @@ public final class Table {
     private final int[] widths;
     private final boolean[] numeric;
 
-    public Table(String... headings) {
+    public TextTable(String... headings) {
         this.headings = List.of(headings);
         this.widths = this.headings.stream().mapToInt(String::length).toArray();
         this.numeric = new boolean[headings.length];
@@ -31,8 +33,8 @@ public final class Table {
     }
 
     /** Adds a row. A cell may be bytes. Null is shown as a dash, and a control character as {@link Escapes} says. */
-    public Table row(Object... cells) {
-        List<byte[]> row = Stream.of(cells).map(Table::bytes).toList();
+    public TextTable row(Object... cells) {
+        List<byte[]> row = Stream.of(cells).map(TextTable::bytes).toList();
         for (int column = 0; column < cells.length; column++) {
             String text = Escapes.visible(row.get(column));
             widths[column] = Math.max(widths[column], text.length());
@@ -44,12 +46,12 @@ public final class Table {
 
     /** Returns cells with tabs between them for scripts, without a line feed. */
     public static String exactLine(Object... cells) {
-        return Stream.of(cells).map(Table::bytes).map(Escapes::exact).collect(Collectors.joining("\t"));
+        return Stream.of(cells).map(TextTable::bytes).map(Escapes::exact).collect(Collectors.joining("\t"));
     }
 
     /** Does the same for people. */
     public static String visibleLine(Object... cells) {
-        return Stream.of(cells).map(Table::bytes).map(Escapes::visible).collect(Collectors.joining("\t"));
+        return Stream.of(cells).map(TextTable::bytes).map(Escapes::visible).collect(Collectors.joining("\t"));
     }
 
     private static byte[] bytes(Object cell) {
