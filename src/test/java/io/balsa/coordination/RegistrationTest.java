@@ -100,6 +100,8 @@ final class RegistrationTest extends TwoPrograms {
     @Test
     void closingAfterARefusedUpdateRemovesTheValueBeforeIt() {
         Registration own = one.map("nodes").register("one", "up");
+        // The first read waits for the client's check of the format level, which a refusing cluster would not answer.
+        assertThat(other.map("nodes").get("one")).contains("up");
 
         cluster.refuse(Outcome.Refusal.DENIED);
         assertThatThrownBy(() -> own.update("draining")).isInstanceOf(RefusedException.class);
