@@ -7,7 +7,7 @@ import org.springframework.boot.cloud.CloudPlatform;
 import org.springframework.core.env.Environment;
 
 /** Finds the cloud platform of an application. A platform may run several instances, if only during an update. */
-final class OperatingSystem {
+final class Platform {
     /** Of Amazon ECS, Lambda, Cloud Run's services and jobs, App Engine, Azure Container Apps and Fly.io. */
     private static final List<String> UNKNOWN_TO_BOOT = List.of(
             "ECS_CONTAINER_METADATA_URI_V4",
@@ -18,7 +18,7 @@ final class OperatingSystem {
             "CONTAINER_APP_NAME",
             "FLY_MACHINE_ID");
 
-    private OperatingSystem() {}
+    private Platform() {}
 
     /**
      * Returns words for the platform. {@code spring.main.cloud-platform=none} does not hide it: applications set that
