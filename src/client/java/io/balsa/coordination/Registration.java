@@ -34,9 +34,11 @@ public final class Registration implements AutoCloseable {
     private static final Backoff AFTER_FAILURE = Backoff.ofMillis(200, 1600);
     private static final Duration REFUSAL_PAUSE = Duration.ofSeconds(5);
     private static final int MOST_CHANGES = 1000;
+    private static final int MAX_WAITING_UPDATES = 100;
 
     private final KeyClient keys;
     private final AtomicInteger failures = new AtomicInteger();
+    private final AtomicInteger waitingUpdates = new AtomicInteger();
     private final byte[] key;
     private final Context.Activity activity = this::stop;
     private final CompletableFuture<Round> lastRound = new CompletableFuture<>();
@@ -69,6 +71,10 @@ public final class Registration implements AutoCloseable {
         }
 
         void begin() {
+            if (update.isPresent() && isClosed()) {
+                session.completeExceptionally(new IllegalStateException("the registration is closed"));
+                return;
+            }
             Future<?> unused = keys.context().session().get().whenComplete((opened, failure) -> {
                 if (failure == null) {
                     session.complete(opened);
@@ -167,7 +173,8 @@ public final class Registration implements AutoCloseable {
      * Stores another value. From now on it is this one that comes back after a loss, and that {@link #close} removes.
      * Updates are stored in the order of their calls. If one fails, the value before it is stored again.
      *
-     * @throws IllegalStateException when this object or its {@link Coordination} is closed
+     * @throws IllegalStateException when this object or its {@link Coordination} is closed, or 100 updates are
+     *     waiting
      */
     public void update(String value) {
         updating(value).await();
@@ -216,6 +223,12 @@ public final class Registration implements AutoCloseable {
         }
     }
 
+    private boolean isClosed() {
+        synchronized (lock) {
+            return closed;
+        }
+    }
+
     private Optional<KeptSession> livingHolder() {
         synchronized (lock) {
             return holder.filter(KeptSession::isAlive);
@@ -226,10 +239,14 @@ public final class Registration implements AutoCloseable {
         KvCommand.PutExpiring put = new KvCommand.PutExpiring(key, 0, KeyClient.bytes(value));
         return Operation.write(keys.context().ofProgram(), () -> {
             Round next = new Round(Optional.of(put));
-            if (!enter(next)) {
-                return CompletableFuture.failedFuture(new IllegalStateException("the registration is closed"));
+            boolean hasRoom = waitingUpdates.incrementAndGet() <= MAX_WAITING_UPDATES;
+            if (!hasRoom || !enter(next)) {
+                waitingUpdates.decrementAndGet();
+                return CompletableFuture.failedFuture(new IllegalStateException(
+                        hasRoom ? "the registration is closed" : MAX_WAITING_UPDATES + " updates are waiting already"));
             }
             return next.stored.whenComplete((done, failure) -> {
+                waitingUpdates.decrementAndGet();
                 if (failure != null) {
                     after(Duration.ZERO, next, this::storeAgain);
                 }

@@ -6,12 +6,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.client.OutcomeUnknownException;
 import io.balsa.client.RefusedException;
 import io.balsa.client.delivery.Outcome;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Values that end with their program: it is told of their loss, and a registration comes back. */
@@ -94,6 +97,25 @@ final class RegistrationTest extends TwoPrograms {
         cluster.deliverAnswers();
 
         assertThat(closed).succeedsWithin(LONG);
+        assertThat(other.map("nodes").entries()).isEmpty();
+    }
+
+    @Test
+    void onlySoManyUpdatesWaitAndNoneBeginsAfterClosing() throws InterruptedException {
+        Registration own = one.map("nodes").register("one", "0");
+        cluster.forgetApplied();
+        cluster.holdAnswersBack();
+        List<CompletionStage<Void>> updates = IntStream.rangeClosed(1, 101)
+                .mapToObj(load -> own.updateAsync("" + load))
+                .toList();
+        assertThat(cluster.hasApplied(1)).isTrue();
+
+        assertThat(updates.get(100)).failsWithin(LONG).withThrowableThat().withMessageContaining("100 updates");
+        CompletionStage<Void> closed = own.closeAsync();
+        cluster.deliverAnswers();
+
+        assertThat(closed).succeedsWithin(LONG);
+        assertThat(updates.get(1)).failsWithin(LONG).withThrowableThat().withMessageContaining("closed");
         assertThat(other.map("nodes").entries()).isEmpty();
     }
 
