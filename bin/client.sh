@@ -33,8 +33,9 @@ if [ -p /dev/stdout ] || [ -S /dev/stdout ]; then options="$options -Dbalsa.stdo
 set -f # the options are split at blanks, but a * in them is no pattern of file names
 for option in ${JAVA_OPTS:-}; do
     case $option in
+        -Xlog:*:stderr*) options="$options $option" ;;
         -Xm[sn]* | -XX:Initial[HR]* | -XX:MinHeapSize=* | -XX:NewSize=* | -XX:+AlwaysPreTouch) ;;
-        -Xlog:[gs]*file=* | -Xlog:[gs]*:*[./]* | -Xloggc:* | -XX:StartFlightRecording*) ;;
+        -Xlog:*:* | -Xloggc:* | -XX:StartFlightRecording*) ;;
         -Dcom.sun.management.* | -*jdwp[=:]* | -javaagent:*=*[0-9]:* | -*agent*:*port=*) ;;
         *) options="$options $option" ;;
     esac

@@ -17,10 +17,10 @@ options="${JAVA_OPTS:-} ${NODE_JAVA_OPTS:-}"
 
 # G1 is the collector unless you name another. On a small machine Java would choose one that stops the node for as long
 # as an election takes.
-given="$options ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${_JAVA_OPTIONS:-}"
-if ! echo "$given" | grep -Eq '\+Use[A-Za-z0-9]+GC( |$)'; then
-    options="-XX:+UseG1GC $options"
-fi
+case "$options ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${_JAVA_OPTIONS:-} $(grep '^-' "$home/bin/jvm-node.options")" in
+    *+UseZGC* | *+UseShenandoahGC* | *+UseParallelGC* | *+UseSerialGC* | *+UseEpsilonGC*) ;;
+    *) options="-XX:+UseG1GC $options" ;;
+esac
 
 # Asks Java whether a CPU limit, such as that of a container, leaves this process less than one core.
 has_less_than_a_core() (

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 @InternalApi
 public final class Watchdog implements AutoCloseable {
     private static final String SCRIPT =
-            "trap '' HUP INT QUIT TERM USR1 USR2; read -r first; read -r nothing; exec \"$@\" $first";
+            "set +e; trap '' HUP INT QUIT TERM USR1 USR2; read -r first; read -r nothing; exec \"$@\" $first";
 
     private final Process shell;
 

@@ -63,6 +63,7 @@ final class StartScriptsIT {
                 "-Xlog:gc*:file=gc",
                 "-Xlog:gc*:/var/log/gc.txt",
                 "-Xlog:safepoint:file=pauses",
+                "-Xlog:gc:gclog",
                 "-XX:MinHeapSize=4g",
                 "-agentpath:/opt/profiler.so=port=10001",
                 "-Xloggc:/var/log/gc.log",
@@ -99,7 +100,7 @@ final class StartScriptsIT {
 
     @ParameterizedTest
     @CsvSource({
-        "JAVA_OPTS=-XX:+UseStringDeduplication -XX:+DisableExplicitGC,true",
+        "JAVA_OPTS=-XX:+UseMaximumCompactionOnSystemGC,true",
         "JAVA_OPTS=-XX:+UseZGC -Xmx1g,false",
         "JDK_JAVA_OPTIONS=-XX:+UseShenandoahGC,false"
     })
