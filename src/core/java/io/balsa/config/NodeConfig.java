@@ -1,6 +1,7 @@
 package io.balsa.config;
 
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
 import io.balsa.InternalApi;
 import io.balsa.LowLevel;
@@ -59,15 +60,20 @@ public record NodeConfig(
     @InternalApi
     public static NodeConfig load(Path file, Map<String, String> environment, Consumer<Problem> warnings) {
         Config parsed = ConfigFiles.parse(file);
-        ConfigReader configReader = reader(ConfigFiles.load(parsed, environment), file.toString());
-        if (configReader.origin("raft.state-machine").isPresent()
-                || configReader.origin("raft.machines").isPresent()) {
+        Config loaded = ConfigFiles.load(parsed, environment);
+        ConfigReader configReader = reader(loaded, file.toString());
+        if (isChanged(loaded, "raft.state-machine") || isChanged(loaded, "raft.machines")) {
             StrayKeys.ofSharedFile(configReader, parsed);
         } else {
             StrayKeys.ofNode(configReader, parsed);
             DoubtfulValues.checkBuiltInStore(configReader);
         }
         return readFile(configReader, environment, warnings);
+    }
+
+    private static boolean isChanged(Config config, String path) {
+        Config defaults = ConfigFactory.defaultReference(NodeConfig.class.getClassLoader());
+        return config.hasPath(path) && !config.getValue(path).equals(defaults.getValue(path));
     }
 
     private static NodeConfig readFile(

@@ -96,7 +96,10 @@ final class StrayKeys {
             Optional<String> meant = stray.meant(path);
             meant.filter(key -> stray.differs(key, value)).ifPresent(key -> stray.warn(path, value, key));
             if (meant.isEmpty() && value.origin().filename() != null && !sections.contains(section(path))) {
-                stray.guess(path).ifPresent(guess -> stray.warnOfUnread(path, value, "so Balsa ignores it. " + guess));
+                stray.guess(path)
+                        .filter(guess -> !COMMON.matcher(path).matches()
+                                || PROTECTING.stream().anyMatch(guess::contains))
+                        .ifPresent(guess -> stray.warnOfUnread(path, value, "so Balsa ignores it. " + guess));
             }
         });
     }

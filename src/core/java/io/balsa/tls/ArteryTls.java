@@ -91,7 +91,8 @@ public final class ArteryTls implements SSLEngineProvider {
     private Optional<String> refusal(SSLSession session) {
         Optional<PeerCertificate> peer = PeerCertificate.of(session);
         if (peer.isEmpty()) {
-            return Optional.of("refused a certificate without exactly one name of the form urn:balsa:KIND:NAME");
+            return Optional.of("refused a certificate without exactly one name of the form urn:balsa:KIND:NAME"
+                    + "; it must be a URI, unless the certificate of this process has it as a DNS name too");
         }
         CertificateIdentity owner = peer.get().owner();
         if (peer.get().isExpired(clock.instant())) {

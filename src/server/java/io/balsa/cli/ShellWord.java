@@ -34,6 +34,12 @@ final class ShellWord {
     private boolean hasBracket;
     private boolean hasBareSpecial;
 
+    /** Whether the word has an escape that some shells write and others do not, such as in {@code C:\#x}. */
+    private boolean hasRareEscape;
+
+    private boolean hasBareComma;
+    private boolean hasEscapedComma;
+
     /** Whether the next equals sign without quotes ends the name of an option, or the key of a pair. */
     private boolean isInName;
 
@@ -72,10 +78,11 @@ final class ShellWord {
             }
             read(letter, place);
         }
-        if (difference.isPresent() && isForShell && isLiteral) {
+        boolean keepsEscapes = isLiteral || (!isForShell && (hasBareSpecial || (hasBareComma && hasEscapedComma)));
+        if (difference.isPresent() && (isForShell ? isLiteral : hasRareEscape && !keepsEscapes)) {
             throw difference.get().mistake("this backslash may be an escape, or a part of the word", QUOTE_IT);
         }
-        return Optional.of((isLiteral || (hasBareSpecial && !isForShell) ? literal : shell).toString());
+        return Optional.of((keepsEscapes ? literal : shell).toString());
     }
 
     private void read(char letter, Place place) {
@@ -91,13 +98,17 @@ final class ShellWord {
         } else if (Character.isWhitespace(letter)) {
             throw place.mistake("this white space is neither a blank nor a tab", "replace it, or " + QUOTE_IT);
         } else {
-            readBare(letter);
+            readBare(letter, place);
         }
     }
 
-    private void readBare(char letter) {
+    private void readBare(char letter, Place place) {
         hasBracket |= "{[(<".indexOf(letter) >= 0;
         hasBareSpecial |= ALWAYS_ESCAPED.indexOf(letter) >= 0;
+        hasBareComma |= letter == ',';
+        if (letter == '=' && isInName && shell.indexOf("=", valueStart) >= 0) {
+            throw place.mistake("the key of this pair has an equals sign", "use put for such a key");
+        }
         if (letter == '=' && (isInName || OPTION.matcher(shell).matches())) {
             isInName = !isInName && shell.toString().matches(PAIR_OPTION);
             valueStart = shell.length() + 1;
@@ -126,6 +137,8 @@ final class ShellWord {
 
     private void addEscaped(Place place) {
         char letter = (char) text.take();
+        hasEscapedComma |= letter == ',';
+        hasRareEscape |= (letter == '#' || letter == '=') && !shell.isEmpty();
         shell.append(letter);
         literal.append('\\').append(letter);
         difference = difference.or(() -> Optional.of(place));

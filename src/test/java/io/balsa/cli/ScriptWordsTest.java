@@ -77,6 +77,7 @@ final class ScriptWordsTest {
                 "f('a')",
                 "a=\"x\"&b='y'",
                 "^\\(a\\)+$",
+                "CN=Doe\\,John,OU=x",
                 "#fff",
                 "a#b",
                 "$HOME",
@@ -94,6 +95,8 @@ final class ScriptWordsTest {
                 arguments("\"{\"a\":1}\"", "column 11: this quotation mark may begin"),
                 arguments("'it''s'", "column 11: a doubled quotation mark"),
                 arguments("C:\\my\\ files", "column 12: this backslash may be an escape"),
+                arguments("C:\\#x", "column 9: this backslash may be an escape"),
+                arguments("--put 'a=b'=c", "column 18: the key of this pair"),
                 arguments("a\\\nb", "column 8: this backslash may continue"),
                 arguments("\"x\\\"\nput l \"y\\\"", "column 9: this backslash keeps"),
                 arguments("\"x\\\" --ttl 1s\nput l \"y\\\" --ttl 1s", "column 9: this backslash keeps"),
@@ -126,8 +129,8 @@ final class ScriptWordsTest {
     @Test
     void theValueOfAnOptionMayBeQuotedAfterItsKey() {
         assertThat(words("txn --put k='a b'")).containsExactly("txn", "--put", "k=a b");
-        assertThat(words("txn --put a[0]='x y' --if=k=\"v\" --put 'a=b'='c d' --put k=n=\"x\" --put 'a b'={\"c\":1}"))
-                .containsSubsequence("a[0]=x y", "--if=k=v", "a=b=c d", "k=n=\"x\"", "a b={\"c\":1}");
+        assertThat(words("txn --put a[0]='x y' --if=k=\"v\" --put 'a=b c' --put k=n=\"x\" --put 'a b'={\"c\":1}"))
+                .containsSubsequence("a[0]=x y", "--if=k=v", "a=b c", "k=n=\"x\"", "a b={\"c\":1}");
     }
 
     @ParameterizedTest

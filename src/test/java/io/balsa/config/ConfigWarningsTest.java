@@ -96,7 +96,7 @@ final class ConfigWarningsTest {
                 "data-dir = /srv, raft.data-dir = ${data-dir}/raft",
                 "my { port = 9000, other = 1 }, raft.http.port = ${my.port}, raft.priority = ${my.other}",
                 "raft.priority = 2\nraft.priority = ${?NO_SUCH_VARIABLE}",
-                "raft.state-machine = com.shop.Bank, shop.currency = EUR",
+                "raft.state-machine = com.shop.Bank, shop.currency = EUR, port = 80, timeout = 3s",
                 "raft { client.max-in-flight = 2, snapshot.max-in-flight = 3 }",
                 "raft.max-command-size = 524288, raft.verify.interval = 0",
                 "raft.data-dir = \"/srv//raft\" # a comment",
