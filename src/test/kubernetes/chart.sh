@@ -124,8 +124,8 @@ ready_pod() {
 # With --reuse-values, the templates get the defaults of the last release.
 (
     seeing /dev/null
-    git show 819ab8e:conf/deploy/chart/values.yaml | sed "s/^image: .*/$(grep '^image: ' "$chart/values.yaml")/" >"$work/old"
-    mv "$work/old" "$chart/values.yaml"
+    sed "s/^image: .*/$(grep '^image: ' conf/deploy/chart/values.yaml)/" src/test/resources/released/819ab8e/values.yaml \
+        >"$chart/values.yaml"
     generate | diff -u $plain - || fail "the values of the last release give other manifests"
     render "${released[@]}" >/dev/null
 )

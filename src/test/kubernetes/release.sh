@@ -35,10 +35,11 @@ with_values() {
 
 render() { with_values template "$@"; }
 
+# Helm 4 would not change what kubectl scale has set.
 # As Argo CD does, kubectl applies more than once, and prunes. The released chart lacks the label for that.
 apply() {
     if [ "$tool" = helm ]; then
-        with_values upgrade --install
+        with_values upgrade --install --force-conflicts
     elif [ -e "$chart/templates/rbac.yaml" ]; then
         for _ in 1 2; do render | k apply --prune --selector balsa/release=balsa -f - 2> >(grep -v 'no longer prune' >&2); done
     else
@@ -84,9 +85,9 @@ is_unready() { ! is_ready "$1"; }
 
 # has_settled COUNT: that many pods are ready, of the newest revision, and not about to stop.
 has_settled() {
-    local pod revision
-    is sts/balsa .status.observedGeneration "$(field sts/balsa .metadata.generation)" || return 1
-    revision=$(field sts/balsa .status.updateRevision)
+    local pod wanted seen revision
+    read -r wanted seen revision <<<"$(field sts/balsa '.metadata.generation} {.status.observedGeneration} {.status.updateRevision')"
+    [ "$wanted" = "$seen" ] || return 1
     pod='{.metadata.labels.controller-revision-hash}{.metadata.deletionTimestamp} {.status.containerStatuses[0].ready}'
     [ "$(k get pods --selector app=balsa --output "jsonpath={range .items[*]}$pod{'\n'}{end}")" = \
         "$(for _ in $(seq "$1"); do echo "$revision true"; done)" ]

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Takes the Helm chart through the life of a cluster: src/test/kubernetes/scenario.sh [STEP ...]
-# It uses the Kubernetes that kubectl reaches, and needs helm, a JDK, openssl 3, and a default StorageClass with 30
+# It uses the Kubernetes that kubectl reaches, and needs Helm 4, a JDK, openssl 3, and a default StorageClass with 30
 # volumes for each tool.
 #
 # Without STEP these run, and the first failure ends the run:
