@@ -28,6 +28,7 @@ spec:
   selector:
     matchLabels: {app: balsa}
 ---
+# It stays beside pod.serviceAccountName, for the pods of earlier revisions.
 apiVersion: v1
 kind: ServiceAccount
 metadata:
@@ -81,7 +82,8 @@ metadata:
   name: balsa
   labels: {balsa/release: balsa}
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: balsa}
-subjects: [{kind: ServiceAccount, name: "balsa"}]
+subjects:
+  - {kind: ServiceAccount, name: "balsa"}
 ---
 # Gives each pod a name of its own, even while it is not ready: a node is ready only after it has found its peers.
 apiVersion: v1
@@ -131,7 +133,7 @@ spec:
       annotations:
         # The settings are part of the pod, so a node restarts with those of its own revision.
         balsa/settings: |
-          include "count.conf"
+          include "/tmp/count.conf"
           namespace = "default"
           namespace = ${?POD_NAMESPACE}
           # Peers may use IPv4 or IPv6.
@@ -190,24 +192,34 @@ spec:
             - -c
             - |
               trap exit TERM
-              # No cluster is founded without the first pod.
-              while [ -e /etc/balsa/restore ] && [ "$POD_NAME" = balsa-0 ] &&
-                  ! ls "/data/$POD_NAME" 2>/dev/null | grep -qv '\.draft$'; do
-                echo "$POD_NAME waits for the Job balsa-restore. If that has failed, see its log"
+              conf=/etc/balsa domain=balsa.$POD_NAMESPACE.svc.cluster.local
+              # No cluster is founded without the first pod. So with an empty volume it waits while one may exist.
+              while [ "$POD_NAME" = balsa-0 ] && ! ls "/data/$POD_NAME" 2>/dev/null | grep -qv '\.draft$'; do
+                if [ -e $conf/restore ]; then
+                  echo "$POD_NAME waits for the Job balsa-restore. If that has failed, see its log"
+                elif ! grep -q allow-join $conf/count.conf && getent hosts balsa-1.$domain balsa-2.$domain | grep .; then
+                  echo "$POD_NAME has no data, and founds no cluster beside these pods. Raise replicas in the values"
+                else
+                  break
+                fi
                 sleep 10
               done
-              # Brings a pod back that has left with its volume, or joins a single node. That needs a count above 1.
+              # The copy outlasts a rollback to a chart without that file.
+              cp $conf/count.conf /tmp/
+              # Makes the members follow the pods, after each start and each change of a count above 1.
               (
                 export JAVA_OPTS=-Xmx64m RAFT_ENDPOINTS="http://balsa-http:8051,$RAFT_ENDPOINTS"
-                address=$POD_NAME.balsa.$POD_NAMESPACE.svc.cluster.local:7051
                 while sleep 10; do
-                  grep -q allow-join /etc/balsa/count.conf || continue
-                  /opt/balsa/bin/client.sh member await-vote "$POD_NAME" "$address"
-                  case $? in 0 | 2) break ;; esac
+                  count=`cat $conf/count.conf` || break
+                  if [ "$count" != "$followed" ] && grep -q allow-join $conf/count.conf; then
+                    /opt/balsa/bin/client.sh member await-vote "$POD_NAME" "$POD_NAME.$domain:7051"
+                    case $? in 0) ;; 2) break ;; *) continue ;; esac
+                  fi
+                  followed=$count
                 done
               ) &
               # An image of 1.0.0 knows only JAVA_OPTS.
-              JAVA_OPTS=$NODE_JAVA_OPTS NODE_JAVA_OPTS= exec /opt/balsa/bin/node.sh /etc/balsa/node.conf
+              JAVA_OPTS="$NODE_JAVA_OPTS ${JAVA_OPTS:-}" NODE_JAVA_OPTS= exec /opt/balsa/bin/node.sh $conf/node.conf
           env:
             - {name: NODE_JAVA_OPTS, value: "-Xmx1g"}
             - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}

@@ -17,8 +17,11 @@ groups:
           ) == 0
           or on (namespace, app, cluster)
           max by (job, namespace, app, cluster) (
-            label_replace(last_over_time(raft_leader{pod!=""}[1d]), "app", "$1", "pod", "(.+)-[0-9]+")
-            unless on (namespace, app) label_replace(raft_leader, "app", "$1", "pod", "(.+)-[0-9]+")
+            label_replace(
+              max by (job, namespace, cluster, pod) (last_over_time(raft_leader{pod!=""}[1d])), "app", "$1", "pod", "(.+)-[0-9]+"
+            )
+            unless on (namespace, app)
+            label_replace(max by (namespace, pod) (raft_leader), "app", "$1", "pod", "(.+)-[0-9]+")
           )
           or
           absent(up{job="balsa"} or raft_leader or last_over_time(raft_leader{pod!=""}[1d]))

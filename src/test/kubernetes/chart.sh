@@ -55,7 +55,7 @@ render "${everything[@]}" >"$work/all"
 has 'kind: CronJob' 'kind: Job' 'kind: PodMonitor' 'priorityClassName: high' 'cidr: 10.0.0.0/8' 'storageClassName: "fast"' \
     'requiredDuringScheduling' 'member await-stop' 'activeDeadlineSeconds' 'inspect /backup/old.backup' \
     'appProtocol: https' 'targetLabel: job, replacement: balsa' 'alert: BalsaClusterDown' '{{ $labels.group }}' \
-    'subjects: [{kind: ServiceAccount, name: "own"}]'
+    '{kind: ServiceAccount, name: "own"}' '{kind: ServiceAccount, name: "balsa"}'
 [ "$(grep -c 'release: stack' "$work/all")" = 2 ] || fail "Prometheus would not select an object"
 [ "$(grep -cE 'team: a|mesh: b' "$work/all")" = 8 ] || fail "a pod lacks its label or its annotation"
 [ "$(grep -c 'scheme: HTTPS' "$work/all")" = 3 ] || fail "a probe does not use TLS"
@@ -135,7 +135,8 @@ ready_pod() {
     mkdir -p "$work/shop/charts" && cp -r $chart "$work/shop/charts/balsa" && chart=$work/shop release=shop
     echo '{apiVersion: v2, name: shop, version: 1.0.0, dependencies: [{name: balsa, version: "*", condition: balsa.enabled},
         {name: balsa, version: "*", alias: jobLocks}]}' >"$chart/Chart.yaml"
-    render --set balsa.enabled=true,global.any=1 >"$work/all"
+    refused jobLocks.enabled=true 'set fullnameOverride: shop'
+    render --set balsa.enabled=true,jobLocks.enabled=true,global.any=1 >"$work/all"
     has 'serviceName: shop-balsa' 'serviceName: shop-joblocks' 'shop-balsa-{n}.shop-balsa.'
     ! grep -E '(name|app): shop(}|$)' "$work/all" || fail "a dependency has the name or the selector of its parent"
     render --set balsa.enabled=false,jobLocks.fullnameOverride=locks >"$work/all"
@@ -152,7 +153,8 @@ node=target/balsa-$(src/build/version.sh)/bin/node.sh
 if [ -x "$node" ]; then
     render "${everything[@]}" >"$work/all"
     sed -n '/^  count.conf: |$/,/^  [^ ]/s/^    //p' "$work/all" >"$work/count.conf"
-    sed -n '/^        balsa.settings: |$/,/^        [^ ]/s/^          //p' "$work/all" >"$work/node.conf"
+    sed -n '/^        balsa.settings: |$/,/^        [^ ]/s/^          //p' "$work/all" |
+        sed "s|/tmp/count.conf|$work/count.conf|" >"$work/node.conf"
     POD_NAMESPACE=shop RAFT_NODE_ID=balsa-4 RAFT_TLS_KEY_STORE=k RAFT_TLS_TRUST_STORE=t RAFT_TLS_PASSWORD_FILE=p \
         "$node" "$work/node.conf" --print-config >"$work/all"
     has 'balsa-{n}.balsa.shop.svc.cluster.local:7051' 'priority = 7' 'count = 5'

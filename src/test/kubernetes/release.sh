@@ -41,7 +41,7 @@ apply() {
     if [ "$tool" = helm ]; then
         with_values upgrade --install --force-conflicts
     elif [ -e "$chart/templates/rbac.yaml" ]; then
-        for _ in 1 2; do render | k apply --prune --selector balsa/release=balsa -f - 2> >(grep -v 'no longer prune' >&2); done
+        for _ in 1 2; do render | k apply --prune --selector balsa/release=balsa -f - 2> >(grep -v 'no longer prune\|Endpoints is deprecated' >&2); done
     else
         render | k apply -f -
     fi >/dev/null
@@ -106,7 +106,7 @@ settle() {
 
 # break_pod POD: a pod with an image that does not exist stays down until it is deleted.
 break_pod() {
-    k set image "pod/$1" balsa=balsa:missing >/dev/null
+    k set image "pod/$1" balsa=localhost/balsa:missing >/dev/null
     await "$1 is down" is "pod/$1" '.status.containerStatuses[0].state.waiting.reason' ImagePullBackOff
 }
 

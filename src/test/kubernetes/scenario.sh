@@ -69,7 +69,8 @@ step_install() {
     begin_service
 }
 
-# First the chart, with a mistake at first, and then the image.
+# Chart and image at once. At first the rollout stops at a mistake, and a pod of the last release restarts.
+# Only helm can keep new settings from such a pod.
 step_upgrade() {
     if [ "$tool" = helm ]; then
         ! change replicas=1 2>"$work/refusal" || fail "helm has stopped voters of the last release"
@@ -83,8 +84,6 @@ step_upgrade() {
     restart_node balsa-0
     check_after_outage
     forget_change
-    apply
-    settle 3
     change "image=$image"
     settle 3
     check_service
@@ -103,8 +102,8 @@ step_bad_setting() {
 }
 
 step_bad_image() {
-    change image=balsa:missing
-    await "balsa-2 has the bad image" is pod/balsa-2 '.spec.containers[0].image' balsa:missing
+    change image=localhost/balsa:missing
+    await "balsa-2 has the bad image" is pod/balsa-2 '.spec.containers[0].image' localhost/balsa:missing
     k delete pod balsa-1 balsa-0 --wait=false >/dev/null
     await "balsa-1 waits" logged balsa-1 'the majority needs it'
     stay balsa-0 balsa-1
@@ -145,7 +144,7 @@ step_lost_volume() {
     check_service
 }
 
-# The second time, the two pods come back with their volumes.
+# The pods that go are down at first, one and then both. They come back with their volumes.
 step_scale() {
     change replicas=5
     settle 5
@@ -154,9 +153,10 @@ step_scale() {
     settle 3
     change replicas=5
     settle 5
-    k scale statefulset balsa --replicas 3 >/dev/null
-    settle 3
+    break_pod balsa-3
+    break_pod balsa-4
     change replicas=3
+    settle 3
     k delete pvc data-balsa-3 data-balsa-4 >/dev/null
     check_service
 }
@@ -172,8 +172,9 @@ step_shrink() {
     k delete pod balsa-0 >/dev/null
     settle 3
     first=$(field pod/balsa-0 .metadata.uid)
-    change replicas=1
+    k scale statefulset balsa --replicas 1 >/dev/null
     settle 1
+    change replicas=1
     change replicas=3
     settle 3
     is pod/balsa-0 .metadata.uid "$first" || fail "scaling has replaced balsa-0"

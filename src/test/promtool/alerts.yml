@@ -397,6 +397,7 @@ tests:
   - name: a member whose pod is no target is down, and a StatefulSet with a new address, job or cluster id is not
     interval: 1m
     input_series:
+      - {series: 'raft_leader{job="balsa",namespace="x",pod="a-0",instance="1",cluster="c",group="main"}', values: '0x2 stale'}
       - {series: 'raft_leader{job="x/a",namespace="x",pod="a-0",instance="9",cluster="old",group="main"}', values: '1x2 stale'}
       - {series: 'up{job="balsa",namespace="x",app="a",pod="a-0",instance="1",cluster="c"}', values: '1x20'}
       - {series: 'up{job="balsa",namespace="x",app="a",pod="a-1",instance="2",cluster="c"}', values: '1x10 stale'}

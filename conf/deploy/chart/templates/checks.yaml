@@ -9,6 +9,11 @@
 {{- fail "enabled=false works only for a dependency with a condition, such as condition: balsa.enabled" }}
 {{- end }}
 
+{{- /* As a dependency, 1.0.0 had the name of the release. It refused the value enabled, so a release with that is new. */}}
+{{- if and (ne $name .Release.Name) (not .Values.fullnameOverride) (not .Values.enabled) }}
+{{- fail (printf "a dependency needs one more value under %s. For a new cluster, set enabled: true. To keep a cluster of the chart 1.0.0, set fullnameOverride: %s" .Chart.Name .Release.Name) }}
+{{- end }}
+
 {{- if and .Values.tokenSecret (not (include "balsa.tls" .)) }}
 {{- fail "tokenSecret needs tlsSecret or certManager.enabled, because tokens could be read on the network" }}
 {{- end }}
@@ -24,12 +29,6 @@
 {{- /* The rest only refuses early what would wait in the cluster. For helm template, lookup finds nothing. */}}
 {{- if and .Values.restore (lookup "v1" "ServiceAccount" $namespace "default") }}
 {{- fail "restore is only for helm template; see kubernetes.md" }}
-{{- end }}
-
-{{- if and (ne $name .Release.Name) (not .Values.fullnameOverride) (not (lookup "apps/v1" "StatefulSet" $namespace $name)) }}
-{{- if dig "spec" "template" "metadata" "annotations" "balsa/settings" "" (lookup "apps/v1" "StatefulSet" $namespace .Release.Name) }}
-{{- fail (printf "this would begin an empty cluster %s beside %s. To keep that one, set fullnameOverride: %[2]s. For a second one, set fullnameOverride: %[1]s" $name .Release.Name) }}
-{{- end }}
 {{- end }}
 
 {{- /* Pods of 1.0.0, and pods without rbac, do not leave the cluster by themselves. One that is ready is a member. */}}

@@ -7,6 +7,7 @@ metadata:
   name: {{ include "balsa.name" . }}-inspect
   namespace: {{ quote .Release.Namespace }}
   labels: { {{- include "balsa.label" . -}} }
+  annotations: {argocd.argoproj.io/sync-options: "Force=true,Replace=true"}
 spec:
   backoffLimit: 0
   template:

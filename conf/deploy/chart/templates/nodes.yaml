@@ -22,7 +22,7 @@ spec:
       annotations:
         # The settings are part of the pod, so a node restarts with those of its own revision.
         balsa/settings: |
-          include "count.conf"
+          include "/tmp/count.conf"
           {{- include "balsa.settings" . | nindent 10 }}
         {{- $annotations := dict "kubectl.kubernetes.io/default-container" "balsa" }}
         {{- if .Values.metrics.annotations }}
@@ -66,26 +66,36 @@ spec:
             - -c
             - |
               trap exit TERM
-              # No cluster is founded without the first pod.
-              while [ -e /etc/balsa/restore ] && [ "$POD_NAME" = {{ $name }}-0 ] &&
-                  ! ls "/data/$POD_NAME" 2>/dev/null | grep -qv '\.draft$'; do
-                echo "$POD_NAME waits for the Job {{ $name }}-restore. If that has failed, see its log"
+              conf=/etc/balsa domain={{ $name }}.$POD_NAMESPACE.svc.cluster.local
+              # No cluster is founded without the first pod. So with an empty volume it waits while one may exist.
+              while [ "$POD_NAME" = {{ $name }}-0 ] && ! ls "/data/$POD_NAME" 2>/dev/null | grep -qv '\.draft$'; do
+                if [ -e $conf/restore ]; then
+                  echo "$POD_NAME waits for the Job {{ $name }}-restore. If that has failed, see its log"
+                elif ! grep -q allow-join $conf/count.conf && getent hosts {{ $name }}-1.$domain {{ $name }}-2.$domain | grep .; then
+                  echo "$POD_NAME has no data, and founds no cluster beside these pods. Raise replicas in the values"
+                else
+                  break
+                fi
                 sleep 10
               done
+              # The copy outlasts a rollback to a chart without that file.
+              cp $conf/count.conf /tmp/
               {{- if $rbac }}
-              # Brings a pod back that has left with its volume, or joins a single node. That needs a count above 1.
+              # Makes the members follow the pods, after each start and each change of a count above 1.
               (
                 export JAVA_OPTS=-Xmx64m RAFT_ENDPOINTS="{{ $scheme }}://{{ $name }}-http:8051,$RAFT_ENDPOINTS"
-                address=$POD_NAME.{{ $name }}.$POD_NAMESPACE.svc.cluster.local:7051
                 while sleep 10; do
-                  grep -q allow-join /etc/balsa/count.conf || continue
-                  /opt/balsa/bin/client.sh member await-vote "$POD_NAME" "$address"
-                  case $? in 0 | 2) break ;; esac
+                  count=`cat $conf/count.conf` || break
+                  if [ "$count" != "$followed" ] && grep -q allow-join $conf/count.conf; then
+                    /opt/balsa/bin/client.sh member await-vote "$POD_NAME" "$POD_NAME.$domain:7051"
+                    case $? in 0) ;; 2) break ;; *) continue ;; esac
+                  fi
+                  followed=$count
                 done
               ) &
               {{- end }}
               # An image of 1.0.0 knows only JAVA_OPTS.
-              JAVA_OPTS=$NODE_JAVA_OPTS NODE_JAVA_OPTS= exec /opt/balsa/bin/node.sh /etc/balsa/node.conf
+              JAVA_OPTS="$NODE_JAVA_OPTS ${JAVA_OPTS:-}" NODE_JAVA_OPTS= exec /opt/balsa/bin/node.sh $conf/node.conf
           env:
             - {name: NODE_JAVA_OPTS, value: {{ quote .Values.javaOptions }}}
             - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}

@@ -1,13 +1,12 @@
 {{- if include "balsa.rbac" . }}
-{{- $name := include "balsa.name" . }}
-{{- if not (.Values.pod).serviceAccountName -}}
+{{- $name := include "balsa.name" . -}}
+# It stays beside pod.serviceAccountName, for the pods of earlier revisions.
 apiVersion: v1
 kind: ServiceAccount
 metadata:
   name: {{ $name }}
   labels: { {{- include "balsa.label" . -}} }
 ---
-{{ end -}}
 # A pod reads replicas, and deletes an outdated pod of its StatefulSet that holds a rollout up.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
@@ -27,5 +26,8 @@ metadata:
   name: {{ $name }}
   labels: { {{- include "balsa.label" . -}} }
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ $name }}}
-subjects: [{kind: ServiceAccount, name: {{ (.Values.pod).serviceAccountName | default $name | quote }}}]
+subjects:
+  {{- range list $name (.Values.pod).serviceAccountName | compact | uniq }}
+  - {kind: ServiceAccount, name: {{ quote . }}}
+  {{- end }}
 {{- end }}

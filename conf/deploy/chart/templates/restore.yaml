@@ -4,16 +4,17 @@ that has never been in use. The volume of the backups remembers that.
 */}}
 {{- define "balsa.restore" }}
 {{- $name := include "balsa.name" . }}
-refuse() { echo "nothing is restored: $1. Remove the value restore, or see kubernetes.md" >&2; exit 1; }
+refuse() { echo "nothing is restored: $*" >&2; exit 1; }
 if ls /data/{{ $name }}-0 2>/dev/null | grep -qv '\.draft$'; then
-  [ -e "$PREFIX.restored" ] || refuse "the volume of {{ $name }}-0 has data"
+  [ -e "$PREFIX.restored" ] || refuse "the volume of {{ $name }}-0 has data. To keep that, remove the value restore"
   echo "this cluster has been restored already"
   exit
 fi
 for sign in "$PREFIX.restored" "$PREFIX"-????????T??????Z.backup; do
-  [ ! -e "$sign" ] || refuse "the file $sign shows that this clusterId has been in use"
+  [ ! -e "$sign" ] || refuse "the file $sign shows that this clusterId has been in use. To restore, set one that" \
+    "is new. Remove the value restore only if the other pods serve, or an empty cluster takes this id"
 done
-! /opt/balsa/bin/client.sh --timeout 20s member list 2>/dev/null || refuse "these nodes are running"
+! /opt/balsa/bin/client.sh --timeout 20s member list 2>/dev/null || refuse "these nodes are running. Remove the value restore"
 rm -rf /data/{{ $name }}-0/*.draft
 /opt/balsa/bin/client.sh backup restore /backup/{{ .Values.restore }} --data=/data --node={{ $name }}-0 \
   --new-cluster-id={{ .Values.clusterId }} \
@@ -46,7 +47,7 @@ metadata:
   name: {{ $name }}-restore
   namespace: {{ quote .Release.Namespace }}
   labels: { {{- include "balsa.label" . -}} }
-  annotations: {argocd.argoproj.io/sync-wave: "-1"}
+  annotations: {argocd.argoproj.io/sync-wave: "-1", argocd.argoproj.io/sync-options: "Force=true,Replace=true"}
 spec:
   backoffLimit: 0
   template:

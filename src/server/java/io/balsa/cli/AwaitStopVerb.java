@@ -112,12 +112,16 @@ final class AwaitStopVerb extends Verb {
     private Optional<StopRule.Verdict> shrink(ClientMain client, ShrinkRule shrinking) {
         removed.removeIf(member -> !shrinking.set().leavesOut(member));
         List<String> surplus = shrinking.removable(removed);
-        String words = "remove " + String.join(" ", surplus);
-        Members change = Members.removing(surplus.toArray(String[]::new));
-        if (!surplus.isEmpty() && MemberVerbs.offer(client, shrinking.rule().view(), change, words)) {
+        if (remove(client, shrinking.rule().view(), surplus)) {
             removed.addAll(surplus);
         }
         return shrinking.judge(id);
+    }
+
+    /** Returns whether the leader of the view has removed these members. */
+    static boolean remove(ClientMain client, ClusterView view, List<String> members) {
+        Members change = Members.removing(members.toArray(String[]::new));
+        return !members.isEmpty() && MemberVerbs.offer(client, view, change, "remove " + String.join(" ", members));
     }
 
     /** Returns the view of the cluster; empty when no node answers. */

@@ -8,6 +8,7 @@ import io.balsa.threads.TimerThread;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -19,7 +20,8 @@ import picocli.CommandLine.Parameters;
         name = "await-vote",
         description = {
             "In a pod of a StatefulSet: waits until its node is a voter, and adds and promotes it if necessary.",
-            "While there is no leader, a pod of the newest revision deletes outdated pods that are not ready."
+            "It also removes the members for which there is to be no pod. While there is no leader, a pod of the newest"
+                    + " revision deletes outdated pods that are not ready."
         })
 final class AwaitVoteVerb extends Verb {
     private static final Duration INTERVAL = Duration.ofSeconds(3);
@@ -38,39 +40,42 @@ final class AwaitVoteVerb extends Verb {
         String full = MemberVerbs.checkedAddress(id, address);
         Pod pod = new Pod(KubernetesApi.ofThisPod(System.getenv()), id, client.output()::remark);
         waitingSince = System.nanoTime();
-        Optional<ClusterView> led = led(client);
-        while (led.filter(this::isVoter).isEmpty()) {
-            Optional<StatefulSet> set = pod.statefulSet().filter(found -> !found.leavesOut(id));
-            if (set.isPresent() && led.isPresent()) {
-                join(client, led.get(), full);
-            } else if (set.isPresent() && pod.isUpToDate(set.get())) {
-                awaitLeader(pod, set.get());
-            }
+        while (!step(client, pod, full)) {
             await(TimerThread.pause(INTERVAL));
-            led = led(client);
         }
         client.print(Answer.of(Map.of("id", id), id + " is a voter"));
     }
 
-    private static Optional<ClusterView> led(ClientMain client) {
-        return AwaitStopVerb.view(client)
+    /** Returns whether nothing is left to do. */
+    private boolean step(ClientMain client, Pod pod, String full) {
+        Optional<StatefulSet> set = pod.statefulSet().filter(found -> !found.leavesOut(id));
+        Optional<ClusterView> led = AwaitStopVerb.view(client)
                 .filter(view -> view.quorum() && view.leading().isPresent());
-    }
-
-    private boolean isVoter(ClusterView view) {
-        return view.nodes().containsKey(id) && view.nodes().get(id).isVoter();
+        if (led.isEmpty()) {
+            set.filter(pod::isUpToDate).ifPresent(found -> awaitLeader(pod, found));
+            return false;
+        }
+        waitingSince = System.nanoTime();
+        long now = led.get().leading().map(Status::commitIndex).orElseThrow();
+        StopRule rule = new StopRule(led.get(), Math.min(committedBefore, now), Map.of(), 0);
+        committedBefore = now;
+        Optional<ShrinkRule> shrinking =
+                set.map(found -> new ShrinkRule(rule, found)).filter(ShrinkRule::hasSurplusVoters);
+        shrinking.ifPresent(due -> AwaitStopVerb.remove(client, led.get(), due.removable(Set.of())));
+        set.ifPresent(found -> join(client, rule, full));
+        // The leader lists a node with an empty volume as a voter too, but that node never catches up.
+        return shrinking.isEmpty()
+                && rule.voters().stream().anyMatch(voter -> voter.id().equals(id) && rule.hasCaughtUp(voter));
     }
 
     /** Promotes the node only when it has caught up, because a change that waits for that holds up all others. */
-    private void join(ClientMain client, ClusterView view, String full) {
-        ClusterView.Node member = view.nodes().get(id);
+    private void join(ClientMain client, StopRule rule, String full) {
+        ClusterView.Node member = rule.view().nodes().get(id);
         if (member == null) {
-            MemberVerbs.offer(client, view, Members.adding(Map.of(id, full)), "add " + id);
-        } else if (new StopRule(view, committedBefore, Map.of(), 0).hasCaughtUp(member)) {
-            MemberVerbs.offer(client, view, Members.promoting(id), "promote " + id);
+            MemberVerbs.offer(client, rule.view(), Members.adding(Map.of(id, full)), "add " + id);
+        } else if (!member.isVoter() && rule.hasCaughtUp(member)) {
+            MemberVerbs.offer(client, rule.view(), Members.promoting(id), "promote " + id);
         }
-        committedBefore = view.leading().map(Status::commitIndex).orElseThrow();
-        waitingSince = System.nanoTime();
     }
 
     private void awaitLeader(Pod pod, StatefulSet set) {

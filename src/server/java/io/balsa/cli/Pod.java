@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.balsa.threads.TimerThread;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.StreamSupport;
@@ -11,7 +13,7 @@ import java.util.stream.StreamSupport;
 /** What the pod in which a verb runs learns from Kubernetes about its StatefulSet, and does to the other pods. */
 final class Pod {
     /** How long a pod waits for other pods before it calls {@link #replaceStuckPods}, and between two calls. */
-    static final Duration STUCK_AFTER = Duration.ofSeconds(30);
+    static final Duration STUCK_AFTER = Duration.ofSeconds(20);
 
     private static final int FIRST_ATTEMPTS = 3;
     private static final Duration PAUSE = Duration.ofSeconds(1);
@@ -19,6 +21,7 @@ final class Pod {
     private final KubernetesApi api;
     private final String name;
     private final Consumer<String> remarks;
+    private final Map<String, Optional<String>> suspects = new HashMap<>();
     private Optional<JsonNode> own = Optional.empty();
     private Optional<StatefulSet> known = Optional.empty();
     private int attempts = FIRST_ATTEMPTS;
@@ -55,6 +58,9 @@ final class Pod {
                             .filter(set ->
                                     !isDeleted(set) && set.at("/spec/replicas").asInt() > 0)
                             .map(Pod::read);
+            if (known.isEmpty()) {
+                report("changes no members: its StatefulSet is deleted, is to have no pods, or may not be read");
+            }
             return true;
         } catch (IOException silent) {
             report(silent);
@@ -77,8 +83,9 @@ final class Pod {
     }
 
     /**
-     * Deletes the other pods that are not ready and that the rollout has yet to replace. A StatefulSet replaces its
-     * pods from the highest number down, so it never reaches a broken pod for which a higher one waits.
+     * Deletes the other pods that the rollout has yet to replace, and that were not ready at the last call either. A
+     * StatefulSet replaces its pods from the highest number down, so it never reaches a broken pod for which a higher
+     * one waits.
      */
     void replaceStuckPods(StatefulSet set) {
         try {
@@ -91,13 +98,22 @@ final class Pod {
     }
 
     private void replaceIfStuck(String other, String revision) throws IOException {
-        Optional<JsonNode> stuck = api.pod(other)
+        Optional<String> uid = api.pod(other)
                 .filter(pod -> !other.equals(name) && !revision(pod).equals(revision))
-                .filter(pod -> !isReady(pod) && !isDeleted(pod));
-        if (stuck.isPresent()
-                && api.deletePod(other, stuck.get().at("/metadata/uid").asText())) {
+                .filter(pod -> !isReady(pod) && !isStarting(pod) && !isDeleted(pod))
+                .map(pod -> pod.at("/metadata/uid").asText());
+        Optional<String> before = suspects.getOrDefault(other, Optional.empty());
+        suspects.put(other, uid);
+        if (uid.isPresent() && uid.equals(before) && api.deletePod(other, uid.get())) {
             remarks.accept(name + " has deleted the pod " + other + ", which is outdated and not ready");
         }
+    }
+
+    /** Whether a container runs and has yet to pass its startup probe. A node may read its log for minutes. */
+    private static boolean isStarting(JsonNode pod) {
+        return StreamSupport.stream(pod.at("/status/containerStatuses").spliterator(), false)
+                .anyMatch(container -> container.path("state").has("running")
+                        && !container.path("started").asBoolean());
     }
 
     private static String revision(JsonNode pod) {
@@ -115,10 +131,13 @@ final class Pod {
     }
 
     private void report(IOException failure) {
-        if (!failure.toString().equals(reported)) {
-            reported = failure.toString();
-            remarks.accept(name + " gets no answer from the API of Kubernetes, which it needs to follow a change of"
-                    + " replicas: " + reported);
+        report("gets no answer from the API of Kubernetes, which it needs to follow a change of replicas: " + failure);
+    }
+
+    private void report(String problem) {
+        if (!problem.equals(reported)) {
+            reported = problem;
+            remarks.accept(name + " " + problem);
         }
     }
 }

@@ -10,7 +10,7 @@ import java.util.Set;
 /**
  * Decides for {@link AwaitStopVerb} what comes first when a StatefulSet is to have fewer pods than the cluster has
  * members: those members are removed, and only then does a pod stop. A pod that is down runs no verb, so every pod that
- * stops removes all of them.
+ * stops removes all of them, as {@link AwaitVoteVerb} does.
  */
 record ShrinkRule(StopRule rule, StatefulSet set) {
     /** Returns the verdict for a pod that the StatefulSet leaves out, while no leader can be asked. */
@@ -24,7 +24,7 @@ record ShrinkRule(StopRule rule, StatefulSet set) {
             return Optional.of(withoutLeader(set)).filter(verdict -> set.leavesOut(id));
         }
         boolean isNeeded = rule.voters().stream().anyMatch(voter -> voter.id().equals(id) && StopRule.isUp(voter));
-        if (surplus().stream().anyMatch(ClusterView.Node::isVoter) && (isNeeded || set.leavesOut(id))) {
+        if (hasSurplusVoters() && (isNeeded || set.leavesOut(id))) {
             return Optional.of(new Verdict(When.NOT_YET, leaving(set) + obstacle()));
         }
         if (!set.leavesOut(id)) {
@@ -50,6 +50,10 @@ record ShrinkRule(StopRule rule, StatefulSet set) {
                 .filter(member -> member.isVoter() || !removedBefore.contains(member.id()))
                 .map(ClusterView.Node::id)
                 .toList();
+    }
+
+    boolean hasSurplusVoters() {
+        return surplus().stream().anyMatch(ClusterView.Node::isVoter);
     }
 
     private boolean hasLeader() {

@@ -82,6 +82,7 @@ final class PodTest {
         status = refusal;
 
         assertThat(pod.statefulSet()).isEmpty();
+        assertThat(remarks).singleElement().asString().contains("may not be read");
     }
 
     @Test
@@ -99,6 +100,8 @@ final class PodTest {
         addPod("p-1", "old", "True", "");
         addPod("p-2", "new", "False", "");
         addPod("p-3", "old", "False", DELETED);
+        pod.replaceStuckPods(pod.statefulSet().orElseThrow());
+        assertThat(deletions).as("it may be restarting").isEmpty();
 
         pod.replaceStuckPods(pod.statefulSet().orElseThrow());
 
@@ -111,6 +114,19 @@ final class PodTest {
         addPod("p-0", "old", "False", "");
         changeSet("'generation': 7", "'generation': 8");
 
+        pod.replaceStuckPods(pod.statefulSet().orElseThrow());
+        pod.replaceStuckPods(pod.statefulSet().orElseThrow());
+
+        assertThat(deletions).isEmpty();
+    }
+
+    @Test
+    void itLetsANodeReadItsLog() {
+        addPod("p-0", "old", "False", "");
+        String starting = "'containerStatuses': [{'started': false, 'state': {'running': {}}}], 'conditions'";
+        objects.put(PODS + "p-0", objects.get(PODS + "p-0").replace("'conditions'", starting));
+
+        pod.replaceStuckPods(pod.statefulSet().orElseThrow());
         pod.replaceStuckPods(pod.statefulSet().orElseThrow());
 
         assertThat(deletions).isEmpty();

@@ -72,7 +72,7 @@ final class DeploymentTest {
         String yaml = Files.readString(FOLDER.resolve("statefulset.yml"));
         String count = yaml.replaceFirst("(?s).*count.conf: \\|\n(.*?)\n  \\S.*", "$1");
         String settings = yaml.replaceFirst("(?s).*balsa/settings: \\|\n(.*?)\n {8}\\S.*", "$1");
-        Config shared = ConfigFactory.parseString(settings.replace("include \"count.conf\"", count));
+        Config shared = ConfigFactory.parseString(settings.replace("include \"/tmp/count.conf\"", count));
 
         assertThat(yaml)
                 .contains("kind: StatefulSet\nmetadata:\n  name: balsa\n", "serviceName: balsa\n", "replicas: 3\n")
