@@ -63,13 +63,14 @@ data:
       http.anybody-on-the-network-may-do-anything = on
     }
 ---
-# A pod reads replicas, and deletes an outdated pod of its StatefulSet that holds a rollout up.
+# A pod reads replicas and whether its namespace is deleted, and deletes an outdated pod that holds a rollout up.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
   name: balsa
   labels: {balsa/release: balsa}
 rules:
+  - {apiGroups: [""], resources: [namespaces], verbs: [get]}
   - {apiGroups: [apps], resources: [statefulsets], resourceNames: [balsa], verbs: [get]}
   - apiGroups: [""]
     resources: [pods]

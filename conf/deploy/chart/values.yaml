@@ -12,8 +12,8 @@ clusterId: example
 # 1, 3, 5 or 7. Pods join and leave the cluster by themselves.
 replicas: 3
 
-# Whether the pods may read their StatefulSet, and read and delete its pods. They need that to follow replicas, and to
-# end a rollback. The Role is for an account of their own, or for pod.serviceAccountName.
+# Whether the pods may read their namespace and StatefulSet, and read and delete its pods. They need that to follow
+# replicas, and to end a rollback. The Role is for an account of their own, and for pod.serviceAccountName.
 rbac: true
 
 # For the node, not for client.sh in its pod. The JVM needs memory beside its heap, and state on disk about 512 MiB more.

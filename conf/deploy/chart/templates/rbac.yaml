@@ -7,13 +7,14 @@ metadata:
   name: {{ $name }}
   labels: { {{- include "balsa.label" . -}} }
 ---
-# A pod reads replicas, and deletes an outdated pod of its StatefulSet that holds a rollout up.
+# A pod reads replicas and whether its namespace is deleted, and deletes an outdated pod that holds a rollout up.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
   name: {{ $name }}
   labels: { {{- include "balsa.label" . -}} }
 rules:
+  - {apiGroups: [""], resources: [namespaces], verbs: [get]}
   - {apiGroups: [apps], resources: [statefulsets], resourceNames: [{{ $name }}], verbs: [get]}
   - apiGroups: [""]
     resources: [pods]

@@ -54,19 +54,24 @@ final class KubernetesApi {
         return new KubernetesApi("https://" + (host.contains(":") ? "[" + host + "]" : host) + ":" + port, ACCOUNT);
     }
 
+    /** Returns the namespace; empty when it may not be read. */
+    Optional<JsonNode> namespace() throws IOException {
+        return answer(request("GET", "/api/v1", ""));
+    }
+
     /** Returns the StatefulSet; empty when it does not exist or may not be read. */
     Optional<JsonNode> statefulSet(String name) throws IOException {
-        return answer(request("GET", "/apis/apps/v1", "statefulsets/" + name));
+        return answer(request("GET", "/apis/apps/v1", "/statefulsets/" + name));
     }
 
     /** Returns the pod; empty when it does not exist or may not be read. */
     Optional<JsonNode> pod(String name) throws IOException {
-        return answer(request("GET", "/api/v1", "pods/" + name));
+        return answer(request("GET", "/api/v1", "/pods/" + name));
     }
 
     /** Deletes the pod with this id, and never a later one of its name. Returns whether it did. */
     boolean deletePod(String name, String uid) throws IOException {
-        HttpURLConnection request = request("DELETE", "/api/v1", "pods/" + name);
+        HttpURLConnection request = request("DELETE", "/api/v1", "/pods/" + name);
         request.setRequestProperty("Content-Type", "application/json");
         request.setDoOutput(true);
         try (OutputStream body = request.getOutputStream()) {
@@ -76,7 +81,7 @@ final class KubernetesApi {
     }
 
     private HttpURLConnection request(String method, String group, String object) throws IOException {
-        URI uri = URI.create(server + group + "/namespaces/" + file("namespace") + "/" + object);
+        URI uri = URI.create(server + group + "/namespaces/" + file("namespace") + object);
         HttpURLConnection request = (HttpURLConnection) uri.toURL().openConnection(Proxy.NO_PROXY);
         if (request instanceof HttpsURLConnection secure) {
             secure.setSSLSocketFactory(sockets());

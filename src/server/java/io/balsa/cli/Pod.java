@@ -51,7 +51,9 @@ final class Pod {
             own = own.isPresent() ? own : api.pod(name);
             JsonNode owner =
                     own.map(pod -> pod.at("/metadata/ownerReferences/0")).orElse(null);
-            known = owner == null || owner.isMissingNode()
+            // The StatefulSet of a deleted namespace stays until its pods are gone.
+            boolean isEnding = api.namespace().filter(Pod::isDeleted).isPresent();
+            known = isEnding || owner == null || owner.isMissingNode()
                     ? Optional.empty()
                     : api.statefulSet(owner.path("name").asText())
                             .filter(set -> set.at("/metadata/uid").equals(owner.path("uid")))

@@ -86,6 +86,15 @@ final class PodTest {
     }
 
     @Test
+    void theStatefulSetOfADeletedNamespaceHasNoSay() {
+        objects.put("/api/v1/namespaces/shop", "{'metadata': {'name': 'shop'}}");
+        assertThat(pod.statefulSet()).isPresent();
+        objects.put("/api/v1/namespaces/shop", "{'metadata': {" + DELETED + "'name': 'shop'}}");
+
+        assertThat(pod.statefulSet()).isEmpty();
+    }
+
+    @Test
     void whileKubernetesFailsItsLastAnswerCounts() {
         Optional<StatefulSet> before = pod.statefulSet();
         status = 503;
