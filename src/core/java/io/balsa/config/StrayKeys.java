@@ -77,7 +77,7 @@ final class StrayKeys {
         StrayKeys stray = new StrayKeys(configReader).without(file);
         Set<String> sections = stray.sectionsInUse();
         stray.outside.forEach((path, value) -> {
-            Optional<String> meant = stray.meant(path);
+            Optional<String> meant = stray.meant(path).or(() -> ofHttpWithoutItsSection(path));
             meant.filter(key -> stray.differs(key, value)).ifPresent(key -> stray.refuseOrWarn(path, value, key));
             if (meant.isEmpty() && value.origin().filename() != null && sections.add(section(path))) {
                 stray.warnOfUnread(
@@ -201,6 +201,11 @@ final class StrayKeys {
         }
         boolean ofPekko = steps.get(0).equals("pekko") && !ClassPath.defaults().hasPathOrNull(path);
         return setting(ofPekko ? steps.subList(1, steps.size()) : steps);
+    }
+
+    /** Returns the protection that a line such as {@code token-file = tokens} was to turn on. */
+    private static Optional<String> ofHttpWithoutItsSection(String path) {
+        return Optional.of("raft.http." + path).filter(PROTECTING::contains);
     }
 
     private static boolean isOwnName(String step) {

@@ -39,7 +39,7 @@ final class CliPageTest {
             comment only at the start of a line. A word that no such tool writes stays as typed: `{"a":1}`,
             `name="x"`, `f('a')`, `C:\\data`. But quotes after a `/`, or after the `=` of an option, are a shell's.
             A word that may be either, such as `name='x'` or `C:\\my\\ files`, ends the script with its line and
-            column; put it in single quotes.
+            column; put it in single quotes. Write `put -- KEY VALUE` if either may begin with a `-`.
 
             `-o text` prints a single value byte for byte. Lists have tabs between their cells, and the escapes
             `\\\\`, `\\t`, `\\n`, `\\r` and `\\xHH`, which bash's `printf %b` reverses. The words of a command in the

@@ -40,7 +40,7 @@ final class ConfigurationPageTest {
             `MiB` or `GiB`. An unknown key under `raft` is an error. A setting without effect, such as one outside
             `raft { }`, gets a warning; a node without your own machine refuses a file
             where it was to turn on tokens or TLS.
-            `bin/node.sh CONF --check` names all errors, and `--print-config` prints each key and where it is set.
+            `bin/node.sh CONF --check` names the errors, and `--print-config` prints each key and where it is set.
 
             """;
 
