@@ -325,7 +325,16 @@ final class HttpInputsIT {
             values(fields.get(name))
                     .forEach(value -> objects.add(least.deepCopy().set(name, value)));
         }
+        objects.forEach(object -> addWhatItsValuesRequire(schema, (ObjectNode) object, full));
         return objects;
+    }
+
+    /** A schema may require further fields with {@code if} and {@code then}, where a field has a certain value. */
+    private static void addWhatItsValuesRequire(JsonNode schema, ObjectNode object, ObjectNode full) {
+        if (schema.at("/if/properties").properties().stream()
+                .allMatch(field -> field.getValue().get("const").equals(object.get(field.getKey())))) {
+            schema.at("/then/required").forEach(name -> object.set(name.asText(), full.get(name.asText())));
+        }
     }
 
     private static List<Operation> operations() {
