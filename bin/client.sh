@@ -35,7 +35,7 @@ for option in ${JAVA_OPTS:-}; do
     case $option in
         -Xlog:*:stderr*) options="$options $option" ;;
         -Xm[sn]* | -XX:Initial[HR]* | -XX:MinHeapSize=* | -XX:NewSize=* | -XX:+AlwaysPreTouch) ;;
-        -Xlog:*:* | -Xloggc:* | -XX:StartFlightRecording*) ;;
+        -Xlog:gc*:* | -Xlog:safepoint*:* | -Xloggc:* | -XX:StartFlightRecording*) ;;
         -Dcom.sun.management.* | -*jdwp[=:]* | -javaagent:*=*[0-9]:* | -*agent*:*port=*) ;;
         *) options="$options $option" ;;
     esac
