@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { raised } from '../../server/resources/io/balsa/http/browser/findings.mjs';
-import { Clock, Stream, requests, translated } from '../../server/resources/io/balsa/http/browser/live.mjs';
+import { Clock, Live, Stream, requests, translated } from '../../server/resources/io/balsa/http/browser/live.mjs';
 import { texts } from '../../server/resources/io/balsa/http/browser/locks.mjs';
 import { cut, termAt } from '../../server/resources/io/balsa/http/browser/log.mjs';
 import { Picture } from '../../server/resources/io/balsa/http/browser/picture.mjs';
@@ -265,4 +265,15 @@ test('a node that its peers refuse says why', () => {
   assert.equal(sentence(picture), 'n1 leads in term 7. n2 is refused by n1: its data folder is another one.');
   picture.apply({ event: 'admission', of: 'n2', refusal: null, t: 3 });
   assert.equal(sentence(picture), 'n1 leads in term 7. All 2 nodes keep up.');
+});
+
+test('a stream with an event that cannot be shown is closed', { timeout: 30000 }, async () => {
+  let cancel;
+  const closed = new Promise((resolve) => { cancel = resolve; });
+  const start = (node) => node.enqueue(new TextEncoder().encode('id: 1\nevent: commitAdvanced\ndata: {\n\n'));
+  const nodes = { send: async () => ({ ok: true, body: new ReadableStream({ start, cancel }) }) };
+
+  await assert.rejects(new Live(new Tape(), nodes, () => {}).stream('node'), SyntaxError);
+
+  await closed;
 });

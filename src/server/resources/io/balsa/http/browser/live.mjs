@@ -223,6 +223,11 @@ export class Live {
     }
     this.direct.set(address, true);
     const reader = answer.body.pipeThrough(new TextDecoderStream()).getReader();
+    // A node has only so many streams. One that has failed must end before the page opens the next.
+    await this.follow(address, reader).finally(() => reader.cancel().catch(() => {}));
+  }
+
+  async follow(address, reader) {
     const stream = new Stream();
     const clock = this.clocks.get(address) ?? new Clock();
     this.clocks.set(address, clock);
