@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 final class EventSourceIT {
     private static final int CONNECTING = 0;
+    private static final int OPEN = 1;
     private static final String STREAMS = "raft_http_event_streams{cluster=\"http\",group=\"main\"}";
 
     @TempDir
@@ -25,16 +26,16 @@ final class EventSourceIT {
     @Test
     void aBrowserThatFindsNoSlotComesBack() throws Exception {
         try (Browser browser = Browser.open();
-                HttpNodes nodes = new HttpNodes(folder, 1, Map.of("raft.http.max-event-streams", 2))) {
+                HttpNodes nodes = new HttpNodes(folder, 1, Map.of("raft.http.max-event-streams", 1))) {
             nodes.start(1);
             nodes.awaitReady(1);
-            // The page reads the events too, in its own way.
-            browser.go("http://127.0.0.1:" + nodes.port(1) + "/");
+            // Any document gives the script the node's origin. The dashboard would compete for the slot.
+            browser.goWithoutPolicy("http://127.0.0.1:" + nodes.port(1) + "/metrics");
             try (Socket other = RawHttp.send(nodes.port(1), "GET /api/v1/events HTTP/1.0", "", "")) {
                 assertThat(other.getInputStream().read()).isPositive();
                 Waiting.await(
                         "all slots are taken",
-                        () -> nodes.get(1, "/metrics").text().contains(STREAMS + " 2.0"));
+                        () -> nodes.get(1, "/metrics").text().contains(STREAMS + " 1.0"));
                 browser.run(
                         "window.source = new EventSource('/api/v1/events'); window.turnedAway = 0; window.heard = 0;"
                                 + "source.onerror = () => turnedAway++;"
@@ -43,7 +44,9 @@ final class EventSourceIT {
                 assertThat(number(browser, "source.readyState")).isEqualTo(CONNECTING);
             }
 
-            Waiting.await("it has come back, and hears what happens", () -> {
+            Waiting.await("it has come back", () -> number(browser, "source.readyState") != CONNECTING);
+            assertThat(number(browser, "source.readyState")).isEqualTo(OPEN);
+            Waiting.await("it hears what happens", () -> {
                 nodes.put(1, "/api/v1/kv/k", "v");
                 nodes.post(1, "/api/v1/snapshot", "");
                 return number(browser, "heard") > 0;
