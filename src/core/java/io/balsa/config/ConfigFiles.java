@@ -160,7 +160,10 @@ final class ConfigFiles {
         if (failure.origin() == null) {
             return new BadConfigException(List.of(new Problem(file, 0, failure.getMessage())));
         }
-        String text = failure.getMessage().replace(failure.origin().description() + ": ", "");
+        // The library asks for a parenthesis where a brace is missing.
+        String text = failure.getMessage()
+                .replace(failure.origin().description() + ": ", "")
+                .replace("a close parentheses ')' here, not: end of file", "a closing brace '}' here, at the end");
         if (failure.origin().filename() == null) {
             return new BadConfigException(List.of(Problem.at(failure.origin(), text)));
         }

@@ -64,6 +64,7 @@ final class FileTextTest {
     @Test
     void aBraceThatIsNotClosed() {
         assertThatThrownBy(() -> load(SOUND + "raft {\n", StandardCharsets.UTF_8))
+                .hasMessageContaining("expecting a closing brace '}' here")
                 .hasMessageContaining("Check the braces, brackets and quotation marks up to this line");
     }
 
