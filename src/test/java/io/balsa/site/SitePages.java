@@ -23,4 +23,12 @@ public final class SitePages {
         Files.writeString(FRESH.resolve(page), text);
         return page + " is stale: cp " + FRESH.resolve(page) + " " + FOLDER.resolve(page);
     }
+
+    /** Fails for this reason because the page should have another text. With -Dbalsa.pages=write it writes the page. */
+    public static void replace(String page, String text, String reason) throws IOException {
+        if (!"write".equals(System.getProperty("balsa.pages"))) {
+            throw new AssertionError(reason + "\n" + writeExpected(page, text));
+        }
+        Files.writeString(FOLDER.resolve(page), text);
+    }
 }
