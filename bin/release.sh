@@ -7,7 +7,7 @@
 #   bin/release.sh VERSION ID::URL  [OPTION OF MAVEN]...   uploads; ID names a server in Maven's settings.xml
 #
 # All files are signed with the default key of gpg; -Dgpg.keyname=KEY takes another, and -Dgpg.skip none. No test runs:
-# see .ci/run.
+# see .ci/run. The distribution gets the site, so this needs the programs that bin/site.sh names.
 set -euo pipefail
 home=$(cd "$(dirname "$0")/.." && pwd)
 
@@ -70,6 +70,7 @@ repository=${folder:+folder::file://$folder}
 umask 022 # a jar has the modes of its files
 git -C "$home" -c tar.umask=022 archive --prefix=copy/ HEAD | tar -x -C "$work"
 "$work/copy/src/build/version.sh" "$version"
+"$work/copy/bin/site.sh"
 
 # Nothing is uploaded until everything is built and signed.
 (cd "$work/copy" && mvn -ntp -b singlethreaded -Prelease,distribution -Dmaven.test.skip -Dmaven.install.skip \

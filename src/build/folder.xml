@@ -25,6 +25,7 @@
         <exclude>release.sh</exclude>
         <exclude>schedules.sh</exclude>
         <exclude>sim.sh</exclude>
+        <exclude>site.sh</exclude>
         <exclude>soak.sh</exclude>
         <exclude>tests.sh</exclude>
       </excludes>
@@ -47,6 +48,12 @@
     <fileSet>
       <directory>${project.build.directory}/docs</directory>
       <outputDirectory/>
+      <fileMode>0644</fileMode>
+    </fileSet>
+    <!-- The site, if bin/site.sh has built it. That needs more than Maven, so a user's first build goes without. -->
+    <fileSet>
+      <directory>${build.folder}/site</directory>
+      <outputDirectory>site</outputDirectory>
       <fileMode>0644</fileMode>
     </fileSet>
   </fileSets>

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 final class PageLinksTest {
     private static final Path README = Path.of("README.md");
     private static final Path MANUAL = Path.of("src/site/markdown");
+    private static final Path NAVIGATION = MANUAL.resolve("SUMMARY.md");
     private static final Pattern LINK = Pattern.compile("\\]\\((?!https?:)([^)#\\s]*)(#[^)\\s]*)?\\)");
     private static final Pattern HEADING = Pattern.compile("(?m)^#+ +(.*)$");
     private static final Pattern CODE = Pattern.compile("(?s)```.*?```");
@@ -42,16 +43,27 @@ final class PageLinksTest {
 
     @Test
     void theReadmeListsEveryPage() throws IOException {
-        List<Path> listed = links(README).stream()
-                .map(link -> Path.of(link.group(1)))
-                .filter(target -> target.startsWith(MANUAL))
+        assertListsEveryPage(README);
+    }
+
+    /** The site has only the pages of its navigation. */
+    @Test
+    void theNavigationListsEveryPage() throws IOException {
+        assertListsEveryPage(NAVIGATION);
+    }
+
+    private static void assertListsEveryPage(Path list) throws IOException {
+        List<Path> listed = links(list).stream()
+                .map(link -> list.resolveSibling(link.group(1)))
                 .toList();
-        assertThat(pages()).filteredOn(page -> !page.equals(README)).allMatch(listed::contains);
+        assertThat(pages())
+                .filteredOn(page -> !page.equals(README) && !page.equals(NAVIGATION))
+                .allMatch(listed::contains);
     }
 
     private static List<Path> pages() throws IOException {
         try (Stream<Path> manual = Files.list(MANUAL)) {
-            return Stream.concat(Stream.of(README), manual).sorted().toList();
+            return Stream.concat(Stream.of(README), manual.filter(Files::isRegularFile)).sorted().toList();
         }
     }
 
