@@ -166,8 +166,8 @@
  *   keys are exported or imported               cli.bulk has the overview; cli.bulk.Export, cli.bulk.Import
  *   diagnose finds a problem                    show.diagnosis.Diagnosis
  *   a node is ready, or healthy                 monitor.Health, monitor.CatchUpCheck, http.monitoring.WriteCheck
- *   a pod stops, leaves or joins again          cli.AwaitStopVerb with cli.StopRule and cli.ShrinkRule;
- *                                               cli.AwaitVoteVerb; cli.Pod asks Kubernetes
+ *   a pod stops, leaves or joins again          cli.AwaitStopVerb with cli.pod.StopRule and cli.pod.ShrinkRule;
+ *                                               cli.AwaitVoteVerb; cli.pod.Pod asks Kubernetes
  *   an operator verifies, refills or skips      client.ReplicaAdmin, for client.Admin, the verbs and the routes
  *   a test simulates a user's machine           testkit.Simulation, sim.machine.MachineRun, sim.replay.ReplayChecks
  *   a test checks timers, waiters and events    testkit.MachineTestKit; in a simulation sim.effects.EffectModel

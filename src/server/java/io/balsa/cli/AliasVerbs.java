@@ -1,5 +1,8 @@
 package io.balsa.cli;
 
+import static io.balsa.cli.failure.Blocking.await;
+
+import io.balsa.cli.failure.Failure;
 import io.balsa.protocol.reply.AdminReply.LogPage;
 import io.balsa.show.ClusterView;
 import io.balsa.show.EntryLine;

@@ -1,6 +1,16 @@
 package io.balsa.cli;
 
+import static io.balsa.cli.failure.Blocking.await;
+
 import io.balsa.Consistency;
+import io.balsa.cli.failure.ClientExitCode;
+import io.balsa.cli.failure.Failure;
+import io.balsa.cli.pod.KubernetesApi;
+import io.balsa.cli.pod.Patience;
+import io.balsa.cli.pod.Pod;
+import io.balsa.cli.pod.ShrinkRule;
+import io.balsa.cli.pod.StatefulSet;
+import io.balsa.cli.pod.StopRule;
 import io.balsa.client.OutcomeUnknownException;
 import io.balsa.client.RefusedException;
 import io.balsa.client.UnavailableException;

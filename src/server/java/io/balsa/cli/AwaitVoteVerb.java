@@ -1,5 +1,12 @@
 package io.balsa.cli;
 
+import static io.balsa.cli.failure.Blocking.await;
+
+import io.balsa.cli.pod.KubernetesApi;
+import io.balsa.cli.pod.Pod;
+import io.balsa.cli.pod.ShrinkRule;
+import io.balsa.cli.pod.StatefulSet;
+import io.balsa.cli.pod.StopRule;
 import io.balsa.protocol.AdminRequest.Members;
 import io.balsa.protocol.reply.AdminReply.Status;
 import io.balsa.show.Answer;

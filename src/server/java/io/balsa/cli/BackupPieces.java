@@ -1,5 +1,9 @@
 package io.balsa.cli;
 
+import static io.balsa.cli.failure.Blocking.await;
+
+import io.balsa.cli.failure.Failure;
+import io.balsa.cli.program.CleanupAtExit;
 import io.balsa.client.BackupDownload;
 import io.balsa.client.RefusedException;
 import io.balsa.client.UnavailableException;
@@ -75,6 +79,6 @@ record BackupPieces(BackupDownload download) implements Iterator<byte[]> {
 
     @Override
     public byte[] next() {
-        return Verb.await(download.next());
+        return await(download.next());
     }
 }

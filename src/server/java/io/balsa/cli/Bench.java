@@ -1,7 +1,11 @@
 package io.balsa.cli;
 
+import static io.balsa.cli.failure.Blocking.await;
+
 import io.balsa.cli.bench.ClosedLoop;
 import io.balsa.cli.bench.LoadResult;
+import io.balsa.cli.cluster.Cluster;
+import io.balsa.cli.failure.Failure;
 import io.balsa.kv.KvCommand;
 import io.balsa.show.Answer;
 import java.nio.charset.StandardCharsets;

@@ -1,5 +1,7 @@
 package io.balsa.cli;
 
+import static io.balsa.cli.failure.Blocking.await;
+
 import io.balsa.Applied;
 import io.balsa.Consistency;
 import io.balsa.cli.bulk.BulkFailure;
@@ -7,6 +9,9 @@ import io.balsa.cli.bulk.Export;
 import io.balsa.cli.bulk.Import;
 import io.balsa.cli.bulk.Leases;
 import io.balsa.cli.bulk.RemoteKeys;
+import io.balsa.cli.cluster.Cluster;
+import io.balsa.cli.failure.ClientExitCode;
+import io.balsa.cli.failure.Failure;
 import io.balsa.client.RefusedException;
 import io.balsa.client.delivery.Freshness;
 import io.balsa.client.delivery.Outcome;
@@ -203,7 +208,7 @@ final class BulkVerbs {
         @Override
         public KvReply.Listing list(KvQuery.ScanWithExpiry query) {
             cluster.requireKeyValues();
-            Applied answer = Verb.await(query.ask(bytes -> cluster.query(bytes, Freshness.of(Consistency.LINEARIZABLE))
+            Applied answer = await(query.ask(bytes -> cluster.query(bytes, Freshness.of(Consistency.LINEARIZABLE))
                     .thenApply(reply -> new Applied(0, reply))));
             return KeyValueVerbs.decoded(KeyValueVerbs.reply(answer.reply())::listing);
         }
@@ -214,12 +219,12 @@ final class BulkVerbs {
             int writes = transaction.writes().size();
             sent += writes;
             return () -> {
-                if (Verb.await(applied.handle((done, failure) -> isTooLarge(failure)))) {
+                if (await(applied.handle((done, failure) -> isTooLarge(failure)))) {
                     sent -= writes;
                     return Result.TOO_LARGE;
                 }
                 KvReply.Status status =
-                        KeyValueVerbs.reply(Verb.await(applied).reply()).status();
+                        KeyValueVerbs.reply(await(applied).reply()).status();
                 if (status == KvReply.Status.MISMATCH) {
                     return Result.MISMATCH;
                 }

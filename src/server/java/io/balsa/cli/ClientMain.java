@@ -1,6 +1,10 @@
 package io.balsa.cli;
 
 import io.balsa.InternalApi;
+import io.balsa.cli.cluster.Cluster;
+import io.balsa.cli.cluster.ClusterAddresses;
+import io.balsa.cli.cluster.ExampleCluster;
+import io.balsa.cli.failure.Failure;
 import io.balsa.cli.offline.BackupSource;
 import io.balsa.config.ClientConfig;
 import io.balsa.config.HttpEndpoint;

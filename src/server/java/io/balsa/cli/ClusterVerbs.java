@@ -1,5 +1,9 @@
 package io.balsa.cli;
 
+import static io.balsa.cli.failure.Blocking.await;
+
+import io.balsa.cli.failure.ClientExitCode;
+import io.balsa.cli.failure.Failure;
 import io.balsa.client.NodeAdmin;
 import io.balsa.client.RefusedException;
 import io.balsa.client.UnavailableException;
@@ -228,7 +232,7 @@ final class ClusterVerbs {
         String address = view.leaderAddress().orElseThrow(() -> noLeader(view));
         Failure unknown = unseenEnd(leader.node());
         Transferred answer =
-                Verb.duringChange(() -> Verb.await(client.cluster().nodes().transfer(address, target)), unknown);
+                Verb.duringChange(() -> await(client.cluster().nodes().transfer(address, target)), unknown);
         answer.reason().ifPresent(reason -> {
             throw new Failure(ClientExitCode.UNSAFE, reason, "client.sh diagnose shows the state of each member");
         });

@@ -1,6 +1,14 @@
 package io.balsa.cli;
 
+import static io.balsa.cli.failure.Blocking.await;
+
 import io.balsa.Consistency;
+import io.balsa.cli.cluster.ClusterAddresses;
+import io.balsa.cli.failure.ClientExitCode;
+import io.balsa.cli.failure.Failure;
+import io.balsa.cli.program.CleanupAtExit;
+import io.balsa.cli.program.GuardedProgram;
+import io.balsa.cli.program.RejoinPause;
 import io.balsa.client.delivery.Freshness;
 import io.balsa.config.ClassPath;
 import io.balsa.coordination.Candidacy;
@@ -90,7 +98,7 @@ final class ElectVerb extends Verb {
             throw Failure.usage(
                     "--value is longer than " + LockCommand.MAX_VALUE_BYTES + " bytes", "use a shorter text");
         }
-        GuardedProgram program = GuardedProgram.of(client, command, timeToLive.get(), stopTimeout.get());
+        GuardedProgram program = LockVerbs.program(client, command, timeToLive.get(), stopTimeout.get());
         CleanupAtExit.run(
                 program,
                 () -> untilInterrupted(() -> {

@@ -1,8 +1,12 @@
 package io.balsa.cli;
 
+import static io.balsa.cli.failure.Blocking.await;
+
 import io.balsa.Applied;
 import io.balsa.Consistency;
 import io.balsa.cli.bulk.PrefixDeletion;
+import io.balsa.cli.failure.ClientExitCode;
+import io.balsa.cli.failure.Failure;
 import io.balsa.client.delivery.Freshness;
 import io.balsa.coordination.Decoding;
 import io.balsa.kv.KvCommand;
@@ -290,11 +294,11 @@ final class KeyValueVerbs {
         KvReply ask(ClientMain client, KvQuery query) {
             Freshness freshness = freshness(client);
             client.cluster().requireKeyValues();
-            return reply(Verb.await(client.cluster().query(query.encode(), freshness)));
+            return reply(await(client.cluster().query(query.encode(), freshness)));
         }
 
         byte[] ask(ClientMain client, byte[] query) {
-            return Verb.await(client.cluster().query(query, freshness(client)));
+            return await(client.cluster().query(query, freshness(client)));
         }
 
         Consistency consistency() {
@@ -332,7 +336,7 @@ final class KeyValueVerbs {
         static AppliedCommand submit(ClientMain client, SessionVerbs.SessionOptions sessionOptions, KvCommand command) {
             sessionOptions.check();
             client.cluster().requireKeyValues();
-            Applied applied = Verb.await(sessionOptions.send(client.cluster(), command.encode()));
+            Applied applied = await(sessionOptions.send(client.cluster(), command.encode()));
             KvReply reply = KeyValueVerbs.reply(applied.reply());
             Map<String, Object> json = new LinkedHashMap<>();
             json.put("ok", reply.isOk());

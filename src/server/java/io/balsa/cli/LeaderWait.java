@@ -1,5 +1,6 @@
 package io.balsa.cli;
 
+import io.balsa.cli.failure.Failure;
 import io.balsa.show.ClusterView;
 import java.util.Optional;
 import java.util.function.Predicate;

@@ -1,5 +1,11 @@
 package io.balsa.cli;
 
+import io.balsa.cli.failure.Blocking.Interrupted;
+import io.balsa.cli.failure.ClientExitCode;
+import io.balsa.cli.failure.Failure;
+import io.balsa.cli.program.CleanupAtExit;
+import io.balsa.cli.program.GuardedProgram;
+import io.balsa.cli.program.StopLimits;
 import io.balsa.client.UnavailableException;
 import io.balsa.coordination.Coordination;
 import io.balsa.coordination.CoordinationMachines;
@@ -98,7 +104,7 @@ final class LockVerbs {
             if (permits < 1 || permits > limit) {
                 throw Failure.usage("--permits must be 1 or more, and at most --of", "client.sh lock pool --of 3 -- …");
             }
-            GuardedProgram program = GuardedProgram.of(client, command, timeToLive.get(), stopTimeout.get());
+            GuardedProgram program = program(client, command, timeToLive.get(), stopTimeout.get());
             CleanupAtExit.run(program, () -> {
                 Coordination shared = client.cluster().coordination(timeToLive.get());
                 try (Held held = acquireThroughOutages(client, shared.semaphore(name, limit))) {
@@ -313,5 +319,19 @@ final class LockVerbs {
                     "the name has " + length + " bytes; at most " + LockCommand.MAX_NAME_BYTES + " are allowed",
                     "use a shorter name; nothing was sent");
         }
+    }
+
+    /**
+     * Returns the program for a verb.
+     *
+     * @param timeToLive of the session that holds the lock. When the lock is lost, the program is killed before this
+     *     time is over, because another client can get the lock then
+     */
+    static GuardedProgram program(
+            ClientMain client, List<String> command, Duration timeToLive, Optional<Duration> stopTimeout) {
+        Duration certain = client.addresses().config().settings().certain(timeToLive);
+        StopLimits limits =
+                new StopLimits(stopTimeout, timeToLive.minus(certain).dividedBy(2));
+        return new GuardedProgram(command, client.hasOwnInput(), limits, client.output()::remark);
     }
 }

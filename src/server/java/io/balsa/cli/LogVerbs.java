@@ -1,6 +1,11 @@
 package io.balsa.cli;
 
+import static io.balsa.cli.failure.Blocking.await;
+
 import io.balsa.cli.KeyValueVerbs.AppliedCommand;
+import io.balsa.cli.cluster.Cluster;
+import io.balsa.cli.failure.ClientExitCode;
+import io.balsa.cli.failure.Failure;
 import io.balsa.cli.offline.LogTools;
 import io.balsa.client.Delivered;
 import io.balsa.coordination.CoordinationMachines;
@@ -101,7 +106,7 @@ final class LogVerbs {
 
     private static void showEntry(ClientMain client, Range wanted, Optional<String> node) {
         ClusterView.Node source = source(client.cluster().view(), node);
-        LogPage page = Verb.await(client.cluster().nodes().log(source.address(), wanted.from(), wanted.to()));
+        LogPage page = await(client.cluster().nodes().log(source.address(), wanted.from(), wanted.to()));
         requireKept(source.id(), wanted, page.firstIndex());
         EntryLine line = EntryLine.of(page.entries(), page.commitIndex()).stream()
                 .findFirst()
@@ -220,7 +225,7 @@ final class LogVerbs {
     private static void show(ClientMain client, Range wanted, Optional<String> node) {
         Cluster cluster = client.cluster();
         ClusterView.Node source = source(cluster.view(), node);
-        LogPage extent = Verb.await(cluster.nodes().log(source.address(), 1, 1));
+        LogPage extent = await(cluster.nodes().log(source.address(), 1, 1));
         requireKept(source.id(), wanted, extent.firstIndex());
         Range range = wanted.within(extent.firstIndex(), extent.lastIndex());
         LogListing listing = new LogListing(client.format());
@@ -233,7 +238,7 @@ final class LogVerbs {
     static void read(ClientMain client, ClusterView.Node source, long from, long to, Consumer<List<EntryLine>> reader) {
         long next = from;
         while (next <= to) {
-            LogPage page = Verb.await(client.cluster().nodes().log(source.address(), next, to));
+            LogPage page = await(client.cluster().nodes().log(source.address(), next, to));
             long first =
                     page.entries().isEmpty() ? to + 1 : page.entries().first().index();
             if (first > next) {

@@ -1,7 +1,12 @@
 package io.balsa.cli;
 
+import static io.balsa.cli.failure.Blocking.await;
+
 import io.balsa.Applied;
 import io.balsa.Consistency;
+import io.balsa.cli.failure.Blocking.Interrupted;
+import io.balsa.cli.failure.Failure;
+import io.balsa.cli.program.CleanupAtExit;
 import io.balsa.client.Connection;
 import io.balsa.client.delivery.Freshness;
 import io.balsa.protocol.ClientRequest;
@@ -29,7 +34,7 @@ final class MachineVerbs {
     /** Does {@link #machine}, and fails unless the machine is a typed one. */
     static JsonClient typedMachine(ClientMain client, Optional<String> name) {
         JsonClient machine = machine(client, name);
-        Verb.await(machine.requireTyped());
+        await(machine.requireTyped());
         return machine;
     }
 

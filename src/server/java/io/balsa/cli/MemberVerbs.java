@@ -1,5 +1,9 @@
 package io.balsa.cli;
 
+import static io.balsa.cli.failure.Blocking.await;
+
+import io.balsa.cli.failure.ClientExitCode;
+import io.balsa.cli.failure.Failure;
 import io.balsa.config.PeerList;
 import io.balsa.model.PeerAddress;
 import io.balsa.protocol.AdminQuestion;
@@ -228,7 +232,7 @@ final class MemberVerbs {
     static boolean offer(ClientMain client, ClusterView view, Members members, String words) {
         Optional<String> problem;
         try {
-            problem = Verb.await(client.cluster()
+            problem = await(client.cluster()
                             .nodes()
                             .changeMembers(view.leaderAddress().orElseThrow(), members))
                     .refusal()

@@ -1,7 +1,14 @@
 package io.balsa.cli;
 
+import static io.balsa.cli.failure.Blocking.onOwnThread;
+
+import io.balsa.cli.cluster.Cluster;
+import io.balsa.cli.cluster.ClusterAddresses;
+import io.balsa.cli.failure.ClientExitCode;
+import io.balsa.cli.failure.Failure;
 import io.balsa.cli.prompt.HistoryFile;
 import io.balsa.cli.prompt.Suggestions;
+import io.balsa.cli.script.ShellWords;
 import io.balsa.threads.TimerThread;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -171,7 +178,7 @@ final class Prompt {
         }
         Cluster cluster = client.cluster();
         CompletableFuture<Collection<String>> asked =
-                Verb.onOwnThread("members", () -> cluster.view().nodes().keySet());
+                onOwnThread("members", () -> cluster.view().nodes().keySet());
         ids.addAll(TimerThread.completeAfter(asked, new TreeSet<>(), TAB_TIMEOUT)
                 .exceptionally(silent -> new TreeSet<>())
                 .join());

@@ -1,5 +1,9 @@
 package io.balsa.cli;
 
+import static io.balsa.cli.failure.Blocking.await;
+
+import io.balsa.cli.failure.ClientExitCode;
+import io.balsa.cli.failure.Failure;
 import io.balsa.show.machine.JsonClient;
 import io.balsa.show.machine.ReaderAnswers;
 import io.balsa.typed.Event;

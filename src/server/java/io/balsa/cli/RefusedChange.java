@@ -1,5 +1,7 @@
 package io.balsa.cli;
 
+import io.balsa.cli.failure.ClientExitCode;
+import io.balsa.cli.failure.Failure;
 import io.balsa.protocol.AdminRequest.Members;
 import io.balsa.protocol.reply.AdminReply.MembersChanged.Refusal;
 import io.balsa.show.ClusterView;

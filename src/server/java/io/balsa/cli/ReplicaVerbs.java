@@ -1,5 +1,9 @@
 package io.balsa.cli;
 
+import static io.balsa.cli.failure.Blocking.await;
+
+import io.balsa.cli.failure.ClientExitCode;
+import io.balsa.cli.failure.Failure;
 import io.balsa.client.OutcomeUnknownException;
 import io.balsa.client.RefusedException;
 import io.balsa.client.Verification;
@@ -114,7 +118,7 @@ final class ReplicaVerbs {
     }
 
     private static <T> T awaitWork(CompletionStage<T> work) {
-        return Verb.await(work.exceptionally(failure -> {
+        return await(work.exceptionally(failure -> {
             throw failure(failure instanceof CompletionException ? failure.getCause() : failure);
         }));
     }

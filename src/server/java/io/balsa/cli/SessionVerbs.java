@@ -1,7 +1,12 @@
 package io.balsa.cli;
 
+import static io.balsa.cli.failure.Blocking.await;
+
 import io.balsa.Applied;
 import io.balsa.Consistency;
+import io.balsa.cli.cluster.Cluster;
+import io.balsa.cli.failure.ClientExitCode;
+import io.balsa.cli.failure.Failure;
 import io.balsa.client.delivery.Freshness;
 import io.balsa.protocol.SessionList;
 import io.balsa.show.Answer;
@@ -48,8 +53,7 @@ final class SessionVerbs {
         List<SessionList.Row> rows = new ArrayList<>();
         Optional<SessionList.Query> next = Optional.of(new SessionList.Query(0, lock));
         while (next.isPresent()) {
-            byte[] answer =
-                    Verb.await(client.cluster().query(next.get().encode(), Freshness.of(Consistency.LINEARIZABLE)));
+            byte[] answer = await(client.cluster().query(next.get().encode(), Freshness.of(Consistency.LINEARIZABLE)));
             SessionList page = SessionList.decode(answer)
                     .orElseThrow(() -> Failure.usage("the leader cannot list sessions", "upgrade all nodes"));
             rows.addAll(page.sessions());
@@ -63,7 +67,7 @@ final class SessionVerbs {
         List<Long> closed = new ArrayList<>();
         for (long session : sessions) {
             Verb.afterChange(
-                    () -> Verb.await(client.cluster().closeSession(session)),
+                    () -> await(client.cluster().closeSession(session)),
                     failure -> closed.isEmpty() ? failure : closedInPart(closed, failure));
             closed.add(session);
         }

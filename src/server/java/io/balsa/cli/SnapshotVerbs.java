@@ -1,5 +1,9 @@
 package io.balsa.cli;
 
+import static io.balsa.cli.failure.Blocking.await;
+
+import io.balsa.cli.failure.ClientExitCode;
+import io.balsa.cli.failure.Failure;
 import io.balsa.protocol.reply.AdminReply.SnapshotInfo;
 import io.balsa.protocol.reply.AdminReply.SnapshotTaken;
 import io.balsa.protocol.reply.AdminReply.Snapshots;

@@ -1,5 +1,8 @@
 package io.balsa.cli;
 
+import io.balsa.cli.cluster.Cluster;
+import io.balsa.cli.cluster.ClusterAddresses;
+import io.balsa.cli.cluster.RemoteCluster;
 import io.balsa.show.Output;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;

@@ -3,6 +3,7 @@ package io.balsa.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.balsa.cli.KeyValueVerbs.AppliedCommand;
+import io.balsa.cli.failure.Failure;
 import io.balsa.kv.KvCommand;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -1,5 +1,6 @@
 package io.balsa.cli;
 
+import io.balsa.cli.failure.Failure;
 import io.balsa.config.file.Spelling;
 import java.util.Locale;
 import java.util.Optional;

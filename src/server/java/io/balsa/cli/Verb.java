@@ -1,17 +1,15 @@
 package io.balsa.cli;
 
+import io.balsa.cli.failure.Blocking.Interrupted;
+import io.balsa.cli.failure.ClientExitCode;
+import io.balsa.cli.failure.Failure;
 import io.balsa.kv.KvCommand;
-import io.balsa.show.Output;
-import io.balsa.threads.OwnThreads;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -26,13 +24,6 @@ abstract class Verb implements Callable<Integer> {
 
     @Spec
     private CommandSpec spec;
-
-    /** Thrown when the user interrupts a verb at a prompt. */
-    static final class Interrupted extends RuntimeException {
-        Interrupted() {
-            super(null, null, false, false);
-        }
-    }
 
     /**
      * Does the work of this verb, and prints its answer.
@@ -52,29 +43,6 @@ abstract class Verb implements Callable<Integer> {
     /** Returns the exit code after {@link #run} has returned. */
     int exitCode() {
         return ClientExitCode.OK.code();
-    }
-
-    /**
-     * Waits for an answer.
-     *
-     * @throws Interrupted when this thread is interrupted, even if the answer is there already, so that a verb with
-     *     many requests ends at the next one
-     * @throws Failure when the stage has failed
-     */
-    static <T> T await(CompletionStage<T> stage) {
-        if (Thread.interrupted()) {
-            throw new Interrupted();
-        }
-        try {
-            return stage.toCompletableFuture().get();
-        } catch (InterruptedException interrupted) {
-            throw new Interrupted();
-        } catch (ExecutionException failed) {
-            if (failed.getCause() instanceof Output.ReaderGone gone) {
-                throw gone;
-            }
-            throw Failure.of(failed.getCause());
-        }
     }
 
     /**
@@ -102,20 +70,6 @@ abstract class Verb implements Callable<Integer> {
         } catch (Failure failure) {
             throw failure.exitCode() == ClientExitCode.INTERNAL ? failure : unknown.apply(failure);
         }
-    }
-
-    /** Runs a task that blocks on a new thread. */
-    static <T> CompletableFuture<T> onOwnThread(String name, Callable<T> task) {
-        CompletableFuture<T> result = new CompletableFuture<>();
-        Runnable run = () -> {
-            try {
-                result.complete(task.call());
-            } catch (Exception | Error failure) {
-                result.completeExceptionally(failure);
-            }
-        };
-        OwnThreads.named(name).newThread(run).start();
-        return result;
     }
 
     /** Runs a verb that has no end of its own, until the user interrupts it. */

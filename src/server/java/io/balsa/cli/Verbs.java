@@ -1,5 +1,8 @@
 package io.balsa.cli;
 
+import io.balsa.cli.failure.Blocking.Interrupted;
+import io.balsa.cli.failure.ClientExitCode;
+import io.balsa.cli.failure.Failure;
 import io.balsa.cli.offline.BackupTools;
 import io.balsa.cli.offline.Recover;
 import io.balsa.measure.ProgramInfo;
@@ -201,7 +204,7 @@ final class Verbs {
             return ClientExitCode.OK.code();
         }
         // A thread that waits for a file or a lock fails with another exception when it is interrupted.
-        if (thrown instanceof Verb.Interrupted || Thread.interrupted()) {
+        if (thrown instanceof Interrupted || Thread.interrupted()) {
             client.output().remark("interrupted; what was sent may still be carried out");
             return INTERRUPTED;
         }

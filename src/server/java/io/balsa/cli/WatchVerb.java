@@ -1,7 +1,11 @@
 package io.balsa.cli;
 
+import static io.balsa.cli.failure.Blocking.await;
+
 import io.balsa.Applied;
 import io.balsa.Consistency;
+import io.balsa.cli.cluster.Cluster;
+import io.balsa.cli.failure.Failure;
 import io.balsa.client.delivery.Freshness;
 import io.balsa.kv.KvQuery;
 import io.balsa.kv.KvReply;

@@ -1,5 +1,6 @@
 package io.balsa.cli;
 
+import io.balsa.cli.failure.Failure;
 import io.balsa.model.OperatingSystem;
 import java.io.Console;
 import java.nio.charset.Charset;

@@ -4,7 +4,7 @@
  * <p>Begin with {@link io.balsa.cli.ClientMain}, which has the options of all verbs, and {@code Verbs}, which lists the
  * verbs and turns a line into an exit code. A {@code Verb} sends requests to its {@code Cluster} and prints one
  * {@link io.balsa.show.Answer}, or throws a {@code Failure}: a message, a hint and a
- * {@link io.balsa.cli.ClientExitCode}.
+ * {@link io.balsa.cli.failure.ClientExitCode}.
  *
  * <p>To add a verb:
  *
@@ -19,9 +19,11 @@
  *       scripts may use.
  * </ol>
  *
- * <p>The packages below: {@code offline} (verbs for data folders and backups), {@code bulk} (export, import, and
- * deleting a prefix), {@code program} (the processes under a lock), {@code bench}, {@code prompt}, and {@code local}
- * (clusters of processes on this machine, and {@code bin/demo.sh}).
+ * <p>This package has the verbs and their parser. The packages below: {@code cluster} (the way to the nodes),
+ * {@code failure} (messages and exit codes), {@code offline} (verbs for data folders and backups), {@code bulk}
+ * (export, import, and deleting a prefix), {@code program} (the processes under a lock), {@code pod} (Kubernetes),
+ * {@code script} (the words of a line), {@code bench}, {@code prompt}, and {@code local} (clusters of processes on this
+ * machine, and {@code bin/demo.sh}).
  */
 @InternalApi
 package io.balsa.cli;

@@ -1,6 +1,6 @@
 package io.balsa.launcher;
 
-import io.balsa.cli.ExampleCluster;
+import io.balsa.cli.cluster.ExampleCluster;
 import io.balsa.config.NodeConfig;
 import io.balsa.http.HttpServer;
 import io.balsa.model.OperatingSystem;

@@ -1,5 +1,6 @@
 package io.balsa.cli;
 
+import static io.balsa.cli.failure.Blocking.onOwnThread;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.cli.ClientProcess.Result;
@@ -128,7 +129,7 @@ final class BackupPipesTest {
         Path pipe = top.resolve("pipe");
         assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor())
                 .isZero();
-        CompletableFuture<Result> restored = Verb.onOwnThread("restore", () -> restore(pipe.toString()));
+        CompletableFuture<Result> restored = onOwnThread("restore", () -> restore(pipe.toString()));
 
         Result saved = save(pipe);
 

@@ -1,5 +1,7 @@
 package io.balsa.cli;
 
+import io.balsa.cli.cluster.Cluster;
+import io.balsa.cli.cluster.ClusterAddresses;
 import io.balsa.show.Output;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

@@ -1,6 +1,8 @@
 package io.balsa.cli;
 
 import io.balsa.Applied;
+import io.balsa.cli.cluster.Cluster;
+import io.balsa.cli.failure.Failure;
 import io.balsa.client.Connection;
 import io.balsa.client.Delivered;
 import io.balsa.client.NodeAdmin;

@@ -1,5 +1,6 @@
 package io.balsa.cli;
 
+import io.balsa.cli.cluster.RemoteCluster;
 import io.balsa.show.Output;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

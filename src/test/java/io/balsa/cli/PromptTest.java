@@ -2,6 +2,7 @@ package io.balsa.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.cli.cluster.ClusterAddresses;
 import io.balsa.cli.prompt.HistoryFile;
 import io.balsa.client.UnavailableException;
 import io.balsa.show.Output;

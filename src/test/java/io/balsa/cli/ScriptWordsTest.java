@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.balsa.cli.ClientProcess.Result;
+import io.balsa.cli.script.ShellWords;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Files;

@@ -78,7 +78,7 @@ final class NodeExitCodeTest {
     void codesAreKept() throws IOException {
         Stream<String> node =
                 Stream.of(NodeExitCode.values()).map(exitCode -> "node.sh " + exitCode.code() + " " + exitCode);
-        Stream<String> client = Stream.of(io.balsa.cli.ClientExitCode.values())
+        Stream<String> client = Stream.of(io.balsa.cli.failure.ClientExitCode.values())
                 .map(exitCode -> "client.sh " + exitCode.code() + " " + exitCode);
 
         ApiList.compare("exit-codes.txt", Stream.concat(node, client).toList());

@@ -1,8 +1,8 @@
-package io.balsa.cli;
+package io.balsa.cli.pod;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.cli.StopRule.When;
+import io.balsa.cli.pod.StopRule.When;
 import io.balsa.client.ScriptedMembers;
 import io.balsa.model.EntryId;
 import io.balsa.protocol.reply.AdminReply.Peer;

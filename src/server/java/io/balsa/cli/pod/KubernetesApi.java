@@ -1,7 +1,9 @@
-package io.balsa.cli;
+package io.balsa.cli.pod;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.balsa.InternalApi;
+import io.balsa.cli.failure.Failure;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -23,7 +25,8 @@ import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManagerFactory;
 
 /** Reads and deletes objects in the namespace of a pod, with the rights of its service account. */
-final class KubernetesApi {
+@InternalApi
+public final class KubernetesApi {
     private static final Path ACCOUNT = Path.of("/var/run/secrets/kubernetes.io/serviceaccount");
     private static final int TIMEOUT_MS = 10_000;
 
@@ -43,7 +46,7 @@ final class KubernetesApi {
     }
 
     /** @throws Failure when this process does not run in a pod with a service account */
-    static KubernetesApi ofThisPod(Map<String, String> environment) {
+    public static KubernetesApi ofThisPod(Map<String, String> environment) {
         String host = environment.get("KUBERNETES_SERVICE_HOST");
         if (host == null || !Files.isReadable(ACCOUNT.resolve("token"))) {
             throw Failure.usage(
@@ -60,7 +63,7 @@ final class KubernetesApi {
     }
 
     /** Returns the StatefulSet; empty when it does not exist or may not be read. */
-    Optional<JsonNode> statefulSet(String name) throws IOException {
+    public Optional<JsonNode> statefulSet(String name) throws IOException {
         return answer(request("GET", "/apis/apps/v1", "/statefulsets/" + name));
     }
 

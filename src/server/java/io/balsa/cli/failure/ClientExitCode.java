@@ -1,4 +1,4 @@
-package io.balsa.cli;
+package io.balsa.cli.failure;
 
 import io.balsa.InternalApi;
 

@@ -1,5 +1,9 @@
-package io.balsa.cli;
+package io.balsa.cli.program;
 
+import static io.balsa.cli.failure.Blocking.await;
+import static io.balsa.cli.failure.Blocking.onOwnThread;
+
+import io.balsa.InternalApi;
 import io.balsa.threads.TimerThread;
 import java.time.Duration;
 import java.util.List;
@@ -9,7 +13,8 @@ import java.util.function.BiConsumer;
 import org.jline.utils.Signals;
 
 /** Lets a verb clean up when a signal ends this process, for example end its program and release its lock. */
-final class CleanupAtExit {
+@InternalApi
+public final class CleanupAtExit {
     /** Longer than a verb needs for it. */
     private static final Duration TIMEOUT = Duration.ofSeconds(15);
 
@@ -22,7 +27,7 @@ final class CleanupAtExit {
      * Runs the body. When a signal ends this process meanwhile, the thread is interrupted, and the process ends only
      * after the body.
      */
-    static void run(Runnable body) {
+    public static void run(Runnable body) {
         runWithHook(body, (verb, done) -> await(done, TIMEOUT));
     }
 
@@ -30,7 +35,7 @@ final class CleanupAtExit {
      * Does {@link #run(Runnable)} for a body that runs a program. The time that the program needs to stop does not
      * count, and a further signal interrupts the thread again.
      */
-    static void run(GuardedProgram program, Runnable body) {
+    public static void run(GuardedProgram program, Runnable body) {
         runWithHook(body, (verb, done) -> {
             await(done, SAME_SIGNAL);
             if (!done.isDone()) {
@@ -74,8 +79,8 @@ final class CleanupAtExit {
     /**
      * Runs the last step of the body. An interrupt does not end this step early, as it would end a wait of this thread.
      */
-    static void finish(Runnable step) {
-        Verb.onOwnThread("cleanup-step", Executors.callable(step)).join();
+    public static void finish(Runnable step) {
+        onOwnThread("cleanup-step", Executors.callable(step)).join();
     }
 
     /** Removes the hook. If it runs already, waits until the signal has ended the process, with its own exit code. */

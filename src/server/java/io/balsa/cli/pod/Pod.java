@@ -1,6 +1,9 @@
-package io.balsa.cli;
+package io.balsa.cli.pod;
+
+import static io.balsa.cli.failure.Blocking.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.balsa.InternalApi;
 import io.balsa.threads.TimerThread;
 import java.io.IOException;
 import java.time.Duration;
@@ -11,9 +14,10 @@ import java.util.function.Consumer;
 import java.util.stream.StreamSupport;
 
 /** What the pod in which a verb runs learns from Kubernetes about its StatefulSet, and does to the other pods. */
-final class Pod {
+@InternalApi
+public final class Pod {
     /** How long a pod waits for other pods before it calls {@link #replaceStuckPods}, and between two calls. */
-    static final Duration STUCK_AFTER = Duration.ofSeconds(20);
+    public static final Duration STUCK_AFTER = Duration.ofSeconds(20);
 
     private static final int FIRST_ATTEMPTS = 3;
     private static final Duration PAUSE = Duration.ofSeconds(1);
@@ -27,7 +31,7 @@ final class Pod {
     private int attempts = FIRST_ATTEMPTS;
     private String reported = "";
 
-    Pod(KubernetesApi api, String name, Consumer<String> remarks) {
+    public Pod(KubernetesApi api, String name, Consumer<String> remarks) {
         this.api = api;
         this.name = name;
         this.remarks = remarks;
@@ -37,10 +41,10 @@ final class Pod {
      * Returns the StatefulSet of this pod; empty when that is deleted, is to have no pods, or may not be read. While
      * Kubernetes does not answer, its last answer counts.
      */
-    Optional<StatefulSet> statefulSet() {
+    public Optional<StatefulSet> statefulSet() {
         while (!refresh() && attempts > 1) {
             attempts--;
-            Verb.await(TimerThread.pause(PAUSE));
+            await(TimerThread.pause(PAUSE));
         }
         attempts = 1;
         return known;
@@ -80,7 +84,7 @@ final class Pod {
     }
 
     /** Whether this pod has the revision that all pods are to have. */
-    boolean isUpToDate(StatefulSet set) {
+    public boolean isUpToDate(StatefulSet set) {
         return set.revision().equals(own.map(Pod::revision));
     }
 
@@ -89,7 +93,7 @@ final class Pod {
      * StatefulSet replaces its pods from the highest number down, so it never reaches a broken pod for which a higher
      * one waits.
      */
-    void replaceStuckPods(StatefulSet set) {
+    public void replaceStuckPods(StatefulSet set) {
         try {
             for (int number = 0; number < set.replicas() && set.revision().isPresent(); number++) {
                 replaceIfStuck(set.name() + "-" + number, set.revision().get());

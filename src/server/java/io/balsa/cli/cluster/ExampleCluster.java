@@ -1,4 +1,4 @@
-package io.balsa.cli;
+package io.balsa.cli.cluster;
 
 import io.balsa.InternalApi;
 import io.balsa.client.Connection;
@@ -108,7 +108,7 @@ public final class ExampleCluster {
      * Accepts the cluster at these addresses if they are those of the example and only one of them is in use. {@link
      * #requireExample} then looks which cluster it is.
      */
-    static ClusterAddresses orDevelopmentNode(ClusterAddresses configured) {
+    public static ClusterAddresses orDevelopmentNode(ClusterAddresses configured) {
         return hasOneOpenAddress(configured) ? configured.ofAnyCluster() : configured;
     }
 

@@ -1,8 +1,9 @@
-package io.balsa.cli;
+package io.balsa.cli.script;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.balsa.cli.ScriptText.Place;
+import io.balsa.cli.failure.Failure;
+import io.balsa.cli.script.ScriptText.Place;
 import io.balsa.show.Answer;
 import java.io.ByteArrayOutputStream;
 

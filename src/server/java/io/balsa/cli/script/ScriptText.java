@@ -1,5 +1,6 @@
-package io.balsa.cli;
+package io.balsa.cli.script;
 
+import io.balsa.cli.failure.Failure;
 import java.io.IOException;
 import java.io.Reader;
 import java.io.UncheckedIOException;

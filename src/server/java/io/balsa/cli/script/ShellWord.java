@@ -1,6 +1,7 @@
-package io.balsa.cli;
+package io.balsa.cli.script;
 
-import io.balsa.cli.ScriptText.Place;
+import io.balsa.cli.failure.Failure;
+import io.balsa.cli.script.ScriptText.Place;
 import java.util.Optional;
 import java.util.regex.Pattern;
 

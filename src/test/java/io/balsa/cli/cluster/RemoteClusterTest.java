@@ -1,8 +1,9 @@
-package io.balsa.cli;
+package io.balsa.cli.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.cli.failure.Blocking.Interrupted;
 import io.balsa.client.UnavailableException;
 import io.balsa.config.ClientConfig;
 import java.io.IOException;
@@ -23,7 +24,7 @@ final class RemoteClusterTest {
             String address = clusterAddresses.addresses().firstKey();
             try (RemoteCluster cluster = new RemoteCluster(clusterAddresses)) {
                 Thread.currentThread().interrupt();
-                assertThatThrownBy(() -> cluster.nodes().status(address)).isInstanceOf(Verb.Interrupted.class);
+                assertThatThrownBy(() -> cluster.nodes().status(address)).isInstanceOf(Interrupted.class);
                 assertThat(Thread.interrupted()).isFalse();
 
                 assertThat(cluster.nodes().status(address))

@@ -1,6 +1,8 @@
-package io.balsa.cli;
+package io.balsa.cli.cluster;
 
 import io.balsa.Applied;
+import io.balsa.InternalApi;
+import io.balsa.cli.failure.Failure;
 import io.balsa.client.Connection;
 import io.balsa.client.Delivered;
 import io.balsa.client.NodeAdmin;
@@ -18,7 +20,8 @@ import java.util.function.Consumer;
  * The requests that verbs send to a cluster. Stages fail with the exceptions of {@link io.balsa.client}, and complete
  * within the timeout of the command line.
  */
-interface Cluster extends AutoCloseable {
+@InternalApi
+public interface Cluster extends AutoCloseable {
     /** Submits a command, which is applied exactly once. */
     CompletionStage<Applied> submit(byte[] command);
 

@@ -1,6 +1,7 @@
-package io.balsa.cli;
+package io.balsa.cli.failure;
 
 import com.typesafe.config.ConfigException;
+import io.balsa.InternalApi;
 import io.balsa.cli.offline.OfflineFailure;
 import io.balsa.client.OutcomeUnknownException;
 import io.balsa.client.RefusedException;
@@ -12,7 +13,8 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 
 /** Why a verb failed, in one line, and what to try next. */
-final class Failure extends RuntimeException {
+@InternalApi
+public final class Failure extends RuntimeException {
     private final ClientExitCode exitCode;
     private final String hint;
 
@@ -20,22 +22,22 @@ final class Failure extends RuntimeException {
      * @param message one line, without a full stop
      * @param hint the next command to try, or the next thing to look at
      */
-    Failure(ClientExitCode exitCode, String message, String hint) {
+    public Failure(ClientExitCode exitCode, String message, String hint) {
         super(Objects.requireNonNull(message), null, false, false);
         this.exitCode = exitCode;
         this.hint = Objects.requireNonNull(hint);
     }
 
-    static Failure usage(String message, String hint) {
+    public static Failure usage(String message, String hint) {
         return new Failure(ClientExitCode.USAGE, message, hint);
     }
 
     /** Returns the failure for a node that was named and is not a member. */
-    static Failure notAMember(String id) {
+    public static Failure notAMember(String id) {
         return usage(id + " is not a member", "client.sh member list shows the members");
     }
 
-    static Failure unavailable(String message) {
+    public static Failure unavailable(String message) {
         return new Failure(
                 ClientExitCode.UNAVAILABLE,
                 message,
@@ -43,7 +45,7 @@ final class Failure extends RuntimeException {
     }
 
     /** Turns an exception of the client into an exit code, a message and a hint. */
-    static Failure of(Throwable cause) {
+    public static Failure of(Throwable cause) {
         if (cause instanceof Failure failure) {
             return failure;
         }
@@ -152,7 +154,7 @@ final class Failure extends RuntimeException {
     }
 
     /** Returns the failure of a verb for keys and values in a cluster that has another main machine. */
-    static Failure otherMachine(String message) {
+    public static Failure otherMachine(String message) {
         return new Failure(
                 ClientExitCode.REFUSED,
                 message,
@@ -167,20 +169,20 @@ final class Failure extends RuntimeException {
     }
 
     /** Returns the same failure with an addition to its hint. */
-    Failure alsoHinting(String more) {
+    public Failure alsoHinting(String more) {
         return new Failure(exitCode, getMessage(), hint + "; " + more);
     }
 
     /** Returns the same failure with another hint. */
-    Failure withHint(String betterHint) {
+    public Failure withHint(String betterHint) {
         return new Failure(exitCode, getMessage(), betterHint);
     }
 
-    ClientExitCode exitCode() {
+    public ClientExitCode exitCode() {
         return exitCode;
     }
 
-    String hint() {
+    public String hint() {
         return hint;
     }
 }

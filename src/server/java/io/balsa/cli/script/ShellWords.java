@@ -1,19 +1,22 @@
-package io.balsa.cli;
+package io.balsa.cli.script;
 
+import io.balsa.InternalApi;
+import io.balsa.cli.failure.Failure;
 import java.io.Reader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
 /** Splits a script into its commands, and each into words. {@link ShellWord} has the rules for quoting. */
-final class ShellWords {
+@InternalApi
+public final class ShellWords {
     /** A script from Windows may begin with it, and so may each of several scripts that were joined. */
     private static final char BYTE_ORDER_MARK = '\uFEFF';
 
     private final ScriptText text;
     private int line;
 
-    ShellWords(Reader script) {
+    public ShellWords(Reader script) {
         this.text = new ScriptText(script);
     }
 
@@ -23,7 +26,7 @@ final class ShellWords {
      * @return its words, of which there is at least one; empty at the end of the script
      * @throws Failure when a word is malformed or has two meanings
      */
-    Optional<List<String>> next() {
+    public Optional<List<String>> next() {
         List<String> words = new ArrayList<>();
         while (words.isEmpty() && text.peek() != ScriptText.END) {
             skipComment();
@@ -34,7 +37,7 @@ final class ShellWords {
     }
 
     /** Returns the line in which the last command has begun. */
-    int line() {
+    public int line() {
         return line;
     }
 

@@ -1,8 +1,11 @@
-package io.balsa.cli;
+package io.balsa.cli.cluster;
 
 import com.typesafe.config.Config;
 import io.balsa.Applied;
 import io.balsa.Consistency;
+import io.balsa.InternalApi;
+import io.balsa.cli.failure.Blocking;
+import io.balsa.cli.failure.Failure;
 import io.balsa.client.Connection;
 import io.balsa.client.Delivered;
 import io.balsa.client.NodeAdmin;
@@ -39,7 +42,8 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /** A cluster that is reached over the network. Opens one connection, when the first request needs it. */
-final class RemoteCluster implements Cluster {
+@InternalApi
+public final class RemoteCluster implements Cluster {
     private static final Survey.Timeouts TIMEOUTS = new Survey.Timeouts(Duration.ofSeconds(1), Duration.ofSeconds(3));
 
     /** Limits for finding the reason why no member answers: for the whole search, and for one step of it. */
@@ -57,7 +61,7 @@ final class RemoteCluster implements Cluster {
     private CompletableFuture<Connection> opening;
     private volatile Optional<String> httpSilence = Optional.empty();
 
-    RemoteCluster(ClusterAddresses clusterAddresses) {
+    public RemoteCluster(ClusterAddresses clusterAddresses) {
         this.clusterAddresses = clusterAddresses;
     }
 
@@ -87,7 +91,7 @@ final class RemoteCluster implements Cluster {
         if (!hasKeyValues) {
             byte[] key = new byte[UNUSED_KEY_BYTES];
             ThreadLocalRandom.current().nextBytes(key);
-            hasKeyValues = Verb.await(query(new KvQuery.Get(key).encode(), Freshness.of(Consistency.STALE))
+            hasKeyValues = Blocking.await(query(new KvQuery.Get(key).encode(), Freshness.of(Consistency.STALE))
                     .thenApply(reply -> reply.length == 1 && isNotFound(reply))
                     .exceptionallyCompose(failure -> failure.getCause() instanceof RefusedException refused
                                     && refused.refusal() == Outcome.Refusal.FAILED_QUERY
@@ -125,7 +129,7 @@ final class RemoteCluster implements Cluster {
     @Override
     public ClusterView view() {
         Map<String, String> members = firstMembers();
-        return ClusterView.of(members, Verb.await(Survey.take(nodes()::status, members.values(), TIMEOUTS)));
+        return ClusterView.of(members, Blocking.await(Survey.take(nodes()::status, members.values(), TIMEOUTS)));
     }
 
     @Override
@@ -139,7 +143,7 @@ final class RemoteCluster implements Cluster {
                 .whenComplete((found, failure) -> httpSilence = Optional.ofNullable(failure)
                         .map(why ->
                                 Optional.ofNullable(why.getCause()).orElse(why).getMessage()));
-        return Verb.await(servers).stream().collect(Collectors.toMap(node -> node, node -> node));
+        return Blocking.await(servers).stream().collect(Collectors.toMap(node -> node, node -> node));
     }
 
     @Override
@@ -281,13 +285,13 @@ final class RemoteCluster implements Cluster {
      */
     @Override
     public Connection connection() {
-        return Verb.await(opening());
+        return Blocking.await(opening());
     }
 
     /** Synchronized because completion with Tab calls it from another thread. */
     private synchronized CompletableFuture<Connection> opening() {
         if (opening == null || opening.isCompletedExceptionally()) {
-            opening = Verb.onOwnThread("connection", this::open);
+            opening = Blocking.onOwnThread("connection", this::open);
         }
         return opening;
     }

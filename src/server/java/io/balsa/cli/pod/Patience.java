@@ -1,9 +1,11 @@
-package io.balsa.cli;
+package io.balsa.cli.pod;
 
+import io.balsa.InternalApi;
 import java.time.Duration;
 
 /** Tells from one verdict of {@link StopRule} after the other when the wait of a member is over. */
-final class Patience {
+@InternalApi
+public final class Patience {
     /** Longer than an election, and than the lock of a member that has stopped. */
     private static final Duration SOON = Duration.ofSeconds(25);
 
@@ -16,12 +18,12 @@ final class Patience {
     private int turn;
 
     /** @param now ns */
-    Patience(long now) {
+    public Patience(long now) {
         since = now;
     }
 
     /** @param now ns */
-    boolean isOver(StopRule.Verdict verdict, long now) {
+    public boolean isOver(StopRule.Verdict verdict, long now) {
         if (verdict.when() != StopRule.When.SOON) {
             since = now;
             turn = 0;

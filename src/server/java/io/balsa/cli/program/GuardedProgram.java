@@ -1,9 +1,12 @@
-package io.balsa.cli;
+package io.balsa.cli.program;
 
-import io.balsa.cli.program.CallerContext;
-import io.balsa.cli.program.ProgramProcesses;
-import io.balsa.cli.program.StopLimits;
-import io.balsa.cli.program.Watchdog;
+import static io.balsa.cli.failure.Blocking.await;
+import static io.balsa.cli.failure.Blocking.onOwnThread;
+
+import io.balsa.InternalApi;
+import io.balsa.cli.failure.Blocking.Interrupted;
+import io.balsa.cli.failure.ClientExitCode;
+import io.balsa.cli.failure.Failure;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.time.Duration;
@@ -21,7 +24,8 @@ import java.util.stream.Stream;
  * A program that runs while this client holds a lock. It uses the standard streams of the client, and finds the fence
  * of the lock in its environment.
  */
-final class GuardedProgram {
+@InternalApi
+public final class GuardedProgram {
     private static final String FENCE = "BALSA_FENCE";
 
     /** After this time of a stop, the user is told what the client is waiting for. */
@@ -40,25 +44,11 @@ final class GuardedProgram {
      * @param hasInput whether it reads the standard input of the client; otherwise its input is empty
      * @param remarks takes warnings for the user
      */
-    GuardedProgram(List<String> command, boolean hasInput, StopLimits limits, Consumer<String> remarks) {
+    public GuardedProgram(List<String> command, boolean hasInput, StopLimits limits, Consumer<String> remarks) {
         this.remarks = remarks;
         this.command = List.copyOf(command);
         this.input = hasInput ? Redirect.INHERIT : Redirect.PIPE;
         this.limits = limits;
-    }
-
-    /**
-     * Returns the program for a verb.
-     *
-     * @param timeToLive of the session that holds the lock. When the lock is lost, the program is killed before this
-     *     time is over, because another client can get the lock then
-     */
-    static GuardedProgram of(
-            ClientMain client, List<String> command, Duration timeToLive, Optional<Duration> stopTimeout) {
-        Duration certain = client.addresses().config().settings().certain(timeToLive);
-        StopLimits limits =
-                new StopLimits(stopTimeout, timeToLive.minus(certain).dividedBy(2));
-        return new GuardedProgram(command, client.hasOwnInput(), limits, client.output()::remark);
     }
 
     /** Returns true from the start of the program until its last process has ended. */
@@ -77,10 +67,10 @@ final class GuardedProgram {
      *
      * @param lost completes when the lock is lost
      * @return the exit code of the program; empty when the lock was lost first
-     * @throws Verb.Interrupted when this thread is interrupted
+     * @throws Interrupted when this thread is interrupted
      * @throws Failure when the program cannot be started
      */
-    OptionalInt run(long fence, CompletableFuture<String> lost) {
+    public OptionalInt run(long fence, CompletableFuture<String> lost) {
         if (lost.isDone()) {
             return OptionalInt.empty();
         }
@@ -89,10 +79,10 @@ final class GuardedProgram {
         try (Watchdog watchdog = new Watchdog(mark, limits.afterLoss())) {
             OptionalInt exitCode = guard(start(fence, mark), watchdog, mark, lost);
             if (Thread.interrupted()) {
-                throw new Verb.Interrupted();
+                throw new Interrupted();
             }
             return exitCode;
-        } catch (Verb.Interrupted interrupted) {
+        } catch (Interrupted interrupted) {
             Thread.interrupted(); // a second Ctrl-C must not hit the release of the lock
             throw interrupted;
         } catch (IOException refused) {
@@ -118,9 +108,9 @@ final class GuardedProgram {
         try {
             watchdog.watch(process);
             process.getOutputStream().close();
-            Verb.await(CompletableFuture.anyOf(exit(process), lost));
+            await(CompletableFuture.anyOf(exit(process), lost));
             return process.isAlive() ? OptionalInt.empty() : OptionalInt.of(process.exitValue());
-        } catch (Verb.Interrupted interrupted) {
+        } catch (Interrupted interrupted) {
             signals = 1;
             throw interrupted;
         } finally {
@@ -159,7 +149,7 @@ final class GuardedProgram {
             if (!isAnnounced && signals() == 1 && stopping.compareTo(SLOW_STOP) >= 0) {
                 isAnnounced = true;
                 // A reader of standard error that hangs must not delay the kill after a loss.
-                Future<?> unused = Verb.onOwnThread(
+                Future<?> unused = onOwnThread(
                         "slow-stop",
                         Executors.callable(() -> remarks.accept(
                                 "the program is still stopping, and keeps the lock; a second signal kills it")));
@@ -175,6 +165,6 @@ final class GuardedProgram {
 
     /** {@link Process#onExit} would use the common pool. */
     private static CompletableFuture<Integer> exit(Process process) {
-        return Verb.onOwnThread("program", process::waitFor);
+        return onOwnThread("program", process::waitFor);
     }
 }

@@ -1,5 +1,7 @@
-package io.balsa.cli;
+package io.balsa.cli.cluster;
 
+import io.balsa.InternalApi;
+import io.balsa.cli.failure.Failure;
 import io.balsa.config.ClientConfig;
 import io.balsa.config.HttpClientSettings;
 import io.balsa.config.HttpEndpoint;
@@ -18,10 +20,11 @@ import java.util.TreeMap;
  * @param target the cluster and group; an empty part is taken from the first member that answers
  * @param config the client's own settings
  */
-record ClusterAddresses(SortedMap<String, String> addresses, Target target, ClientConfig config) {
+@InternalApi
+public record ClusterAddresses(SortedMap<String, String> addresses, Target target, ClientConfig config) {
     private static final String DEFAULT_GROUP = "main";
 
-    ClusterAddresses {
+    public ClusterAddresses {
         addresses = Collections.unmodifiableSortedMap(new TreeMap<>(addresses));
     }
 
@@ -32,7 +35,7 @@ record ClusterAddresses(SortedMap<String, String> addresses, Target target, Clie
      * @param config names the cluster, if it is known
      * @throws Failure when an endpoint is neither of both
      */
-    static ClusterAddresses parse(String list, ClientConfig config) {
+    public static ClusterAddresses parse(String list, ClientConfig config) {
         SortedMap<String, String> addresses = new TreeMap<>();
         for (String endpoint : list.split(",", -1)) {
             String address = HttpEndpoint.isMeant(endpoint) ? httpAddress(endpoint) : address(endpoint.strip());
@@ -46,7 +49,7 @@ record ClusterAddresses(SortedMap<String, String> addresses, Target target, Clie
     }
 
     /** Returns the HTTP endpoints that the configuration names, or else all its members. */
-    static ClusterAddresses of(ClientConfig config) {
+    public static ClusterAddresses of(ClientConfig config) {
         List<String> http = HttpClientSettings.addresses(config.config());
         if (!http.isEmpty()) {
             return parse(String.join(",", http), config);
@@ -60,17 +63,17 @@ record ClusterAddresses(SortedMap<String, String> addresses, Target target, Clie
      * Returns true if these are endpoints of {@code --endpoints} or {@code RAFT_ENDPOINTS}, not members of a
      * configuration.
      */
-    boolean areEndpoints() {
+    public boolean areEndpoints() {
         return addresses.values().containsAll(addresses.keySet());
     }
 
     /** Returns true if the client uses the HTTP port. The addresses are then not those of members. */
-    boolean areHttp() {
+    public boolean areHttp() {
         return addresses.values().stream().anyMatch(HttpEndpoint::isMeant);
     }
 
     /** Returns the hosts and ports to which the client connects, in the form of members' addresses. */
-    List<String> routes() {
+    public List<String> routes() {
         return addresses.values().stream()
                 .map(address -> areHttp()
                         ? PeerAddress.expand(HttpEndpoint.parse(address).authority())
@@ -79,7 +82,7 @@ record ClusterAddresses(SortedMap<String, String> addresses, Target target, Clie
     }
 
     /** Returns the same addresses with this cluster id and group, as far as they are given. */
-    ClusterAddresses withNames(String cluster, String group) {
+    public ClusterAddresses withNames(String cluster, String group) {
         String otherGroup = cluster == null || !target.group().isEmpty() ? target.group() : DEFAULT_GROUP;
         String name = cluster == null ? target.cluster() : cluster;
         return new ClusterAddresses(addresses, new Target(name, group == null ? otherGroup : group), config);
@@ -91,7 +94,7 @@ record ClusterAddresses(SortedMap<String, String> addresses, Target target, Clie
     }
 
     /** Returns the same with this timeout. */
-    ClusterAddresses withTimeout(Duration timeout) {
+    public ClusterAddresses withTimeout(Duration timeout) {
         return new ClusterAddresses(addresses, target, config.within(timeout));
     }
 

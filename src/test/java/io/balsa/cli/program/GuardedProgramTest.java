@@ -1,10 +1,12 @@
-package io.balsa.cli;
+package io.balsa.cli.program;
 
+import static io.balsa.cli.failure.Blocking.onOwnThread;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.cli.program.ProgramProcesses;
-import io.balsa.cli.program.StopLimits;
+import io.balsa.cli.failure.Blocking.Interrupted;
+import io.balsa.cli.failure.ClientExitCode;
+import io.balsa.cli.failure.Failure;
 import io.balsa.threads.OwnThreads;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -115,7 +117,7 @@ final class GuardedProgramTest {
         stopTimeout = Optional.of(GRACE).filter(limit -> cause.equals("limit"));
         GuardedProgram program =
                 script("exec >\"$0\" 2>/dev/null; trap 'echo stopping' TERM; echo $$; while :; do sleep 1; done");
-        Future<?> unused = Verb.onOwnThread("user", () -> {
+        Future<?> unused = onOwnThread("user", () -> {
             try (BufferedReader said = Files.newBufferedReader(pipe)) {
                 ProcessHandle.of(Long.parseLong(said.readLine())).ifPresent(started::add);
                 verb.interrupt();
@@ -127,7 +129,7 @@ final class GuardedProgramTest {
             }
         });
 
-        assertThatThrownBy(() -> program.run(1, lost)).isInstanceOf(Verb.Interrupted.class);
+        assertThatThrownBy(() -> program.run(1, lost)).isInstanceOf(Interrupted.class);
 
         assertThat(started).hasSize(1).noneMatch(ProgramProcesses::isRunning);
         assertThat(remarks).anyMatch(remark -> remark.contains("killed") && remark.contains(reason));
@@ -152,7 +154,7 @@ final class GuardedProgramTest {
         CompletableFuture<Void> interruption = program.thenAccept(running -> verb.interrupt());
 
         assertThatThrownBy(() -> script("echo $$ > \"$0\"; exec sleep 300").run(1, lost))
-                .isInstanceOf(Verb.Interrupted.class);
+                .isInstanceOf(Interrupted.class);
         assertThat(interruption).succeedsWithin(Duration.ofSeconds(30));
         assertThat(program.join()).returns(false, ProgramProcesses::isRunning);
     }
@@ -186,7 +188,7 @@ final class GuardedProgramTest {
         Thread verb = Thread.currentThread();
         GuardedProgram program = script(
                 "exec >\"$0\"; trap 'env -i sleep 300 & echo $!; wait' TERM; echo ready; while :; do sleep 1; done");
-        Future<?> unused = Verb.onOwnThread("user", () -> {
+        Future<?> unused = onOwnThread("user", () -> {
             try (BufferedReader said = Files.newBufferedReader(pipe)) {
                 said.readLine();
                 verb.interrupt();
@@ -195,7 +197,7 @@ final class GuardedProgramTest {
             }
         });
 
-        assertThatThrownBy(() -> program.run(1, lost)).isInstanceOf(Verb.Interrupted.class);
+        assertThatThrownBy(() -> program.run(1, lost)).isInstanceOf(Interrupted.class);
 
         assertThat(started).hasSize(1).noneMatch(ProgramProcesses::isRunning);
     }

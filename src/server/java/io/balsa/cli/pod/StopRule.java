@@ -1,5 +1,6 @@
-package io.balsa.cli;
+package io.balsa.cli.pod;
 
+import io.balsa.InternalApi;
 import io.balsa.client.Survey;
 import io.balsa.protocol.reply.AdminReply.Peer;
 import io.balsa.protocol.reply.Alarm;
@@ -10,15 +11,16 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Decides whether a member may stop, for {@link AwaitStopVerb}.
+ * Decides whether a member may stop, for {@code AwaitStopVerb}.
  *
  * @param committed an index that was committed a moment ago; a voter without it is behind
  * @param stopping the members that are about to stop, each with its place in the order of their announcements
  * @param replicas how many nodes are meant to run; 0 if that is unknown, or if all may be stopping for good
  */
-record StopRule(ClusterView view, long committed, Map<String, Long> stopping, int replicas) {
+@InternalApi
+public record StopRule(ClusterView view, long committed, Map<String, Long> stopping, int replicas) {
     /** When a member may stop. */
-    enum When {
+    public enum When {
         NOW,
         /** If the reason lasts. It may be an election, or the announcement of a member that is back already. */
         SOON,
@@ -26,13 +28,13 @@ record StopRule(ClusterView view, long committed, Map<String, Long> stopping, in
     }
 
     /** @param turn from 0 on; members that cannot announce themselves wait longer by it, so as not to stop together */
-    record Verdict(When when, String reason, int turn) {
-        Verdict(When when, String reason) {
+    public record Verdict(When when, String reason, int turn) {
+        public Verdict(When when, String reason) {
             this(when, reason, 0);
         }
     }
 
-    Verdict judge(String id) {
+    public Verdict judge(String id) {
         if (!view.quorum()) {
             return new Verdict(When.SOON, "no leader has a majority");
         }
@@ -49,7 +51,7 @@ record StopRule(ClusterView view, long committed, Map<String, Long> stopping, in
         return voters.size() == 1 ? new Verdict(alone, "it is the only voter") : judgeVoter(id, voters);
     }
 
-    List<ClusterView.Node> voters() {
+    public List<ClusterView.Node> voters() {
         return view.nodes().values().stream().filter(ClusterView.Node::isVoter).toList();
     }
 
@@ -112,7 +114,7 @@ record StopRule(ClusterView view, long committed, Map<String, Long> stopping, in
                 .toList();
     }
 
-    boolean hasCaughtUp(ClusterView.Node voter) {
+    public boolean hasCaughtUp(ClusterView.Node voter) {
         return isUp(voter)
                 && voter.status().isPresent()
                 && voter.seen().map(Peer::matchIndex).orElse(0L) >= committed;

@@ -1,25 +1,27 @@
-package io.balsa.cli;
+package io.balsa.cli.pod;
 
-import io.balsa.cli.StopRule.Verdict;
-import io.balsa.cli.StopRule.When;
+import io.balsa.InternalApi;
+import io.balsa.cli.pod.StopRule.Verdict;
+import io.balsa.cli.pod.StopRule.When;
 import io.balsa.show.ClusterView;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
 /**
- * Decides for {@link AwaitStopVerb} what comes first when a StatefulSet is to have fewer pods than the cluster has
+ * Decides for {@code AwaitStopVerb} what comes first when a StatefulSet is to have fewer pods than the cluster has
  * members: those members are removed, and only then does a pod stop. A pod that is down runs no verb, so every pod that
- * stops removes all of them, as {@link AwaitVoteVerb} does.
+ * stops removes all of them, as {@code AwaitVoteVerb} does.
  */
-record ShrinkRule(StopRule rule, StatefulSet set) {
+@InternalApi
+public record ShrinkRule(StopRule rule, StatefulSet set) {
     /** Returns the verdict for a pod that the StatefulSet leaves out, while no leader can be asked. */
-    static Verdict withoutLeader(StatefulSet set) {
+    public static Verdict withoutLeader(StatefulSet set) {
         return new Verdict(When.NOT_YET, leaving(set) + " needs a leader" + undo());
     }
 
     /** Returns the verdict for this member; empty when {@link StopRule} decides. */
-    Optional<Verdict> judge(String id) {
+    public Optional<Verdict> judge(String id) {
         if (!hasLeader()) {
             return Optional.of(withoutLeader(set)).filter(verdict -> set.leavesOut(id));
         }
@@ -42,7 +44,7 @@ record ShrinkRule(StopRule rule, StatefulSet set) {
      *
      * @param removedBefore a member without a vote that is back after its removal is joining, and is left to finish
      */
-    List<String> removable(Set<String> removedBefore) {
+    public List<String> removable(Set<String> removedBefore) {
         if (!hasLeader() || !restIsFit()) {
             return List.of();
         }
@@ -52,7 +54,7 @@ record ShrinkRule(StopRule rule, StatefulSet set) {
                 .toList();
     }
 
-    boolean hasSurplusVoters() {
+    public boolean hasSurplusVoters() {
         return surplus().stream().anyMatch(ClusterView.Node::isVoter);
     }
 

@@ -1,0 +1,5 @@
+/**
+ * What the verbs that run in a pod of Kubernetes know and decide. {@code Pod} asks Kubernetes about its StatefulSet,
+ * {@code StopRule} says whether a member may stop, and {@code ShrinkRule} which members must leave first.
+ */
+package io.balsa.cli.pod;
