@@ -214,9 +214,8 @@ final class BulkVerbs {
         }
 
         @Override
-        public Sent submit(KvCommand.Transaction transaction) {
-            CompletionStage<Applied> applied = cluster.submit(transaction.encode());
-            int writes = transaction.writes().size();
+        public Sent submit(KvCommand command, int writes) {
+            CompletionStage<Applied> applied = cluster.submit(command.encode());
             sent += writes;
             return () -> {
                 if (await(applied.handle((done, failure) -> isTooLarge(failure)))) {

@@ -79,12 +79,21 @@ final class Batches {
     }
 
     private InFlight submit(List<Part> batch) {
+        return new InFlight(keys.submit(command(batch), batch.size()), batch);
+    }
+
+    /** A transaction has the key of a condition twice, so the largest pairs fit only into a compare-and-set. */
+    private static KvCommand command(List<Part> batch) {
+        Part first = batch.get(0);
+        if (batch.size() == 1 && first.onlyIfAbsent() && first.write() instanceof KvCommand.Put put) {
+            return new KvCommand.CompareAndSet(put.key(), Optional.empty(), put.value());
+        }
         List<KvCommand.Condition> conditions = batch.stream()
                 .filter(Part::onlyIfAbsent)
                 .map(part -> new KvCommand.Condition(part.write().key(), Optional.empty()))
                 .toList();
         List<KvCommand> writes = batch.stream().map(Part::write).toList();
-        return new InFlight(keys.submit(new KvCommand.Transaction(conditions, writes)), batch);
+        return new KvCommand.Transaction(conditions, writes);
     }
 
     private void confirm(InFlight batch) {
@@ -95,21 +104,18 @@ final class Batches {
         }
     }
 
-    /** A pair that leaves no room in a command for its condition is sent without it. */
     private void sendSmaller(List<Part> batch) {
         Part first = batch.get(0);
         if (batch.size() > 1) {
             mostBytes = Math.min(mostBytes, batch.stream().mapToInt(Part::bytes).sum() / 2);
             confirm(submit(batch.subList(0, batch.size() / 2)));
             confirm(submit(batch.subList(batch.size() / 2, batch.size())));
-        } else if (first.onlyIfAbsent()) {
-            confirm(submit(List.of(new Part(first.write(), false))));
         } else {
             throw new BulkFailure(
                     BulkFailure.Kind.USAGE,
                     "the key " + Progress.quoted(first.write().key()) + " and its value need "
-                            + bytesAlone(first.write()) + " bytes, more than raft.max-command-size of the nodes",
-                    "leave it out, or raise that setting on all nodes");
+                            + command(batch).encode().length + " bytes, more than raft.max-command-size of the nodes",
+                    "leave it out, or raise that setting on all nodes and for this client");
         }
     }
 

@@ -8,12 +8,12 @@ import io.balsa.kv.KvReply;
 /** The key-value store of a cluster. When a request fails, a method throws what the command line reports. */
 @InternalApi
 public interface RemoteKeys {
-    /** A transaction that was sent. */
+    /** A command that was sent. */
     interface Sent {
         Result await();
     }
 
-    /** How a transaction has ended. */
+    /** How a command has ended. */
     enum Result {
         DONE,
         /** A condition has not held. */
@@ -25,7 +25,8 @@ public interface RemoteKeys {
     /** Reads one page, linearizably. */
     KvReply.Listing list(KvQuery.ScanWithExpiry query);
 
-    Sent submit(KvCommand.Transaction transaction);
+    /** Sends a command that writes this many keys. */
+    Sent submit(KvCommand command, int writes);
 
     /** Returns {@code raft.max-command-size}, as this client has it. */
     int maxCommandBytes();

@@ -82,8 +82,8 @@ final class ImportMemoryTest {
         }
 
         @Override
-        public Sent submit(KvCommand.Transaction transaction) {
-            writes += transaction.writes().size();
+        public Sent submit(KvCommand command, int writes) {
+            this.writes += writes;
             return () -> Result.DONE;
         }
 

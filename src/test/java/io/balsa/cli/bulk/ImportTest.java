@@ -63,8 +63,8 @@ final class ImportTest {
         }
 
         @Override
-        public Sent submit(KvCommand.Transaction transaction) {
-            if (transaction.encode().length > nodesLimit + Request.ROOM) {
+        public Sent submit(KvCommand command, int writes) {
+            if (command.encode().length > nodesLimit + Request.ROOM) {
                 refusals++;
                 return () -> Result.TOO_LARGE;
             }
@@ -72,7 +72,7 @@ final class ImportTest {
             return () -> {
                 inFlight--;
                 beforeTransaction.run();
-                return machine.apply(++index, transaction.encode())[0] == 0 ? Result.DONE : Result.MISMATCH;
+                return machine.apply(++index, command.encode())[0] == 0 ? Result.DONE : Result.MISMATCH;
             };
         }
 
@@ -124,6 +124,26 @@ final class ImportTest {
         run(Stream.of("a", "k".repeat(KvCommand.MAX_KEY_BYTES), "z"), "v".repeat(MAX_COMMAND_BYTES));
 
         assertThat(store.machine.size()).isEqualTo(3);
+    }
+
+    @Test
+    void theLargestPairKeepsTheValueOfAnotherClientToo() {
+        String key = "k".repeat(KvCommand.MAX_KEY_BYTES);
+        store.beforeTransaction = () -> store.put(key, "theirs");
+
+        assertThatThrownBy(() -> run(Stream.of(key), "v".repeat(MAX_COMMAND_BYTES)))
+                .hasMessageContaining("another client");
+        assertThat(store.get(key)).isEqualTo("theirs");
+    }
+
+    @Test
+    void anExpiringPairWithoutRoomForItsConditionIsNotWritten() {
+        Batches batches = new Batches(store, Progress.of(output, "writing", 1));
+        batches.add(
+                new KvCommand.PutExpiring(new byte[KvCommand.MAX_KEY_BYTES], 1000, new byte[MAX_COMMAND_BYTES]), true);
+
+        assertThatThrownBy(batches::finish).hasMessageContaining("raft.max-command-size");
+        assertThat(store.machine.size()).isZero();
     }
 
     @Test
