@@ -78,7 +78,7 @@ step_upgrade() {
         forget_change
         change config=raft.misspelt=1
     else
-        change javaOptions=-Xmisspelt
+        change javaOptions=-Xmx1k # the last release ignores an unknown option
     fi
     await "balsa-2 fails" has_failed balsa-2
     restart_node balsa-0
