@@ -20,7 +20,26 @@ step_clone() {
     pom installed "<dependencies>$(block "$clone/src/site/markdown/client.md" xml 1)</dependencies>"
     mvn -B -q -f "$work/installed/pom.xml" compile dependency:copy-dependencies
     run_client installed
+    follow_tutorial "$clone/src/site/markdown/tutorial.md"
 }
+
+# follow_tutorial PAGE: builds and tests the project of the tutorial with the files and commands of that page.
+follow_tutorial() (
+    rm -rf "$work/bank"
+    mkdir -p "$work"/bank/src/{main,test}/java/com/shop "$work/bank/src/main/resources"
+    cd "$work/bank"
+    block "$1" xml 1 >pom.xml
+    block "$1" java 1 >src/main/java/com/shop/Bank.java
+    block "$1" java 2 >src/test/java/com/shop/BankTest.java
+    block "$1" java 3 >src/main/java/com/shop/Teller.java
+    block "$1" hocon 1 >src/main/resources/application.conf
+    local shown
+    shown=$(block "$1" text 2)
+    sh -c "$(block "$1" sh 2) -B" >output && [ "$(grep -Fx "$shown" output)" = "$shown" ] ||
+        fail "the test of the tutorial does not print what the page shows: $(tail -n 30 output)"
+    sh -c "$(block "$1" sh 3) -B -q"
+    ls target/dependency/balsa-core-*.jar >/dev/null
+)
 
 # follow_readme FOLDER: uses the running node with the client of that folder, and with the program of its README.
 follow_readme() (

@@ -41,6 +41,20 @@ final class FrontDoorTest {
                 .containsExactlyInAnyOrderElementsOf(taught);
     }
 
+    @ArchTest
+    static void theManualListsExactlyTheLowLevelClasses(JavaClasses balsa) throws IOException {
+        String page = SitePages.read("low-level.md");
+        List<String> listed = NAME.matcher(page.substring(page.indexOf("\n|"), page.indexOf("\n## ")))
+                .results()
+                .map(name -> name.group(1))
+                .toList();
+
+        assertThat(balsa.stream().filter(type -> type.isTopLevelClass() && !type.isAnnotation() && isLowLevel(type)))
+                .extracting(JavaClass::getSimpleName)
+                .as("the classes marked @LowLevel, and the tables of low-level.md")
+                .containsExactlyInAnyOrderElementsOf(listed);
+    }
+
     /** Internal members count too: a compiler needs the types of all that are public. */
     @ArchTest
     static void noTypeOfPekkoOrScalaIsInItsSignatures(JavaClasses balsa) {

@@ -8,7 +8,6 @@ import io.balsa.typed.TypedMachine;
 import java.util.HashMap;
 import java.util.Map;
 
-// begin bank
 public final class Bank extends TypedMachine<Bank.Accounts> {
     public sealed interface Request {}
 
@@ -42,4 +41,3 @@ public final class Bank extends TypedMachine<Bank.Accounts> {
         return state().balances().values().stream().mapToLong(Long::longValue).sum();
     }
 }
-// end bank

@@ -10,7 +10,6 @@ import io.balsa.typed.TypedMachine;
 import java.util.HashSet;
 import java.util.Set;
 
-// begin second
 public final class BankV2 extends TypedMachine<BankV2.State> {
     public record Freeze(String account) implements Command<Void> {}
 
@@ -54,4 +53,3 @@ public final class BankV2 extends TypedMachine<BankV2.State> {
                 .sum();
     }
 }
-// end second

@@ -9,16 +9,18 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.balsa.Raft;
-import io.balsa.client.Connection;
 import io.balsa.client.KeptSession;
 import io.balsa.coordination.Candidacy;
 import io.balsa.coordination.Coordination;
 import io.balsa.coordination.Held;
 import io.balsa.coordination.SharedMap;
+import io.balsa.coordination.SharedSemaphore;
 import io.balsa.coordination.shedlock.BalsaLockProvider;
 import io.balsa.it.fixture.Ports;
 import io.balsa.kv.KeyValueMachine;
 import io.balsa.machine.NamedMachines;
+import io.balsa.site.FirstExample;
+import io.balsa.site.ShownOutput;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -30,6 +32,8 @@ import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import net.javacrumbs.shedlock.core.ClockProvider;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.LockProvider;
@@ -42,7 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The programs of the page about coordination, in a cluster of one node. */
 @Timeout(120)
 final class CoordinationExampleTest {
-    private static String address;
+    private static int httpPort;
     private static Raft raft;
     private static Coordination shared;
 
@@ -80,7 +84,7 @@ final class CoordinationExampleTest {
 
     @BeforeAll
     static void start(@TempDir Path folder) {
-        address = "127.0.0.1:" + Ports.free();
+        httpPort = Ports.free();
         raft = start(ConfigFactory.parseMap(Map.of(
                 "raft.cluster-id",
                 "shop",
@@ -93,7 +97,11 @@ final class CoordinationExampleTest {
                 "raft.data-dir",
                 folder.toString(),
                 "raft.peers.node-1",
-                address)));
+                "127.0.0.1:" + Ports.free(),
+                "raft.http.embedded",
+                "on",
+                "raft.http.port",
+                httpPort)));
         shared = Coordination.of(raft);
     }
 
@@ -109,12 +117,8 @@ final class CoordinationExampleTest {
 
     @Test
     void allInOne() throws InterruptedException {
-        // begin overview
         Coordination shared = Coordination.of(raft);
-
-        try (Held lock = shared.lock("invoice-42").acquire(Duration.ofSeconds(5))) {
-            invoices.update(42, lock.fence());
-        }
+        // begin overview
         shared.election("scheduler").join("node-1", term -> jobs.start(term.fence()), lost -> jobs.stop());
         shared.map("flags").put("beta", "on", Duration.ofMinutes(10));
         shared.map("flags").watch("beta", change -> jobs.reload(change));
@@ -128,15 +132,28 @@ final class CoordinationExampleTest {
     }
 
     @Test
-    void aProgramWithoutANode() {
-        // begin client
-        Connection connection = Connection.open(address);
-        Coordination shared = Coordination.of(connection);
-        // end client
+    void theFirstProgramsPrintWhatThePagesShow(@TempDir Path folder) throws Exception {
+        UnaryOperator<String> localize = source -> source.replace("8051", Integer.toString(httpPort));
+        shared.counter("ready").increment(); // waits for the cold node, longer than the programs would
 
-        assertThat(shared.counter("visitors").increment()).isEqualTo(1);
-        shared.close();
-        connection.close();
+        ShownOutput.check("client.md", "Invoice.java", FirstExample.run("client.md", folder, localize));
+        ShownOutput.check("coordination.md", "Billing.java", FirstExample.run("coordination.md", folder, localize));
+    }
+
+    @Test
+    void readersShareALockAndAWriterHasItAlone() {
+        // begin readers
+        SharedSemaphore prices = shared.semaphore("prices", 1000);
+        Supplier<Held> readLock = () -> prices.acquire(1, Duration.ofSeconds(30));
+        Supplier<Held> writeLock = () -> prices.acquire(1000, Duration.ofSeconds(30));
+        // end readers
+
+        List<Held> readers = List.of(readLock.get(), readLock.get());
+        assertThat(prices.tryAcquire(1000)).isEmpty();
+        readers.forEach(Held::close);
+        Held writer = writeLock.get();
+        assertThat(prices.tryAcquire(1)).isEmpty();
+        writer.close();
     }
 
     @Test

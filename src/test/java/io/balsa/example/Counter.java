@@ -8,7 +8,6 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 
-// begin counter
 /** Counts its commands, whatever they contain. */
 public final class Counter implements StateMachine {
     private long count;
@@ -34,4 +33,3 @@ public final class Counter implements StateMachine {
         count = new DataInputStream(in).readLong();
     }
 }
-// end counter

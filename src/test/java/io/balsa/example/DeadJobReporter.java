@@ -8,7 +8,6 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
-// begin reporter
 public final class DeadJobReporter {
     private DeadJobReporter() {}
 
@@ -23,4 +22,3 @@ public final class DeadJobReporter {
         });
     }
 }
-// end reporter

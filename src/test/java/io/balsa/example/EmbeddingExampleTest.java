@@ -21,8 +21,11 @@ import io.balsa.config.BadConfigException;
 import io.balsa.it.fixture.Ports;
 import io.balsa.machine.NamedMachines;
 import io.balsa.model.LogEntry;
+import io.balsa.site.FirstExample;
+import io.balsa.site.ShownOutput;
 import io.balsa.testkit.TestCluster;
 import io.balsa.testkit.TestClusterExtension;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,6 +39,7 @@ import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -91,6 +95,15 @@ final class EmbeddingExampleTest {
                         cluster.await(query, Duration.ofMinutes(1))))
                 .allSatisfy(read -> assertThat(join(read).index()).isGreaterThanOrEqualTo(done.index()))
                 .allSatisfy(read -> assertThat(join(read).reply()).isEqualTo(done.reply()));
+    }
+
+    @Test
+    void theFirstProgramPrintsWhatThePageShows(@TempDir Path folder) throws Exception {
+        String printed = FirstExample.run(
+                "embedding.md", folder, source -> source.replace("7051", Integer.toString(Ports.free()))
+                        .replace("data/visits", folder.resolve("data").toString()));
+
+        ShownOutput.check("embedding.md", "Visits.java", printed);
     }
 
     @Test

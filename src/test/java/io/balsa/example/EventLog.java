@@ -9,7 +9,6 @@ import io.balsa.typed.Table;
 import io.balsa.typed.TypedDiskMachine;
 import java.util.List;
 
-// begin machine
 public final class EventLog extends TypedDiskMachine {
     public sealed interface Request {}
 
@@ -48,4 +47,3 @@ public final class EventLog extends TypedDiskMachine {
                 .toList();
     }
 }
-// end machine

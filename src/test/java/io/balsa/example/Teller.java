@@ -4,7 +4,6 @@ import com.typesafe.config.ConfigFactory;
 import io.balsa.Raft;
 import io.balsa.typed.TypedClient;
 
-// begin teller
 /** Runs a node, and moves one coin in the bank of its cluster. */
 public final class Teller {
     private Teller() {}
@@ -21,4 +20,3 @@ public final class Teller {
         }
     }
 }
-// end teller

@@ -15,7 +15,6 @@ import org.pcollections.PMap;
 import org.pcollections.PVector;
 import org.pcollections.TreePVector;
 
-// begin queue
 public final class WorkQueue extends TypedMachine<WorkQueue.Jobs> {
     private static final Codecs CODECS = Codecs.jackson(new PCollectionsModule());
 
@@ -116,4 +115,3 @@ public final class WorkQueue extends TypedMachine<WorkQueue.Jobs> {
         return 300 + 2L * job.task.length();
     }
 }
-// end queue

@@ -2,7 +2,6 @@ package io.balsa.example;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.client.Connection;
 import io.balsa.client.KeptSession;
 import io.balsa.example.WorkQueue.Add;
 import io.balsa.example.WorkQueue.Backlog;
@@ -13,8 +12,6 @@ import io.balsa.example.WorkQueue.Job;
 import io.balsa.testkit.TestCluster;
 import io.balsa.testkit.TestClusterExtension;
 import io.balsa.testkit.TestNode;
-import io.balsa.typed.Event;
-import io.balsa.typed.EventSubscription;
 import io.balsa.typed.TypedClient;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,7 +20,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -35,34 +31,13 @@ final class WorkQueueTest {
     @RegisterExtension
     final TestClusterExtension nodes = TestClusterExtension.of(WorkQueue::new);
 
-    // begin worker
-    static void work(Connection connection) {
-        try (KeptSession session = join(KeptSession.open(connection, Duration.ofSeconds(10)))) {
-            TypedClient queue = TypedClient.of(connection).in(session);
-            Optional<Job> next = join(queue.submit(new Claim(Duration.ofMinutes(1))));
-            next.ifPresent(job -> join(queue.submit(new Finish(job.id(), job.attempt()))));
-        }
-    }
-    // end worker
-
-    // begin reader
-    static void report(TypedClient queue, Consumer<Dead> pager) {
-        try (EventSubscription<Dead> events = queue.events("pager", Dead.class)) {
-            for (Event<Dead> event : join(events.next(Duration.ofMinutes(1)))) { // a program repeats this
-                pager.accept(event.value());
-                events.confirm(event.position());
-            }
-        }
-    }
-    // end reader
-
     @Test
     void aQueryWaitsUntilAWorkerHasFinishedTheJob(TestCluster cluster) {
         TypedClient queue = TypedClient.of(cluster.client());
         join(queue.submit(new Add("mail", LONG)));
         CompletionStage<Integer> empty = queue.await(new Backlog(), Duration.ofMinutes(5));
 
-        work(cluster.newClient());
+        Worker.work(cluster.newClient());
 
         assertThat(join(empty)).isZero();
     }
@@ -80,7 +55,7 @@ final class WorkQueueTest {
         }
 
         List<Dead> dead = new ArrayList<>();
-        report(queue, dead::add);
+        DeadJobPager.report(queue, dead::add);
         assertThat(dead).containsExactly(new Dead(id, "mail"));
         cluster.await("the event is confirmed", () -> join(queue.readers()).kept() == 0);
         assertThat(join(queue.submit(new Finish(id, 3)))).isFalse();

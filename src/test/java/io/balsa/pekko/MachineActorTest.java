@@ -10,6 +10,7 @@ import com.typesafe.config.ConfigFactory;
 import io.balsa.client.LogSubscription;
 import io.balsa.client.OutcomeUnknownException;
 import io.balsa.client.RefusedException;
+import io.balsa.example.Drinks;
 import io.balsa.it.fixture.PekkoApplications;
 import io.balsa.kv.KeyValueMachine;
 import io.balsa.kv.KvQuery;
@@ -21,7 +22,6 @@ import io.balsa.pekko.Board.Count;
 import io.balsa.pekko.Board.Pin;
 import io.balsa.pekko.Board.Take;
 import io.balsa.pekko.KeyValueActor.Get;
-import io.balsa.pekko.KeyValueActor.Put;
 import io.balsa.pekko.MachineActor.Await;
 import io.balsa.pekko.MachineActor.Execute;
 import io.balsa.pekko.MachineActor.ExecuteVoid;
@@ -39,7 +39,6 @@ import org.apache.pekko.Done;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
-import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.japi.function.Function;
@@ -181,23 +180,12 @@ final class MachineActorTest {
         store.tell(new Get("drink", found.getRef()));
         found.expectMessage(LIMIT, StatusReply.success(Optional.empty()));
 
-        assertThat(join(putAndGet(kit.system(), LIMIT))).contains("tea");
+        assertThat(join(Drinks.putAndGet(kit.system(), LIMIT))).contains("tea");
 
         byte[] get = new KvQuery.Get("drink".getBytes(UTF_8)).encode();
         assertThat(KvReply.decode(join(cluster.client().read(get)).reply()).value())
                 .asString(UTF_8)
                 .isEqualTo("tea");
-    }
-
-    private static CompletionStage<Optional<String>> putAndGet(ActorSystem<?> system, Duration timeout) {
-        // begin store
-        ActorRef<KeyValueActor.Request> store = Balsa.get(system).keyValues();
-        CompletionStage<Done> stored =
-                AskPattern.askWithStatus(store, to -> new Put("drink", "tea", to), timeout, system.scheduler());
-        CompletionStage<Optional<String>> drink = stored.thenCompose(
-                done -> AskPattern.askWithStatus(store, to -> new Get("drink", to), timeout, system.scheduler()));
-        // end store
-        return drink;
     }
 
     private void assertThatTheNextNoteStays() {

@@ -16,40 +16,28 @@ final class ExamplePagesTest {
         "embedding.md, EmbeddingExampleTest, submit",
         "embedding.md, EmbeddingExampleTest, subscribe",
         "embedding.md, EmbeddingExampleTest, admin",
-        "disk.md, EventLog, machine",
         "disk.md, ../it/api/DiskMachineIT, start",
         "disk.md, EventLogV2, second",
         "disk.md, SeenIds, bytes",
         "disk.md, EventLogTest, unit",
-        "actors.md, ../pekko/MachineActorTest, store",
         "actors.md, ActorsExampleTest, worker",
-        "actors.md, DeadJobReporter, reporter",
         "actors.md, ActorsExampleTest, test",
         "pekko.md, ../pekko/EventSubscribersTest, stream",
-        "pekko.md, ../it/pekko/PekkoPageIT, start",
         "pekko.md, ../it/pekko/PekkoPageIT, actors",
         "pekko.md, ../it/pekko/PekkoPageIT, streams",
-        "tutorial.md, Bank, bank",
-        "tutorial.md, Teller, teller",
-        "tutorial.md, BankV2, second",
-        "tutorial.md, Counter, counter",
-        "tutorial.md, WorkQueue, queue",
-        "tutorial.md, WorkQueueTest, worker",
-        "tutorial.md, DeadJobReporter, reporter",
-        "events.md, WorkQueueTest, reader",
         "events.md, DeadJobTable, copy",
-        "testing.md, BankSimulationTest, simulation",
-        "testing.md, BankSimulationTest, upgrade",
+        "testing.md, BankUpgradeTest, upgrade",
         "testing.md, WorkQueueSimulationTest, simulation",
         "testing.md, WorkQueueKitTest, unit",
         "testing.md, BankClusterTest, cluster",
         "testing.md, BankClusterTest, upgrade",
         "testing.md, SingleNodeTest, single",
         "coordination.md, CoordinationExampleTest, overview",
-        "coordination.md, CoordinationExampleTest, client",
         "coordination.md, CoordinationExampleTest, scheduler",
         "coordination.md, CoordinationExampleTest, values",
         "coordination.md, CoordinationExampleTest, stages",
+        "coordination.md, CoordinationExampleTest, readers",
+        "low-level.md, ../it/pekko/ApplicationIT, observer",
         "coordination.md, Invoices, storage",
         "coordination.md, CoordinationExampleTest, shedlock"
     })
@@ -62,6 +50,32 @@ final class ExamplePagesTest {
         assertThat(SitePages.read(page))
                 .as(SitePages.writeExpected(page + "-" + Path.of(file).getFileName() + "-" + part, code))
                 .contains("```java\n" + code.strip() + "\n```");
+    }
+
+    /** A page shows a whole file in the reader's package, and without the tags of this build. */
+    @ParameterizedTest
+    @CsvSource({
+        "tutorial.md, Bank",
+        "tutorial.md, BankTest",
+        "tutorial.md, Teller",
+        "tutorial.md, BankV2",
+        "tutorial.md, WorkQueue",
+        "tutorial.md, Worker",
+        "tutorial.md, Counter",
+        "testing.md, BankSimulationTest",
+        "disk.md, EventLog",
+        "events.md, DeadJobPager",
+        "actors.md, Drinks",
+        "actors.md, DeadJobReporter",
+        "pekko.md, Starts",
+        "low-level.md, ShopSystem"
+    })
+    void showsTheWholeFile(String page, String file) throws IOException {
+        String code = Files.readString(Path.of("src/test/java/io/balsa/example", file + ".java"))
+                .replace("io.balsa.example", "com.shop")
+                .replaceAll("(?m)^.*(@Tag\\(|api\\.Tag;).*\n", "");
+
+        assertThat(SitePages.read(page)).contains("```java\n" + code + "```");
     }
 
     private static int index(List<String> source, String marker) {

@@ -12,6 +12,8 @@ import io.balsa.it.fixture.JavaPrograms;
 import io.balsa.it.fixture.Ports;
 import io.balsa.it.fixture.Shell;
 import io.balsa.kv.KeyValueMachine;
+import io.balsa.site.ShownOutput;
+import io.balsa.site.SitePages;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -72,7 +74,16 @@ final class ReadmeIT {
             programs.start("again", Teller.class, ConfigFactory.parseString(settings + "raft.node-id = node-2"));
 
             programs.await("again", "paid true, ann has 596");
+            ShownOutput.check("tutorial.md", "node-3 com.shop.Teller", payment(programs, "node-1"));
+            assertThat(SitePages.read("tutorial.md")).contains("`" + payment(programs, "again") + "`");
         }
+    }
+
+    private static String payment(JavaPrograms programs, String name) throws IOException {
+        return programs.said(name).stream()
+                .filter(line -> line.startsWith("paid"))
+                .findFirst()
+                .orElseThrow();
     }
 
     private Config node(int httpPort) {

@@ -11,6 +11,7 @@ import io.balsa.it.fixture.HttpNodes.Answer;
 import io.balsa.it.fixture.RawHttp;
 import io.balsa.it.fixture.Shell;
 import io.balsa.it.fixture.Waiting;
+import io.balsa.site.ShownOutput;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -251,10 +252,13 @@ final class TypedJsonIT {
         assertThat(verb("readers", "--machine", "verbs", "add", "mail").text()).isEqualTo("OK  confirmed 0\n");
         assertThat(readers("read mail -o text").text()).isEqualTo("1\tNumbers\t" + NUMBERS + "\n");
         assertThat(readers("-o text").text()).isEqualTo("mail\t0\t1\t0 s\n");
+        ShownOutput.check("events.md", "readers --machine", readers("").text());
         assertThat(readers("confirm mail 1").code()).isZero();
         assertThat(readers("read mail --after 0").err()).contains("are removed", "client.sh readers --machine verbs");
         assertThat(readers("add a/b").code()).isEqualTo(2);
-        assertThat(readers("remove mail").code()).isZero();
+        Shell.Result removed = readers("remove mail");
+        assertThat(removed.code()).isZero();
+        ShownOutput.check("events.md", "readers remove mail", removed.text());
         assertThat(readers("remove mail").code()).isEqualTo(1);
     }
 

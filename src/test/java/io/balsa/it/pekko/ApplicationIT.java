@@ -7,12 +7,10 @@ import com.typesafe.config.ConfigFactory;
 import io.balsa.Applied;
 import io.balsa.client.RaftClient;
 import io.balsa.client.delivery.Outcome;
-import io.balsa.config.NodeConfig;
 import io.balsa.config.PekkoSettings;
-import io.balsa.config.Settings;
+import io.balsa.example.ShopSystem;
 import io.balsa.it.fixture.Ports;
 import io.balsa.it.fixture.Waiting;
-import io.balsa.kv.KeyValueMachine;
 import io.balsa.kv.KvCommand;
 import io.balsa.model.LogEntry;
 import io.balsa.model.Payload;
@@ -22,8 +20,6 @@ import io.balsa.protocol.RaftMessage;
 import io.balsa.protocol.Subscription;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.ClientReply;
-import io.balsa.role.Environment;
-import io.balsa.role.RaftNode;
 import io.balsa.trace.RaftEvent;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -46,7 +42,6 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.MailboxSelector;
 import org.apache.pekko.actor.typed.eventstream.EventStream;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -59,7 +54,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A Pekko application with a node in it, and another with a subscriber, as the page low-level.md shows them. */
 final class ApplicationIT {
-    private static final Path SOURCE = Path.of("src/test/java/io/balsa/it/pekko/ApplicationIT.java");
     private static final Path PAGE = Path.of("src/site/markdown/low-level.md");
     private static final Pattern CONF = Pattern.compile("```hocon\\n(# application.conf.*?)```", Pattern.DOTALL);
     private static final List<String> SUBSCRIBERS = List.of("subscriber", "subscribers/prices", "stock/subscriber");
@@ -74,31 +68,6 @@ final class ApplicationIT {
     private final BlockingQueue<RaftEvent> told = new LinkedBlockingQueue<>();
     private ActorSystem<RaftClient.Command> shop;
     private ActorSystem<Object> other;
-
-    // begin of the page's application
-    static ActorSystem<RaftClient.Command> shop(Config config) {
-        NodeConfig node = NodeConfig.of(config);
-        return ActorSystem.create(
-                Behaviors.setup(context -> guardian(context, node)), node.systemName(), node.actorSystemConfig());
-    }
-
-    private static Behavior<RaftClient.Command> guardian(ActorContext<RaftClient.Command> context, NodeConfig node) {
-        Settings settings = node.settings();
-        Environment world = Environment.production(settings, new KeyValueMachine());
-        context.watch(context.spawn(
-                RaftNode.create(world), RaftNode.NAME, DispatcherSelector.fromConfig(RaftNode.DISPATCHER)));
-
-        Target target = new Target(settings.clusterId(), settings.group());
-        List<String> servers = List.copyOf(settings.bootstrap().members().values());
-        ActorRef<RaftClient.Command> client = context.spawn(
-                RaftClient.create(RaftClient.Setup.remote(target, servers, node.client())), RaftClient.NAME);
-        context.watch(client);
-        return Behaviors.receive((same, command) -> {
-            client.tell(command);
-            return Behaviors.same();
-        });
-    }
-    // end of the page's application
 
     /** Speaks the protocol of subscribers by itself. */
     static final class Subscriber {
@@ -156,7 +125,7 @@ final class ApplicationIT {
         }
     }
 
-    // begin of the page's observer
+    // begin observer
     /** Calls somebody when it matters, and counts the rest. */
     static Behavior<RaftEvent> observer(Consumer<String> pager, Consumer<RaftEvent> statistics) {
         return Behaviors.setup(context -> {
@@ -173,12 +142,12 @@ final class ApplicationIT {
                     .build();
         });
     }
-    // end of the page's observer
+    // end observer
 
     @BeforeEach
     void start() throws Exception {
         SUBSCRIBERS.forEach(path -> seen.put(path, new LinkedBlockingQueue<>()));
-        shop = shop(conf(0));
+        shop = ShopSystem.create(conf(0));
         shop.systemActorOf(observer(paged::add, told::add), "observer", MailboxSelector.bounded(1_000));
         other = ActorSystem.create(Behaviors.setup(this::subscribers), "office", PekkoSettings.complete(conf(1)));
         awaitServed(shop);
@@ -219,17 +188,6 @@ final class ApplicationIT {
             event = told.poll(Waiting.LIMIT.toSeconds(), TimeUnit.SECONDS);
         }
         assertThat(paged).isEmpty();
-    }
-
-    @Test
-    void thePageShowsThisCode() throws Exception {
-        for (String part : List.of("application", "observer")) {
-            List<String> source = Files.readAllLines(SOURCE);
-            int begin = source.indexOf("    // begin of the page's " + part);
-            int end = source.indexOf("    // end of the page's " + part);
-            String shown = String.join("\n", source.subList(begin + 1, end)).stripIndent();
-            assertThat(Files.readString(PAGE)).as(part).contains("```java\n" + shown + "\n```");
-        }
     }
 
     /** Waits until the cold node of such an application applies a command. */

@@ -8,6 +8,7 @@ import io.balsa.Applied;
 import io.balsa.Raft;
 import io.balsa.client.RaftClient;
 import io.balsa.client.delivery.Outcome;
+import io.balsa.example.ShopSystem;
 import io.balsa.it.fixture.FirstAnswer;
 import io.balsa.it.fixture.Ports;
 import io.balsa.it.fixture.Waiting;
@@ -147,7 +148,7 @@ final class PekkoClusterIT {
     void aNodeInTheActorSystemOfTheMember(int round) throws Exception {
         List<ActorSystem<RaftClient.Command>> shops = new ArrayList<>();
         for (int i = 0; i < MEMBERS; i++) {
-            shops.add(ApplicationIT.shop(config(i, "shop", ports)));
+            shops.add(ShopSystem.create(config(i, "shop", ports)));
         }
         members.addAll(shops);
 

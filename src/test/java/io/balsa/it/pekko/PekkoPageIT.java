@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.Applied;
 import io.balsa.coordination.Coordination;
+import io.balsa.example.Starts;
 import io.balsa.it.fixture.PekkoApplications;
 import io.balsa.it.fixture.Ports;
 import io.balsa.it.fixture.Waiting;
@@ -13,6 +14,7 @@ import io.balsa.model.Payload;
 import io.balsa.pekko.Balsa;
 import io.balsa.pekko.BalsaMessages.Submit;
 import io.balsa.pekko.BalsaStreams;
+import io.balsa.site.ShownOutput;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -42,15 +44,13 @@ final class PekkoPageIT {
     @TempDir
     private Path folder;
 
+    private final List<String> printed = new CopyOnWriteArrayList<>();
+
     private record Stored(Applied applied, Throwable failure) {}
 
-    private static ActorSystem<Void> start() {
-        // begin start
+    private ActorSystem<Void> start() {
         ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "shop");
-        Balsa balsa = Balsa.get(system);
-        long starts = Coordination.of(balsa).counter("starts").increment();
-        System.out.println("this is start " + starts);
-        // end start
+        printed.add(Starts.count(system));
         return system;
     }
 
@@ -71,6 +71,7 @@ final class PekkoPageIT {
                             .counter("starts")
                             .get())
                     .isEqualTo(3);
+            ShownOutput.check("pekko.md", "com.shop.Starts", String.join("\n", printed));
         } finally {
             starts.forEach(start ->
                     Waiting.join(start.thenAccept(PekkoApplications::stop).exceptionally(failed -> null)));
@@ -82,7 +83,7 @@ final class PekkoPageIT {
         Path place = Files.createTempDirectory(folder, "application");
         Files.writeString(place.resolve("application.conf"), conf + "raft.data-dir = \"" + place + "\"");
         ClassLoader loader = new URLClassLoader(new URL[] {place.toUri().toURL()});
-        return CompletableFuture.supplyAsync(PekkoPageIT::start, task -> {
+        return CompletableFuture.supplyAsync(this::start, task -> {
             Thread thread = new Thread(task);
             thread.setContextClassLoader(loader);
             thread.start();
