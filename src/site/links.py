@@ -13,9 +13,10 @@ ROOT = SITE.parents[1]
 MANUAL = SITE / "markdown"
 README = ROOT / "README.md"
 
-# Blocks of code and headings are matched first, so that nothing in them changes.
+# Blocks of code and headings are matched first, so that they get no links.
 PART = re.compile(
-    r"^ *```.*?^ *```|^#[^\n]*|\[(?P<text>[^][]*)\]\((?P<file>[^)#\s]*)(?P<anchor>#[^)\s]*)?\)|`(?P<code>[^`]+)`",
+    r"^ *```.*?^ *```|(?P<heading>^#[^\n]*)"
+    r"|\[(?P<text>[^][]*)\]\((?P<file>[^)#\s]*)(?P<anchor>#[^)\s]*)?\)|`(?P<code>[^`]+)`",
     re.MULTILINE | re.DOTALL,
 )
 # Matches Raft, io.balsa.Raft, Raft.start(…), Command<R> and @LowLevel.
@@ -39,8 +40,17 @@ def link(page, part):
     return f"[{part['text']}]({path}{part['anchor'] or ''})"
 
 
+def searchable(heading):
+    """The search does not split words at dots and slashes. With the hidden words, data-dir finds raft.data-dir."""
+    if not re.search(r"\w[./]\w", heading):
+        return heading
+    return heading + "\n\n<p hidden>" + " ".join(re.findall(r"[\w-]+", heading)) + "</p>"
+
+
 def rewrite(page, javadoc):
     def change(part):
+        if part["heading"]:
+            return searchable(part[0])
         if part["code"] is None:
             return link(page, part)
         named = CLASS.fullmatch(part["code"])
