@@ -29,7 +29,7 @@
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-coordination_${scala.binary.version}</artifactId>
     </dependency>
-    <!-- For the examples, and for the proxies of singletons, whose programs have it already. -->
+    <!-- For the proxies of singletons, whose programs have it already. -->
     <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-cluster-sharding-typed_${scala.binary.version}</artifactId>

@@ -20,7 +20,7 @@
  * src/rocksdb   the engine for state on disk (rocksdb); no other module has native code
  * src/server    the programs: command line (cli), HTTP, metrics and dashboard (http), node process (launcher), and what
  *               the command line and HTTP both show (show)
- * src/pekko     for Pekko applications (pekko): the extension, Pekko's Lease, streams, and examples
+ * src/pekko     for Pekko applications (pekko): the extension, Pekko's Lease, and streams
  * src/spring    the starter for Spring Boot (spring), one for clients, and their tests; no other module knows Spring
  * src/testkit   for the tests of programs (testkit): real nodes in one JVM, and the simulator (sim),
  *               which runs whole clusters in one thread and virtual time, repeated from a seed

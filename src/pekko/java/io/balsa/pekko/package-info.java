@@ -12,7 +12,5 @@
  *               actor system share; LeaseChecks and LeaseTrial report a wrong set-up at the start
  * its callers   LeaseCaller knows Pekko's resolver and singletons; SingletonAnnouncer leads proxies to a new instance
  * </pre>
- *
- * <p>The package {@code example} has three programs.
  */
 package io.balsa.pekko;

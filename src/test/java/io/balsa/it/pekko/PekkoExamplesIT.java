@@ -35,7 +35,7 @@ final class PekkoExamplesIT {
             programs.await(example, output);
             programs.stop(example);
         }
-        assertThat(Files.readAllLines(Path.of("src/pekko/java/io/balsa/pekko/example", example + ".java")))
+        assertThat(Files.readAllLines(Path.of("src/test/java/io/balsa/pekko/example", example + ".java")))
                 .hasSizeLessThan(60);
     }
 }

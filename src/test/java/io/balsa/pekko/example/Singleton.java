@@ -1,7 +1,6 @@
 package io.balsa.pekko.example;
 
 import com.typesafe.config.ConfigFactory;
-import io.balsa.InternalApi;
 import io.balsa.pekko.Balsa;
 import java.time.Duration;
 import java.util.function.LongConsumer;
@@ -12,7 +11,6 @@ import org.apache.pekko.cluster.typed.ClusterSingleton;
 import org.apache.pekko.cluster.typed.SingletonActor;
 
 /** A job that runs in one process at a time, even when the Pekko Cluster has split. */
-@InternalApi
 public final class Singleton {
     private Singleton() {}
 

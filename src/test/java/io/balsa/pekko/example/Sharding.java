@@ -1,7 +1,6 @@
 package io.balsa.pekko.example;
 
 import com.typesafe.config.ConfigFactory;
-import io.balsa.InternalApi;
 import io.balsa.pekko.Balsa;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
@@ -11,7 +10,6 @@ import org.apache.pekko.cluster.sharding.typed.javadsl.Entity;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 
 /** Accounts that each live in one process at a time: with pekko.cluster.sharding.use-lease, a shard needs its lease. */
-@InternalApi
 public final class Sharding {
     private static final EntityTypeKey<String> ACCOUNT = EntityTypeKey.create(String.class, "account");
 

@@ -2,7 +2,6 @@ package io.balsa.pekko.example;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.balsa.InternalApi;
 import io.balsa.pekko.Balsa;
 import io.balsa.pekko.BalsaSetup;
 import io.balsa.pekko.BalsaStreams;
@@ -17,7 +16,6 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /** A machine that numbers orders, and a view of its events. After a restart the view goes on with the next event. */
-@InternalApi
 public final class Projection extends TypedMachine<Long> {
     public record Order(String item) implements Command<Void> {}
 
