@@ -5,7 +5,4 @@
  * nodes of {@code raft.discovery} ask in their greetings to join ({@link io.balsa.discovery.Joining}), and the
  * leader answers with ordinary changes of members ({@link io.balsa.discovery.JoinRequests}).
  */
-@InternalApi
 package io.balsa.discovery;
-
-import io.balsa.InternalApi;

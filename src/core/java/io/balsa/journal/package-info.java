@@ -17,7 +17,4 @@
  *
  * <p>Begin with {@link io.balsa.journal.Journal}; {@link io.balsa.storage} describes the files.
  */
-@InternalApi
 package io.balsa.journal;
-
-import io.balsa.InternalApi;

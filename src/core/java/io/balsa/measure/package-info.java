@@ -3,7 +3,4 @@
  * and the status read them on request. This package depends on no other package of Balsa, so that all others can use
  * it.
  */
-@InternalApi
 package io.balsa.measure;
-
-import io.balsa.InternalApi;

@@ -9,7 +9,4 @@
  * the node's status, {@code counter} for an event, and {@code io.balsa.measure.Measures} for what happens to every
  * command. Then describe the metric in {@code metrics.md}. {@code MetricsTest} and {@code MonitoringTest} compare them.
  */
-@InternalApi
 package io.balsa.monitor;
-
-import io.balsa.InternalApi;

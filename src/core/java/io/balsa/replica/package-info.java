@@ -26,7 +26,4 @@
  * leader appends an entry that makes every member digest its state at that index. Each member compares for itself, and
  * a leader with a wrong state cannot overrule the others.
  */
-@InternalApi
 package io.balsa.replica;
-
-import io.balsa.InternalApi;

@@ -65,7 +65,4 @@
  * <p>Begin with {@link io.balsa.storage.SegmentedLog}, then read {@code LogRecovery}. All files are accessed through
  * {@link io.balsa.storage.Disk}, which tests replace by one that loses unsynced data, fails or fills up.
  */
-@InternalApi
 package io.balsa.storage;
-
-import io.balsa.InternalApi;

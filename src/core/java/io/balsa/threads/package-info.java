@@ -17,7 +17,4 @@
  * <p>A thread that is stuck delays the tasks of other pools only for some milliseconds: {@code Borrower} has the
  * limits. {@code platform.host.SharedThreads} says which dispatchers take part.
  */
-@InternalApi
 package io.balsa.threads;
-
-import io.balsa.InternalApi;

@@ -20,7 +20,4 @@
  * field {@code pass}, which {@code PeerAdmission} checks. {@code src/site/markdown/security.md} explains how to
  * use TLS.
  */
-@InternalApi
 package io.balsa.tls;
-
-import io.balsa.InternalApi;

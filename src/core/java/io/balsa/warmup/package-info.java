@@ -2,7 +2,4 @@
  * Runs rarely used code once after the start, so that a node's first election is fast. Start with {@link
  * io.balsa.warmup.JvmWarmup}.
  */
-@InternalApi
 package io.balsa.warmup;
-
-import io.balsa.InternalApi;

@@ -25,7 +25,4 @@
  * {@code script} (the words of a line), {@code bench}, {@code prompt}, and {@code local} (clusters of processes on this
  * machine, and {@code bin/demo.sh}).
  */
-@InternalApi
 package io.balsa.cli;
-
-import io.balsa.InternalApi;

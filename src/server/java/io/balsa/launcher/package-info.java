@@ -18,7 +18,4 @@
  * <p>{@code ExitReason} keeps the first reason for the end, and {@code NodeExitCode} is the number that the process
  * returns for it. {@code exit-codes.md} of the manual explains these numbers to operators.
  */
-@InternalApi
 package io.balsa.launcher;
-
-import io.balsa.InternalApi;

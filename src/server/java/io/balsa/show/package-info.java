@@ -14,7 +14,4 @@
  *
  * <p>Field names in JSON are part of the API: programs read them.
  */
-@InternalApi
 package io.balsa.show;
-
-import io.balsa.InternalApi;

@@ -10,7 +10,4 @@
  * end. {@code FrameCodec} has their format. {@link io.balsa.client.tunnel.Failover} decides which node a client uses,
  * and {@code TunnelSocket} is one connection.
  */
-@InternalApi
 package io.balsa.client.tunnel;
-
-import io.balsa.InternalApi;

@@ -6,7 +6,4 @@
  * <p>Each name has a point, which the name of a record cannot have. A machine that knows no such request refuses it as
  * it refuses any unknown one.
  */
-@InternalApi
 package io.balsa.typed.protocol;
-
-import io.balsa.InternalApi;

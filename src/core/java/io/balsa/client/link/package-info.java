@@ -2,7 +2,4 @@
  * The servers that a client knows: how to reach them, which of them answer, and which one is the leader. Start with
  * {@link io.balsa.client.link.Endpoints}.
  */
-@InternalApi
 package io.balsa.client.link;
-
-import io.balsa.InternalApi;

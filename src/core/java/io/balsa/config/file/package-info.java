@@ -3,7 +3,4 @@
  * path that only a shell would expand, a wrong encoding, a misspelled name. The classes return what they find, and
  * {@code config} reports it with the other problems.
  */
-@InternalApi
 package io.balsa.config.file;
-
-import io.balsa.InternalApi;

@@ -20,7 +20,4 @@
  * its size is needed                machine.quota.Quota
  * </pre>
  */
-@InternalApi
 package io.balsa.machine.apply;
-
-import io.balsa.InternalApi;

@@ -8,7 +8,4 @@
  *
  * <p>Logs and sessions keep these bytes, so none of this may change.
  */
-@InternalApi
 package io.balsa.machine.codec;
-
-import io.balsa.InternalApi;

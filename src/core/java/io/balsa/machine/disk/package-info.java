@@ -2,7 +2,4 @@
  * The applier's side of the state on disk, which is in the package {@code store}. {@code StoreHost} gives the machines
  * their keys and watches the disk's room, and {@code StoreFileCheck} looks for damage.
  */
-@InternalApi
 package io.balsa.machine.disk;
-
-import io.balsa.InternalApi;

@@ -3,7 +3,4 @@
  * change of the state in {@code QueriesAwaitingChange}. {@code BackgroundQueries} reads the state on disk on other
  * threads, and {@code AnswersInFlight} limits the large answers that are on their way to clients.
  */
-@InternalApi
 package io.balsa.machine.query;
-
-import io.balsa.InternalApi;

@@ -2,7 +2,4 @@
  * The limits for the size of the replicated state, on the heap and on disk. {@code Quota} refuses the commands that
  * would make a full state grow, and {@code UsageReport} tells the server what is used and which alarms are raised.
  */
-@InternalApi
 package io.balsa.machine.quota;
-
-import io.balsa.InternalApi;

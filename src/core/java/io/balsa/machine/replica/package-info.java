@@ -2,7 +2,4 @@
  * The applier's part in keeping the replicas equal. {@code Digester} hashes the state, so that members can compare it.
  * {@code PoisonCommands} gets a server past a command that its state machine fails on.
  */
-@InternalApi
 package io.balsa.machine.replica;
-
-import io.balsa.InternalApi;

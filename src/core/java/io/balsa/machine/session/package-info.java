@@ -3,7 +3,4 @@
  * and {@code SessionLimits} decides which sessions and replies must go when there are too many. Every decision here
  * depends only on the log, so it is the same on all servers.
  */
-@InternalApi
 package io.balsa.machine.session;
-
-import io.balsa.InternalApi;

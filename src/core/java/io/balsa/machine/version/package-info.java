@@ -3,7 +3,4 @@
  * VersionChanges} keeps each machine at the version of the log. {@code RecordedSchemas} and {@code ReplayCheck} refuse
  * typed code that has changed without a new version.
  */
-@InternalApi
 package io.balsa.machine.version;
-
-import io.balsa.InternalApi;

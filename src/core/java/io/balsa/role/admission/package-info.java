@@ -1,7 +1,4 @@
 /**
  * Which peers and clients a server listens to, and what it tells its peers of itself in its greetings.
  */
-@InternalApi
 package io.balsa.role.admission;
-
-import io.balsa.InternalApi;

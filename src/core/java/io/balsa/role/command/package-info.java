@@ -1,7 +1,4 @@
 /**
  * Which commands of clients a leader takes, and their way into the log (§5.3, §8).
  */
-@InternalApi
 package io.balsa.role.command;
-
-import io.balsa.InternalApi;

@@ -2,7 +2,4 @@
  * Which server leads: when a follower campaigns, how votes are counted (§5.2), and when a leader steps down (thesis
  * §6.2) or hands over (thesis §3.10).
  */
-@InternalApi
 package io.balsa.role.election;
-
-import io.balsa.InternalApi;

@@ -32,7 +32,4 @@
  * <p>{@link io.balsa.role.history.OwnHistory} is this server's side, {@link io.balsa.role.history.OtherHistories} what
  * it has found of its peers, and {@code admission.HistoryAdmission} applies both to each message.
  */
-@InternalApi
 package io.balsa.role.history;
-
-import io.balsa.InternalApi;

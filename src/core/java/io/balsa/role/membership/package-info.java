@@ -2,7 +2,4 @@
  * Changes of the members (§6, thesis §4). {@link io.balsa.role.membership.Reconfiguration} carries them out on a
  * leader. The other classes make its decisions, and need neither an actor nor a clock.
  */
-@InternalApi
 package io.balsa.role.membership;
-
-import io.balsa.InternalApi;

@@ -1,7 +1,4 @@
 /**
  * What a server shows of itself: events for the trace and for applications, and its state for tests.
  */
-@InternalApi
 package io.balsa.role.observer;
-
-import io.balsa.InternalApi;

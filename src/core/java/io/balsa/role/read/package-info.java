@@ -1,7 +1,4 @@
 /**
  * Reads that must see what was committed before them (§8, thesis §6.4), on a leader and on a follower.
  */
-@InternalApi
 package io.balsa.role.read;
-
-import io.balsa.InternalApi;

@@ -2,7 +2,4 @@
  * Log replication (§5.3, Figure 13). A leader makes entries in {@code LeaderLog}, sends them in {@code Replication},
  * and learns from {@code Followers}, each with its {@code Progress}, what a quorum has.
  */
-@InternalApi
 package io.balsa.role.replication;
-
-import io.balsa.InternalApi;

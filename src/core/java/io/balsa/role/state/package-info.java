@@ -2,7 +2,4 @@
  * What a server keeps when its role changes. {@link io.balsa.role.state.Node} is the state of Figure 2, and {@link
  * io.balsa.role.state.Replica} is all that Raft knows of the state machine's health.
  */
-@InternalApi
 package io.balsa.role.state;
-
-import io.balsa.InternalApi;

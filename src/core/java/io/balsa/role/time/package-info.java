@@ -1,7 +1,4 @@
 /**
  * A server's timers, its election timeout (§5.2, §5.6), and the time that a leader writes into entries.
  */
-@InternalApi
 package io.balsa.role.time;
-
-import io.balsa.InternalApi;

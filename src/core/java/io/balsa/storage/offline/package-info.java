@@ -8,7 +8,4 @@
  * <p>{@link io.balsa.storage.offline.BackupStream} produces every backup, also that of a running server, and {@link
  * io.balsa.storage.offline.BackupReader} checks it.
  */
-@InternalApi
 package io.balsa.storage.offline;
-
-import io.balsa.InternalApi;

@@ -25,7 +25,4 @@
  * r  name                   a reader
  * </pre>
  */
-@InternalApi
 package io.balsa.typed.effect;
-
-import io.balsa.InternalApi;

@@ -12,7 +12,4 @@
  *   <li>{@code Batches} writes those that differ. Equal ones are not written, so an import can be repeated.
  * </ol>
  */
-@InternalApi
 package io.balsa.cli.bulk;
-
-import io.balsa.InternalApi;

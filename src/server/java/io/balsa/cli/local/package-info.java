@@ -2,7 +2,4 @@
  * Clusters of real processes on this machine, for programs that kill and restart their nodes, such as
  * {@code bin/demo.sh}.
  */
-@InternalApi
 package io.balsa.cli.local;
-
-import io.balsa.InternalApi;

@@ -4,7 +4,4 @@
  *
  * <p>They are the only verbs that may use {@code io.balsa.storage}, because they must work when no node can start.
  */
-@InternalApi
 package io.balsa.cli.offline;
-
-import io.balsa.InternalApi;

@@ -3,7 +3,4 @@
  * administrators and refusals. {@code CrossOriginPolicy} decides which pages may read a response: those from the
  * {@code HttpAddresses} of the members.
  */
-@InternalApi
 package io.balsa.http.access;
-
-import io.balsa.InternalApi;

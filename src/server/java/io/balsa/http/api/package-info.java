@@ -1,7 +1,4 @@
 /**
  * The routes for keys, commands, locks and the cluster. Each {@code *Routes} class has the handlers of one subject.
  */
-@InternalApi
 package io.balsa.http.api;
-
-import io.balsa.InternalApi;

@@ -3,7 +3,4 @@
  * {@code Gateway}, so any node serves any request. It answers with one of {@code Responses}, or throws an
  * {@code HttpProblem}.
  */
-@InternalApi
 package io.balsa.http.handler;
-
-import io.balsa.InternalApi;

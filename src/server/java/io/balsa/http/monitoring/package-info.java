@@ -3,7 +3,4 @@
  * {@code EventListener} passes the events of the node to {@code EventRing} (the event stream), {@code monitor.Health}
  * (readiness) and {@code NodeMeters} (metrics).
  */
-@InternalApi
 package io.balsa.http.monitoring;
-
-import io.balsa.InternalApi;

@@ -3,7 +3,4 @@
  * {@code SocketStage}, which has the bytes, to {@code ConnectionStage}, which has the requests. Each connection has a
  * slot in the {@code ConnectionTable}.
  */
-@InternalApi
 package io.balsa.http.socket;
-
-import io.balsa.InternalApi;

@@ -4,7 +4,4 @@
  * asks {@code TunnelAccess} and {@code TunnelMemory} before it passes a request to {@code TunnelRequests}, whose
  * answers wait in the {@code TunnelOutbox}. The watches of all tunnels meet in {@code SharedQueries}.
  */
-@InternalApi
 package io.balsa.http.tunnel;
-
-import io.balsa.InternalApi;

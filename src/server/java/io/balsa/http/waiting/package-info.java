@@ -2,7 +2,4 @@
  * Requests that wait for a lock or a change. {@code WaitingRequests} limits their number, {@code WaitLimit} repeats the
  * query of one of them, and {@code Turns} keeps thousands from reading at the same time.
  */
-@InternalApi
 package io.balsa.http.waiting;
-
-import io.balsa.InternalApi;

@@ -5,7 +5,4 @@
  * passes these to the checks, which return a {@code Finding} for each problem. {@code Thresholds} says from which value
  * on something is a problem. {@code src/site/markdown/contributing.md} has the steps for a new finding.
  */
-@InternalApi
 package io.balsa.show.diagnosis;
-
-import io.balsa.InternalApi;

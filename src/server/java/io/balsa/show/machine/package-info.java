@@ -2,7 +2,4 @@
  * The requests, replies and events of typed machines as JSON, for the command line and for HTTP. Neither has the
  * machine's classes. They pass the JSON on byte for byte, so no number loses a digit.
  */
-@InternalApi
 package io.balsa.show.machine;
-
-import io.balsa.InternalApi;

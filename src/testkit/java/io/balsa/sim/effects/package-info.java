@@ -9,7 +9,4 @@
  *
  * <p>A seed lasts a few seconds. {@code TimeLeaps} lets longer timers fire too.
  */
-@InternalApi
 package io.balsa.sim.effects;
-
-import io.balsa.InternalApi;

@@ -7,7 +7,4 @@
  * <p>For a typed machine, {@link Waiters} follow its stashed commands and a {@link SimulatedReader} reads its events.
  * Each of these programs runs in a {@link RecordedClient}. The package {@code effects} checks what they are told.
  */
-@InternalApi
 package io.balsa.sim.machine;
-
-import io.balsa.InternalApi;

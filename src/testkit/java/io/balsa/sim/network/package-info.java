@@ -2,7 +2,4 @@
  * {@link SimNetwork} delivers messages under {@link NetworkConditions}, and can cut each {@link SimRoute}. Checks see
  * the messages through a {@link SimNetwork.Tap}.
  */
-@InternalApi
 package io.balsa.sim.network;
-
-import io.balsa.InternalApi;

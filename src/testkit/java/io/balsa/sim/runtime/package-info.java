@@ -4,7 +4,4 @@
  * is ready, virtual time jumps to the next timer. Each actor belongs to a {@link SimProcess}, which has a clock of its
  * own, and may be paused or killed. A check that fails ends the run with a {@link Violation}.
  */
-@InternalApi
 package io.balsa.sim.runtime;
-
-import io.balsa.InternalApi;

@@ -3,7 +3,4 @@
  * {@link SimLinks} and their disk through a {@link ProcessDisk}, where syncs take time. Production clients reach it
  * through a {@link SimDialer}.
  */
-@InternalApi
 package io.balsa.sim.server;
-
-import io.balsa.InternalApi;
