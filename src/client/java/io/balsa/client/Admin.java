@@ -12,12 +12,12 @@ import io.balsa.protocol.reply.AdminReply.MembersChanged;
 import io.balsa.protocol.reply.AdminReply.Status;
 import io.balsa.protocol.reply.AdminReply.Transferred;
 import io.balsa.threads.TimerThread;
+import io.balsa.threads.Waits;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -308,7 +308,7 @@ public final class Admin {
     private static <T> CompletionStage<T> unknownIf(
             CompletionStage<T> stage, Predicate<Throwable> isDoubtful, UnaryOperator<String> explain) {
         return stage.exceptionallyCompose(failure -> {
-            Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+            Throwable cause = Waits.causeOf(failure);
             return CompletableFuture.failedFuture(
                     isDoubtful.test(cause) ? unknown(explain.apply(cause.getMessage())) : cause);
         });

@@ -7,6 +7,7 @@ import io.balsa.model.LogEntry;
 import io.balsa.protocol.reply.AdminReply.Replica;
 import io.balsa.protocol.reply.AdminReply.Status;
 import io.balsa.threads.TimerThread;
+import io.balsa.threads.Waits;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Collection;
@@ -16,7 +17,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
@@ -215,7 +215,7 @@ public final class LogSubscription implements AutoCloseable {
                         .runtime()
                         .transport()
                         .subscribe(new Subscriber(next, this::onDelivered, cancelled, ended)))
-                .whenComplete((ended, why) -> onEnd(causeOf(why)));
+                .whenComplete((ended, why) -> onEnd(Waits.causeOf(why)));
     }
 
     private synchronized CompletionStage<Void> onDelivered(Delivered delivered) {
@@ -308,9 +308,5 @@ public final class LogSubscription implements AutoCloseable {
         failure = failure.or(() -> Optional.of(cause));
         cancelled.complete(null);
         answer();
-    }
-
-    private static Throwable causeOf(Throwable failure) {
-        return failure instanceof CompletionException ? failure.getCause() : failure;
     }
 }

@@ -6,6 +6,7 @@ import io.balsa.client.RefusedException;
 import io.balsa.client.SessionLostException;
 import io.balsa.client.UnavailableException;
 import io.balsa.threads.Log;
+import io.balsa.threads.Waits;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -170,7 +171,7 @@ final class Operation<T> {
 
     /** Returns the failure of a stage without its wrapper. */
     static RuntimeException unchecked(Throwable failure) {
-        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        Throwable cause = Waits.causeOf(failure);
         return cause instanceof RuntimeException own ? own : new IllegalStateException(cause);
     }
 }

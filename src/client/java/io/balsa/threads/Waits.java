@@ -2,17 +2,19 @@ package io.balsa.threads;
 
 import io.balsa.InternalApi;
 import java.time.Duration;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/** The wait of a {@code close} method. Programs close things on threads that were interrupted to end their work. */
+/** Waits for a stage, and tells why one has failed. */
 @InternalApi
 public final class Waits {
     private Waits() {}
 
     /**
      * Waits until a stage has completed in any way. An interrupt does not end the wait, and the thread keeps it.
+     * A {@code close} method needs this, because programs close things on threads that were interrupted.
      *
      * @return false when the time was over before
      */
@@ -35,5 +37,10 @@ public final class Waits {
             Thread.currentThread().interrupt();
         }
         return completed.getCount() == 0;
+    }
+
+    /** Returns why a stage has failed, without the wrapper that dependent stages add; null for null. */
+    public static Throwable causeOf(Throwable failure) {
+        return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
     }
 }

@@ -6,6 +6,7 @@ import io.balsa.client.OutcomeUnknownException;
 import io.balsa.client.RefusedException;
 import io.balsa.client.UnavailableException;
 import io.balsa.client.delivery.Outcome.Refusal;
+import io.balsa.threads.Waits;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -94,7 +95,7 @@ public final class EventSubscription<E> implements AutoCloseable {
             if (failure == null) {
                 ask(Math.max(begin, last), until, fresh);
             } else {
-                Throwable cause = Polling.causeOf(failure);
+                Throwable cause = Waits.causeOf(failure);
                 fresh.completeExceptionally(
                         cause instanceof OutcomeUnknownException
                                 ? new UnavailableException(cause.getMessage())
@@ -137,7 +138,7 @@ public final class EventSubscription<E> implements AutoCloseable {
                 .thenApply(this::decode)
                 .whenComplete((events, failure) -> {
                     if (failure != null && !Polling.mayPass(client, failure)) {
-                        result.completeExceptionally(Polling.causeOf(failure));
+                        result.completeExceptionally(Waits.causeOf(failure));
                     } else if (failure == null && !events.isEmpty()) {
                         result.complete(events);
                     } else if (System.nanoTime() - until >= 0) {

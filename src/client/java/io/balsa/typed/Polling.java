@@ -4,8 +4,8 @@ import io.balsa.client.BalsaClient;
 import io.balsa.client.OutcomeUnknownException;
 import io.balsa.client.UnavailableException;
 import io.balsa.threads.TimerThread;
+import io.balsa.threads.Waits;
 import java.time.Duration;
-import java.util.concurrent.CompletionException;
 
 /** The pace of a client that repeats a waiting query until it has its answer. */
 final class Polling {
@@ -25,12 +25,8 @@ final class Polling {
 
     /** Returns whether a request that may be repeated has failed for an outage. The failure may be null. */
     static boolean mayPass(BalsaClient client, Throwable failure) {
-        Throwable cause = causeOf(failure);
+        Throwable cause = Waits.causeOf(failure);
         return (cause instanceof UnavailableException || cause instanceof OutcomeUnknownException)
                 && !client.connection().isClosed();
-    }
-
-    static Throwable causeOf(Throwable failure) {
-        return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
     }
 }

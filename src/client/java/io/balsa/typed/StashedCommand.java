@@ -3,6 +3,7 @@ package io.balsa.typed;
 import io.balsa.Applied;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.OutcomeUnknownException;
+import io.balsa.threads.Waits;
 import io.balsa.typed.protocol.EffectRequest;
 import io.balsa.typed.protocol.StashReply;
 import java.time.Duration;
@@ -49,7 +50,7 @@ final class StashedCommand {
                         if (failure == null) {
                             onReply(applied.reply(), askedAt);
                         } else {
-                            onFailure(Polling.causeOf(failure), askedAt);
+                            onFailure(Waits.causeOf(failure), askedAt);
                         }
                     });
         }

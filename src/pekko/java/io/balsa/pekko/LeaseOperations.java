@@ -2,10 +2,10 @@ package io.balsa.pekko;
 
 import io.balsa.client.UnavailableException;
 import io.balsa.coordination.AsyncLocks;
+import io.balsa.threads.Waits;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import java.util.function.Function;
@@ -69,7 +69,7 @@ final class LeaseOperations {
 
         /** Keeps a failure as the cause of the timeout, and returns it without its wrapper. */
         Throwable noteProblem(Throwable failure) {
-            Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+            Throwable cause = Waits.causeOf(failure);
             problem = cause;
             return cause;
         }

@@ -7,6 +7,7 @@ import io.balsa.client.UnavailableException;
 import io.balsa.client.delivery.Outcome.Refusal;
 import io.balsa.threads.QueuedLogger;
 import io.balsa.threads.TimerThread;
+import io.balsa.threads.Waits;
 import io.balsa.typed.Event;
 import io.balsa.typed.EventSubscription;
 import io.balsa.typed.TypedClient;
@@ -58,7 +59,7 @@ final class NamedReader<E> {
     private void read(CompletableFuture<Optional<List<Event<E>>>> result, boolean mayUpgrade) {
         events.next(BalsaStreams.WAIT).whenComplete((some, failure) -> {
             if (failure != null) {
-                onFailure(Replies.causeOf(failure), result, mayUpgrade);
+                onFailure(Waits.causeOf(failure), result, mayUpgrade);
             } else if (some.isEmpty()) {
                 read(result, true);
             } else {

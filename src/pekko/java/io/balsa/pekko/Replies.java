@@ -1,7 +1,7 @@
 package io.balsa.pekko;
 
+import io.balsa.threads.Waits;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -27,10 +27,6 @@ final class Replies {
 
     /** @param failure null for a success */
     static <R> StatusReply<R> status(R value, Throwable failure) {
-        return failure == null ? StatusReply.success(value) : StatusReply.error(causeOf(failure));
-    }
-
-    static Throwable causeOf(Throwable failure) {
-        return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        return failure == null ? StatusReply.success(value) : StatusReply.error(Waits.causeOf(failure));
     }
 }

@@ -2,6 +2,7 @@ package io.balsa.pekko;
 
 import io.balsa.client.Connection;
 import io.balsa.client.UnavailableException;
+import io.balsa.threads.Waits;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
@@ -19,7 +20,7 @@ final class Shutdown {
 
     /** Returns whether a subscription has failed only because the program has closed its node or connection. */
     static boolean isCauseOf(Throwable failure, Connection connection) {
-        return Replies.causeOf(failure) instanceof UnavailableException
+        return Waits.causeOf(failure) instanceof UnavailableException
                 && connection.runtime().isClosedInOrder();
     }
 

@@ -10,9 +10,9 @@ import io.balsa.client.Verification;
 import io.balsa.client.delivery.Outcome;
 import io.balsa.show.Answer;
 import io.balsa.show.ReplicaAnswers;
+import io.balsa.threads.Waits;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -119,7 +119,7 @@ final class ReplicaVerbs {
 
     private static <T> T awaitWork(CompletionStage<T> work) {
         return await(work.exceptionally(failure -> {
-            throw failure(failure instanceof CompletionException ? failure.getCause() : failure);
+            throw failure(Waits.causeOf(failure));
         }));
     }
 

@@ -7,6 +7,7 @@ import io.balsa.protocol.reply.AdminReply.Condition;
 import io.balsa.protocol.reply.AdminReply.Peer;
 import io.balsa.protocol.reply.AdminReply.Status;
 import io.balsa.threads.TimerThread;
+import io.balsa.threads.Waits;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -16,7 +17,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -190,8 +190,7 @@ public final class DiagnosisCollector {
     }
 
     private static Optional<String> refusal(Throwable failure) {
-        Throwable cause =
-                failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        Throwable cause = Waits.causeOf(failure);
         return cause instanceof RefusedException ? Optional.of(cause.getMessage()) : Optional.empty();
     }
 }

@@ -14,6 +14,7 @@ import io.balsa.model.MachineAddress;
 import io.balsa.show.Answer;
 import io.balsa.show.JsonSyntax;
 import io.balsa.show.machine.MachineRefusal.Kind;
+import io.balsa.threads.Waits;
 import io.balsa.typed.EncodedClient;
 import io.balsa.typed.ReaderRequests;
 import io.balsa.typed.protocol.EffectRequest;
@@ -119,7 +120,7 @@ public final class JsonClient {
     }
 
     private static Optional<Refusal> refusalIn(Throwable failure) {
-        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        Throwable cause = Waits.causeOf(failure);
         return cause instanceof RefusedException refused ? Optional.of(refused.refusal()) : Optional.empty();
     }
 
