@@ -4,7 +4,6 @@ import static io.balsa.cli.failure.Blocking.await;
 
 import io.balsa.Applied;
 import io.balsa.Consistency;
-import io.balsa.cli.bulk.BulkFailure;
 import io.balsa.cli.bulk.Export;
 import io.balsa.cli.bulk.Import;
 import io.balsa.cli.bulk.Leases;
@@ -19,11 +18,11 @@ import io.balsa.kv.KvCommand;
 import io.balsa.kv.KvQuery;
 import io.balsa.kv.KvReply;
 import io.balsa.show.Answer;
+import io.balsa.threads.Waits;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Optional;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import picocli.CommandLine.Command;
@@ -177,20 +176,9 @@ final class BulkVerbs {
         ClusterKeys keys = new ClusterKeys(client);
         try {
             work.accept(keys);
-        } catch (BulkFailure failure) {
-            throw keys.withState(new Failure(exitCode(failure.kind()), failure.getMessage(), failure.hint()));
         } catch (Failure failure) {
             throw keys.withState(failure);
         }
-    }
-
-    private static ClientExitCode exitCode(BulkFailure.Kind kind) {
-        return switch (kind) {
-            case USAGE -> ClientExitCode.USAGE;
-            case OVERTAKEN -> ClientExitCode.REFUSED;
-            case UNSAFE -> ClientExitCode.UNSAFE;
-            case DISK_FAILED -> ClientExitCode.STORAGE_FAILED;
-        };
     }
 
     /** The keys of the cluster that the command line names. It counts the writes that were sent and confirmed. */
@@ -234,7 +222,7 @@ final class BulkVerbs {
         }
 
         private static boolean isTooLarge(Throwable failure) {
-            Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+            Throwable cause = Waits.causeOf(failure);
             return cause instanceof RefusedException refused && refused.refusal() == Outcome.Refusal.TOO_LARGE;
         }
 

@@ -119,8 +119,8 @@ final class ArchitectureTest {
                             "tls",
                             "typed",
                             "measure")),
-            Map.entry("cli.offline", List.of("config", "kv", "storage", "show")),
-            Map.entry("cli.failure", List.of("cli.offline", "client", "config", "show")),
+            Map.entry("cli.offline", List.of("cli.failure", "config", "kv", "storage", "show")),
+            Map.entry("cli.failure", List.of("client", "config", "show")),
             Map.entry(
                     "cli.cluster",
                     List.of(
@@ -138,7 +138,7 @@ final class ArchitectureTest {
             Map.entry("cli.program", List.of("cli.failure")),
             Map.entry("cli.bench", List.of()),
             Map.entry("cli.prompt", List.of("config")),
-            Map.entry("cli.bulk", List.of("cli.offline", "kv", "protocol", "show")),
+            Map.entry("cli.bulk", List.of("cli.failure", "cli.offline", "kv", "protocol", "show")),
             Map.entry("http.handler", List.of("client", "config", "coordination", "kv", "protocol", "show", "tls")),
             Map.entry("http.access", List.of("http.handler", "config", "tls")),
             Map.entry("http.socket", List.of("http.handler", "config", "tls")),

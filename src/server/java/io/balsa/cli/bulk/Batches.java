@@ -1,5 +1,7 @@
 package io.balsa.cli.bulk;
 
+import io.balsa.cli.failure.ClientExitCode;
+import io.balsa.cli.failure.Failure;
 import io.balsa.kv.KvCommand;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -111,17 +113,16 @@ final class Batches {
             confirm(submit(batch.subList(0, batch.size() / 2)));
             confirm(submit(batch.subList(batch.size() / 2, batch.size())));
         } else {
-            throw new BulkFailure(
-                    BulkFailure.Kind.USAGE,
+            throw Failure.usage(
                     "the key " + Progress.quoted(first.write().key()) + " and its value need "
                             + command(batch).encode().length + " bytes, more than raft.max-command-size of the nodes",
                     "leave it out, or raise that setting on all nodes and for this client");
         }
     }
 
-    static BulkFailure overtaken() {
-        return new BulkFailure(
-                BulkFailure.Kind.OVERTAKEN,
+    static Failure overtaken() {
+        return new Failure(
+                ClientExitCode.REFUSED,
                 "another client has written one of these keys meanwhile, and its value was kept",
                 "--dry-run shows which keys differ");
     }

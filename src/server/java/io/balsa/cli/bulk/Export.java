@@ -3,7 +3,8 @@ package io.balsa.cli.bulk;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.balsa.InternalApi;
-import io.balsa.cli.bulk.BulkFailure.Kind;
+import io.balsa.cli.failure.ClientExitCode;
+import io.balsa.cli.failure.Failure;
 import io.balsa.cli.offline.DraftFile;
 import io.balsa.kv.KvQuery;
 import io.balsa.kv.KvReply;
@@ -74,7 +75,7 @@ public final class Export {
                 Files.move(draft.path(), target, StandardCopyOption.ATOMIC_MOVE);
             }
         } catch (IOException e) {
-            throw BulkFailure.ofDisk(
+            throw BulkFailures.ofDisk(
                     "cannot write " + file,
                     e,
                     "check its folder, the free space and the permissions; no file was changed");
@@ -87,11 +88,11 @@ public final class Export {
             return;
         }
         if (!Files.isRegularFile(file)) {
-            throw new BulkFailure(
-                    Kind.USAGE, file + " is no file", "name a file; without --file the export goes to standard output");
+            throw Failure.usage(file + " is no file", "name a file; without --file the export goes to standard output");
         }
         if (!overwrites) {
-            throw new BulkFailure(Kind.UNSAFE, file + " exists", "name another file, or replace it with --overwrite");
+            throw new Failure(
+                    ClientExitCode.UNSAFE, file + " exists", "name another file, or replace it with --overwrite");
         }
     }
 
@@ -134,8 +135,8 @@ public final class Export {
 
     private String head(boolean knowsExpiries) {
         if (!knowsExpiries && needsExpiries) {
-            throw new BulkFailure(
-                    Kind.UNSAFE,
+            throw new Failure(
+                    ClientExitCode.UNSAFE,
                     "this cluster is below format level 5, and cannot say which keys expire",
                     "upgrade all nodes; or give --without-expiries, and an import makes all keys stay for ever");
         }
@@ -151,8 +152,8 @@ public final class Export {
         }
     }
 
-    private static BulkFailure notWhole(IOException cause) {
-        return BulkFailure.ofDisk(
+    private static Failure notWhole(IOException cause) {
+        return BulkFailures.ofDisk(
                 "the export on standard output is not whole",
                 cause,
                 "discard it; check the program that reads it, or the free space");

@@ -2,6 +2,8 @@ package io.balsa.cli.bulk;
 
 import io.balsa.InternalApi;
 import io.balsa.cli.bulk.PresentPairs.Found;
+import io.balsa.cli.failure.ClientExitCode;
+import io.balsa.cli.failure.Failure;
 import io.balsa.kv.KvCommand;
 import io.balsa.kv.KvReply.Listed;
 import io.balsa.show.Answer;
@@ -52,12 +54,12 @@ public final class Import {
     /** Imports a file or a named pipe. */
     public Answer run(Path file) {
         if (!Files.exists(file) || Files.isDirectory(file)) {
-            throw BulkFailure.badInput("there is no file " + file, "name a file, or give - for standard input");
+            throw BulkFailures.badInput("there is no file " + file, "name a file, or give - for standard input");
         }
         try (InputStream in = new FileInputStream(file.toFile())) {
             return run(file.toString(), in);
         } catch (IOException e) {
-            throw BulkFailure.ofDisk("cannot read " + file, e, "check the permissions");
+            throw BulkFailures.ofDisk("cannot read " + file, e, "check the permissions");
         }
     }
 
@@ -117,8 +119,8 @@ public final class Import {
 
     private void requireNoConflict() {
         if (hasConflict()) {
-            throw new BulkFailure(
-                    BulkFailure.Kind.UNSAFE,
+            throw new Failure(
+                    ClientExitCode.UNSAFE,
                     "this would overwrite " + Progress.keys(different) + " with another value or expiry, the first is "
                             + Progress.quoted(firstDifferent) + "; nothing was imported",
                     "--dry-run lists them; choose --overwrite, --keep-existing, or --to-prefix PREFIX");

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
+import io.balsa.cli.failure.Failure;
 import io.balsa.show.JsonSyntax;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
@@ -41,7 +42,7 @@ final class JsonInput extends FilterInputStream {
     JsonParser parser(int maxValueBytes) throws IOException {
         in.mark(GZIP.length);
         if (Arrays.equals(in.readNBytes(GZIP.length), GZIP)) {
-            throw BulkFailure.badInput(name + " is compressed", "gunzip -c FILE | client.sh import -");
+            throw BulkFailures.badInput(name + " is compressed", "gunzip -c FILE | client.sh import -");
         }
         in.reset();
         int longest = (int) Math.min(Integer.MAX_VALUE, 4L * maxValueBytes + Short.MAX_VALUE);
@@ -74,20 +75,20 @@ final class JsonInput extends FilterInputStream {
     }
 
     /** Returns the failure for an exception of the parser, whose message speaks of its own classes and features. */
-    BulkFailure failure(String place, IOException cause, boolean isInFirstDocument) {
+    Failure failure(String place, IOException cause, boolean isInFirstDocument) {
         if (cause instanceof StreamConstraintsException) {
-            return BulkFailure.badInput(place + ": a text is longer than any value may be", RAISE_LIMIT);
+            return BulkFailures.badInput(place + ": a text is longer than any value may be", RAISE_LIMIT);
         } else if (cause instanceof JsonProcessingException && hasEnded) {
-            return BulkFailure.badInput(
+            return BulkFailures.badInput(
                     place + ": the input ends before its JSON does",
                     "if it was cut short, export or copy it again; else look for a missing bracket or quotation mark");
         } else if (cause instanceof JsonProcessingException || cause instanceof CharConversionException) {
             Optional<String> flaw = isInFirstDocument ? flawInHead() : Optional.empty();
-            return BulkFailure.badInput(
+            return BulkFailures.badInput(
                     flaw.map(found -> name + ", " + found).orElse(place + ": this is not JSON in UTF-8 or UTF-16"),
                     "look at the commas, quotation marks and brackets there; " + FORMATS);
         }
-        return BulkFailure.ofDisk("cannot read " + name, cause, "check the file; nothing was imported");
+        return BulkFailures.ofDisk("cannot read " + name, cause, "check the file; nothing was imported");
     }
 
     /** Returns the place and the cause of the first mistake, if all that was read is at hand and is not UTF-16. */

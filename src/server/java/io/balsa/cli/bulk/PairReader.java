@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
+import io.balsa.cli.failure.Failure;
 import io.balsa.kv.KvReply.Listed;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -57,7 +58,7 @@ final class PairReader {
         try {
             parser = input.parser(maxValueBytes);
             if (parser.nextToken() == null) {
-                throw BulkFailure.badInput(input.name() + " is empty", "check the program that has written it");
+                throw BulkFailures.badInput(input.name() + " is empty", "check the program that has written it");
             }
             inFirstDocument = true;
             do {
@@ -68,7 +69,7 @@ final class PairReader {
             throw input.failure(placeOf(e), e, inFirstDocument);
         }
         if (isPartial) {
-            throw BulkFailure.badInput(
+            throw BulkFailures.badInput(
                     input.name() + " has only a part of the keys: its \"more\" or \"next\" says so",
                     "get them without --limit, or append the other pages; to import just these, remove that field");
         }
@@ -179,7 +180,7 @@ final class PairReader {
         withValue = 0;
         readRecords(Optional.of(Format.ETCD));
         if (records > before && withValue == 0) {
-            throw BulkFailure.badInput(
+            throw BulkFailures.badInput(
                     "no key in " + input.name() + " has a value, as after etcdctl get --keys-only",
                     "get them without --keys-only; if all values are empty, say so: jq '.kvs[].value = \"\"'");
         }
@@ -212,7 +213,7 @@ final class PairReader {
             withValue += fields.containsKey(Format.VALUE) ? 1 : 0;
             return format.pair(fields);
         } catch (Format.Mistake mistake) {
-            throw BulkFailure.badInput(place() + ": " + mistake.getMessage(), "correct this record, or remove it");
+            throw BulkFailures.badInput(place() + ": " + mistake.getMessage(), "correct this record, or remove it");
         }
     }
 
@@ -253,8 +254,8 @@ final class PairReader {
         return fields;
     }
 
-    private BulkFailure mistake(String cause, String hint) {
-        return BulkFailure.badInput(here(parser.currentTokenLocation()) + ": " + cause, hint);
+    private Failure mistake(String cause, String hint) {
+        return BulkFailures.badInput(here(parser.currentTokenLocation()) + ": " + cause, hint);
     }
 
     private String placeOf(IOException failure) {

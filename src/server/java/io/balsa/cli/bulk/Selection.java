@@ -1,5 +1,7 @@
 package io.balsa.cli.bulk;
 
+import io.balsa.cli.failure.ClientExitCode;
+import io.balsa.cli.failure.Failure;
 import io.balsa.kv.KvCommand;
 import io.balsa.kv.KvReply.Listed;
 import io.balsa.protocol.Request;
@@ -36,8 +38,8 @@ final class Selection {
     long read() {
         reader.read(maxValueBytes).forEach(warning -> output.remark("warning: " + warning));
         if (leased > 0 && options.leases().isEmpty()) {
-            throw new BulkFailure(
-                    BulkFailure.Kind.UNSAFE,
+            throw new Failure(
+                    ClientExitCode.UNSAFE,
                     "the input does not say when its keys with a lease or a session end: " + Progress.keys(leased)
                             + ", the first is " + Progress.quoted(firstLeased) + "; nothing was imported",
                     "--leases skip leaves them out, --leases 60s lets them expire, --leases forever lets them stay");
@@ -69,7 +71,7 @@ final class Selection {
     private void select(Listed pair, OptionalLong ttlMillis) {
         byte[] key = renamed(pair.key());
         if (key.length == 0 || key.length > KvCommand.MAX_KEY_BYTES) {
-            throw BulkFailure.badInput(
+            throw BulkFailures.badInput(
                     reader.place() + ": the key would have " + key.length + " bytes, and must have 1 to "
                             + KvCommand.MAX_KEY_BYTES,
                     "correct this record, or remove it");
@@ -77,7 +79,7 @@ final class Selection {
         Listed renamed = new Listed(key, pair.value(), pair.valueBytes(), ttlMillis);
         long room = (long) maxValueBytes + Request.ROOM - Batches.bytesAlone(Import.command(renamed));
         if (room < 0) {
-            throw BulkFailure.badInput(
+            throw BulkFailures.badInput(
                     reader.place() + ": the value of " + Progress.quoted(pair.key()) + " has " + pair.value().length
                             + " bytes, and at most " + (pair.value().length + room) + " are allowed",
                     JsonInput.RAISE_LIMIT);

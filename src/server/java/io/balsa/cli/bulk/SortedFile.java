@@ -1,5 +1,6 @@
 package io.balsa.cli.bulk;
 
+import io.balsa.cli.failure.Failure;
 import io.balsa.kv.KvReply.Listed;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
@@ -173,8 +174,8 @@ final class SortedFile implements AutoCloseable {
         }
     }
 
-    private static BulkFailure failure(IOException cause) {
-        return BulkFailure.ofDisk(
+    private static Failure failure(IOException cause) {
+        return BulkFailures.ofDisk(
                 "cannot keep the input in the folder " + System.getProperty("java.io.tmpdir"),
                 cause,
                 "free space there, or name another folder with JAVA_OPTS=-Djava.io.tmpdir=FOLDER");

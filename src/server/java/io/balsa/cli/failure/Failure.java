@@ -2,7 +2,6 @@ package io.balsa.cli.failure;
 
 import com.typesafe.config.ConfigException;
 import io.balsa.InternalApi;
-import io.balsa.cli.offline.OfflineFailure;
 import io.balsa.client.OutcomeUnknownException;
 import io.balsa.client.RefusedException;
 import io.balsa.client.UnavailableException;
@@ -72,9 +71,6 @@ public final class Failure extends RuntimeException {
         if (cause instanceof Output.NotWritten full) {
             return notWritten(full);
         }
-        if (cause instanceof OfflineFailure offline) {
-            return new Failure(exit(offline.kind()), offline.getMessage(), offline.hint());
-        }
         if (cause instanceof BadConfigException bad) {
             return badConfig(bad);
         }
@@ -84,16 +80,6 @@ public final class Failure extends RuntimeException {
     private static Failure internal(Throwable cause) {
         return new Failure(
                 ClientExitCode.INTERNAL, "internal error: " + cause, "please report it, with the verb you used");
-    }
-
-    private static ClientExitCode exit(OfflineFailure.Kind kind) {
-        return switch (kind) {
-            case USAGE -> ClientExitCode.USAGE;
-            case UNAVAILABLE -> ClientExitCode.UNAVAILABLE;
-            case CORRUPT -> ClientExitCode.CORRUPTION;
-            case UNSAFE -> ClientExitCode.UNSAFE;
-            case DISK_FAILED -> ClientExitCode.STORAGE_FAILED;
-        };
     }
 
     private static Failure badConfig(BadConfigException bad) {

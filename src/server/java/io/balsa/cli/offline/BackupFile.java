@@ -1,5 +1,6 @@
 package io.balsa.cli.offline;
 
+import io.balsa.cli.failure.Failure;
 import io.balsa.model.OperatingSystem;
 import io.balsa.storage.StorageException;
 import java.io.IOException;
@@ -37,11 +38,11 @@ record BackupFile(Path path, Type type) {
         MISSING
     }
 
-    /** @throws OfflineFailure when no backup can be written there */
+    /** @throws Failure when no backup can be written there */
     static BackupFile toWrite(Path path) {
         BackupFile file = of(path, "1");
         if (file.type == Type.MISSING && Files.isSymbolicLink(path)) {
-            throw OfflineFailure.usage("the link " + path + " leads to nothing", "remove it, or name the file itself");
+            throw Failure.usage("the link " + path + " leads to nothing", "remove it, or name the file itself");
         }
         return file.isStandardOutput() ? new BackupFile(path, Type.STANDARD) : file;
     }
@@ -55,11 +56,11 @@ record BackupFile(Path path, Type type) {
         }
     }
 
-    /** @throws OfflineFailure when there is nothing to read */
+    /** @throws Failure when there is nothing to read */
     static BackupFile toRead(Path path) {
         BackupFile file = of(path, "0");
         if (file.type == Type.MISSING) {
-            throw OfflineFailure.usage(
+            throw Failure.usage(
                     "there is no file " + path + ", or its folder is closed to this user",
                     "client.sh backup save " + path + " makes one");
         }
@@ -87,7 +88,7 @@ record BackupFile(Path path, Type type) {
         }
         // Any other descriptor is one of Java's, and leads to a jar or to the JDK.
         if (!List.of(System.getProperty(CALLERS, "").split(" ")).contains(descriptor.get())) {
-            throw OfflineFailure.usage(
+            throw Failure.usage(
                     path + " is no descriptor that was opened for a backup",
                     "give - and use a pipe: sudo and ssh pass on only the standard streams");
         }
@@ -98,7 +99,7 @@ record BackupFile(Path path, Type type) {
         if (OperatingSystem.isWindows()
                 || Files.isDirectory(path)
                 || ((int) Files.getAttribute(path, "unix:mode") & TYPE_BITS) != PIPE_BITS) {
-            throw OfflineFailure.usage(
+            throw Failure.usage(
                     path + " is a folder or a device", "name a file or a pipe, or give - for the standard stream");
         }
         return Type.PIPE;

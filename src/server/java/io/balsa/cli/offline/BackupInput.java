@@ -1,6 +1,7 @@
 package io.balsa.cli.offline;
 
-import io.balsa.cli.offline.OfflineFailure.Kind;
+import io.balsa.cli.failure.ClientExitCode;
+import io.balsa.cli.failure.Failure;
 import io.balsa.show.Console;
 import io.balsa.storage.CorruptionException;
 import io.balsa.storage.StorageException;
@@ -27,7 +28,7 @@ final class BackupInput {
     private final Console console;
     private final String name;
 
-    /** @throws OfflineFailure when there is nothing to read */
+    /** @throws Failure when there is nothing to read */
     BackupInput(Path typed, Console console) {
         this.file = BackupFile.toRead(typed);
         this.console = console;
@@ -37,7 +38,7 @@ final class BackupInput {
     /**
      * Reads and checks every byte.
      *
-     * @throws OfflineFailure when they are not a whole backup
+     * @throws Failure when they are not a whole backup
      */
     Backup.Summary check() {
         try {
@@ -101,7 +102,7 @@ final class BackupInput {
 
     private InputStream standardInput() {
         return console.input()
-                .orElseThrow(() -> OfflineFailure.usage(
+                .orElseThrow(() -> Failure.usage(
                         "standard input is a terminal, or brings the verbs",
                         "name a file, or use a pipe: gzip -dc FILE | client.sh backup inspect -"));
     }
@@ -126,12 +127,12 @@ final class BackupInput {
     }
 
     /** The words are about the copy, and say nothing of the cluster that it came from. */
-    private OfflineFailure notWhole(CorruptionException damage) {
+    private Failure notWhole(CorruptionException damage) {
         String hint = damage.offset() == 0
                 ? "check the command that made it; unpack a compressed one: gzip -dc FILE | client.sh backup inspect -"
                 : "this copy was cut or changed; use another, or make a new one: client.sh backup save FILE";
-        return new OfflineFailure(
-                Kind.CORRUPT,
+        return new Failure(
+                ClientExitCode.CORRUPTION,
                 name + " is not a whole backup: " + damage.reason() + " (at byte " + damage.offset() + ")",
                 hint);
     }

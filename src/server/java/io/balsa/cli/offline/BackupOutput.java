@@ -1,6 +1,7 @@
 package io.balsa.cli.offline;
 
-import io.balsa.cli.offline.OfflineFailure.Kind;
+import io.balsa.cli.failure.ClientExitCode;
+import io.balsa.cli.failure.Failure;
 import io.balsa.show.Output;
 import io.balsa.storage.FileDisk;
 import io.balsa.storage.StorageException;
@@ -38,7 +39,7 @@ final class BackupOutput {
 
     private static Backup.Summary print(Source source, Output output) {
         if (output.isTerminal()) {
-            throw OfflineFailure.usage(
+            throw Failure.usage(
                     "standard output is a terminal, and a backup is no text",
                     "client.sh backup save FILE, or client.sh backup save - | PROGRAM");
         }
@@ -77,9 +78,9 @@ final class BackupOutput {
         }
     }
 
-    private static OfflineFailure notWhole(String name, IOException cause) {
-        return new OfflineFailure(
-                Kind.DISK_FAILED,
+    private static Failure notWhole(String name, IOException cause) {
+        return new Failure(
+                ClientExitCode.STORAGE_FAILED,
                 new StorageException("the backup in " + name + " is not whole", cause).getMessage(),
                 "discard it; check the program that reads it, or the free space and the permissions");
     }

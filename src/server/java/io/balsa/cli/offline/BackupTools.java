@@ -1,7 +1,8 @@
 package io.balsa.cli.offline;
 
 import io.balsa.InternalApi;
-import io.balsa.cli.offline.OfflineFailure.Kind;
+import io.balsa.cli.failure.ClientExitCode;
+import io.balsa.cli.failure.Failure;
 import io.balsa.config.NodeConfig;
 import io.balsa.config.Settings;
 import io.balsa.model.Configuration;
@@ -77,8 +78,8 @@ public final class BackupTools {
             try {
                 return cluster.downloadBackup(writer);
             } catch (CorruptionException damage) {
-                throw new OfflineFailure(
-                        Kind.UNAVAILABLE,
+                throw new Failure(
+                        ClientExitCode.UNAVAILABLE,
                         "the backup was changed on its way from the leader: " + damage.reason(),
                         "try again; if it happens again, check the proxies and the network in between");
             }
@@ -173,8 +174,8 @@ public final class BackupTools {
 
         private void requireNewClusterId(String cluster) {
             if (clusterId.equals(cluster)) {
-                throw new OfflineFailure(
-                        Kind.UNSAFE,
+                throw new Failure(
+                        ClientExitCode.UNSAFE,
                         "the backup is from cluster \"" + cluster + "\" itself, whose nodes could mix with the new"
                                 + " ones",
                         "give the new cluster another name: --new-cluster-id " + cluster + "-2");
@@ -222,8 +223,8 @@ public final class BackupTools {
             return settings.bootstrap();
         }
 
-        private static OfflineFailure usage(String message) {
-            return OfflineFailure.usage(message, "client.sh backup restore --help");
+        private static Failure usage(String message) {
+            return Failure.usage(message, "client.sh backup restore --help");
         }
     }
 

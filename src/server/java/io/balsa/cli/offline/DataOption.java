@@ -1,5 +1,6 @@
 package io.balsa.cli.offline;
 
+import io.balsa.cli.failure.Failure;
 import io.balsa.storage.Disk;
 import io.balsa.storage.FileDisk;
 import io.balsa.storage.StorageIdentity;
@@ -36,11 +37,11 @@ final class DataOption {
     /**
      * Returns the data folder.
      *
-     * @throws OfflineFailure when there is none, or more than one
+     * @throws Failure when there is none, or more than one
      */
     Path found() {
         if (!Files.isDirectory(folder)) {
-            throw OfflineFailure.usage(
+            throw Failure.usage(
                     "there is no folder " + folder, "name raft.data-dir/NODE/GROUP, as in --data data/node-1/main");
         }
         List<Path> dataFoldersBelow = dataFoldersBelow();
@@ -49,7 +50,7 @@ final class DataOption {
         }
         if (dataFoldersBelow.size() > 1) {
             String names = dataFoldersBelow.stream().map(Path::toString).collect(Collectors.joining(", "));
-            throw OfflineFailure.usage(
+            throw Failure.usage(
                     "there are " + dataFoldersBelow.size() + " data folders in " + folder,
                     "name one of them: " + names);
         }

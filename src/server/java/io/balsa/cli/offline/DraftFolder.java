@@ -1,5 +1,7 @@
 package io.balsa.cli.offline;
 
+import io.balsa.cli.failure.ClientExitCode;
+import io.balsa.cli.failure.Failure;
 import io.balsa.model.NodeId;
 import io.balsa.storage.Disk;
 import io.balsa.storage.FileDisk;
@@ -27,7 +29,7 @@ final class DraftFolder {
      * Returns a draft of a node's data folder.
      *
      * @param typed the data folder itself, or {@code raft.data-dir}
-     * @throws OfflineFailure when the folder or a draft of it has files already
+     * @throws Failure when the folder or a draft of it has files already
      */
     static DraftFolder at(Path typed, NodeId node, String group) {
         Path whole = typed.toAbsolutePath().normalize();
@@ -68,7 +70,7 @@ final class DraftFolder {
         }
         try (Stream<Path> files = Files.list(folder)) {
             if (files.findAny().isPresent()) {
-                throw new OfflineFailure(OfflineFailure.Kind.UNSAFE, "the folder " + folder + " is not empty", hint);
+                throw new Failure(ClientExitCode.UNSAFE, "the folder " + folder + " is not empty", hint);
             }
         } catch (IOException e) {
             throw new StorageException("cannot look into the folder " + folder, e);

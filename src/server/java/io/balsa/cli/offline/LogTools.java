@@ -1,6 +1,7 @@
 package io.balsa.cli.offline;
 
 import io.balsa.InternalApi;
+import io.balsa.cli.failure.Failure;
 import io.balsa.show.Answer;
 import io.balsa.show.Console;
 import io.balsa.show.EntryLine;
@@ -40,7 +41,7 @@ public final class LogTools {
         @Override
         void run(Console console) {
             if (from < 1 || to < from) {
-                throw OfflineFailure.usage(
+                throw Failure.usage(
                         "no entry can be in that range", "the log begins at index 1; --to is not below --from");
             }
             try (FolderCheck log = FolderCheck.of(data.disk())) {

@@ -1,7 +1,8 @@
 package io.balsa.cli.offline;
 
 import io.balsa.InternalApi;
-import io.balsa.cli.offline.OfflineFailure.Kind;
+import io.balsa.cli.failure.ClientExitCode;
+import io.balsa.cli.failure.Failure;
 import io.balsa.config.NodeConfig;
 import io.balsa.config.Settings;
 import io.balsa.model.Configuration;
@@ -72,8 +73,8 @@ public final class Recover extends OfflineVerb {
         }
         console.print(Answer.of(json, table));
         if (!writes && !dryRun) {
-            throw new OfflineFailure(
-                    Kind.UNSAFE,
+            throw new Failure(
+                    ClientExitCode.UNSAFE,
                     "nothing was changed: this can lose commands that a majority had acknowledged",
                     "--i-accept-data-loss makes the change; --dry-run only shows it");
         }
@@ -104,8 +105,8 @@ public final class Recover extends OfflineVerb {
     private static void requireUsable(FolderCheck found, StorageOptions options) {
         found.requireOwner(options);
         if (found.last().index() == 0 && found.history().settled()) {
-            throw new OfflineFailure(
-                    Kind.UNSAFE,
+            throw new Failure(
+                    ClientExitCode.UNSAFE,
                     "nothing was changed: " + found + " has no log, but its node has heard of a cluster with one",
                     "check that its volume is mounted, or recover a node that still has its data");
         }
@@ -147,7 +148,7 @@ public final class Recover extends OfflineVerb {
                 .collect(Collectors.joining(", "));
     }
 
-    private static OfflineFailure usage(String message) {
-        return OfflineFailure.usage(message, "name it with --config CONF; its raft.peers must be the new members");
+    private static Failure usage(String message) {
+        return Failure.usage(message, "name it with --config CONF; its raft.peers must be the new members");
     }
 }

@@ -3,7 +3,8 @@ package io.balsa.cli.offline;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.cli.offline.OfflineFailure.Kind;
+import io.balsa.cli.failure.ClientExitCode;
+import io.balsa.cli.failure.Failure;
 import io.balsa.model.NodeId;
 import io.balsa.show.Answer;
 import io.balsa.show.Console;
@@ -119,8 +120,8 @@ final class BackupJobsTest {
         Stream.of(damaged, Arrays.copyOf(whole, whole.length - 1))
                 .forEach(bytes -> assertThatThrownBy(() -> save(file, List.of(() -> bytes)))
                         .hasMessageContaining("on its way")
-                        .isInstanceOfSatisfying(OfflineFailure.class, failure -> assertThat(failure.kind())
-                                .isEqualTo(Kind.UNAVAILABLE)));
+                        .isInstanceOfSatisfying(Failure.class, failure -> assertThat(failure.exitCode())
+                                .isEqualTo(ClientExitCode.UNAVAILABLE)));
 
         assertThat(file).hasContent("yesterday");
         assertThat(shelf.toFile().list()).containsExactly("shop");
