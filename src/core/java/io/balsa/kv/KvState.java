@@ -57,11 +57,6 @@ final class KvState {
         return Optional.ofNullable(pairs.find(key));
     }
 
-    /** Returns the pairs for reading. The state must not change during an iteration. */
-    SortedPairs pairs() {
-        return pairs;
-    }
-
     /** Returns all tables for reading. */
     KvTables<? extends SortedPairs> tables() {
         return tables;

@@ -1,9 +1,7 @@
 package io.balsa.protocol;
 
-import io.balsa.Consistency;
 import io.balsa.InternalApi;
 import io.balsa.protocol.reply.WaitingListReply;
-import java.util.Optional;
 
 /**
  * The request numbers of the queries of one client that wait at a server. The client asks for them to notice that a
@@ -16,17 +14,6 @@ import java.util.Optional;
 @InternalApi
 public final class WaitingList {
     private WaitingList() {}
-
-    public static ClientRequest.Query question(Target target, long request, Client client) {
-        return new ClientRequest.Query(
-                target,
-                request,
-                client,
-                Consistency.LINEARIZABLE,
-                ClientRequest.Query.ANY_AGE,
-                new byte[0][],
-                Optional.of(0L));
-    }
 
     public static boolean isQuestion(ClientRequest.Query query) {
         return query.queries().length == 0 && query.waitMillis().isPresent();

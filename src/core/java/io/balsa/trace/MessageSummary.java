@@ -9,10 +9,7 @@ import io.balsa.protocol.PreVote;
 import io.balsa.protocol.RaftMessage;
 import io.balsa.protocol.RequestVote;
 import io.balsa.protocol.Rpc;
-import io.balsa.protocol.reply.ClientReply;
 import java.util.Arrays;
-import java.util.List;
-import java.util.stream.LongStream;
 
 /** Describes a message for readers who know Raft: its kind, and the fields of Figure 2. */
 @InternalApi
@@ -37,24 +34,6 @@ public final class MessageSummary {
             return request(request);
         }
         return kind(message.getClass().getSimpleName());
-    }
-
-    /** Returns the kind, then the fields of the message. */
-    public static Fields describe(ClientReply reply) {
-        Fields fields = kind(reply.getClass().getSimpleName()).with("request", reply.request());
-        if (reply instanceof ClientReply.Submitted submitted) {
-            return fields.with("statuses", List.of(submitted.statuses()))
-                    .with("indexes", LongStream.of(submitted.indexes()).boxed().toList());
-        } else if (reply instanceof ClientReply.SessionOpened opened) {
-            return fields.with("session", opened.session());
-        } else if (reply instanceof ClientReply.Queried queried) {
-            return fields.with("appliedIndex", queried.appliedIndex()).with("answers", queried.answers().length);
-        } else if (reply instanceof ClientReply.Rejected rejected) {
-            return fields.with("reason", rejected.reason()).with("leader", rejected.leader());
-        } else if (reply instanceof ClientReply.TooOld old) {
-            return fields.with("ageMillis", old.ageMillis());
-        }
-        return fields;
     }
 
     /** Returns a text for people. Leaves out the term when it is the server's own. */

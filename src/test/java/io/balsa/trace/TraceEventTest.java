@@ -19,6 +19,7 @@ import io.balsa.protocol.Rpc;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.TimeoutNow;
 import io.balsa.protocol.reply.ClientReply;
+import io.balsa.sim.fixture.SimEventDetails;
 import io.balsa.trace.EventDetails.Sent;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -138,10 +139,10 @@ final class TraceEventTest {
                 .endsWith("\"event\":\"receive\",\"message\":{\"kind\":\"Query\",\"request\":4,"
                         + "\"consistency\":\"STALE\",\"queries\":2}}");
         ClientReply.Status[] statuses = {ClientReply.Status.DONE};
-        assertThat(MessageSummary.text(MessageSummary.describe(
+        assertThat(MessageSummary.text(SimEventDetails.describe(
                         new ClientReply.Submitted(4, statuses, new long[] {9}, new byte[1][0]))))
                 .isEqualTo("Submitted request=4 statuses=[DONE] indexes=[9]");
-        assertThat(MessageSummary.text(MessageSummary.describe(
+        assertThat(MessageSummary.text(SimEventDetails.describe(
                         new ClientReply.Rejected(4, ClientReply.Reason.BUSY, Optional.of("there")))))
                 .isEqualTo("Rejected request=4 reason=BUSY leader=there");
     }

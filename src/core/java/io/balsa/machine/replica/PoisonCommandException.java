@@ -11,28 +11,16 @@ public final class PoisonCommandException extends IllegalStateException {
     private static final String OF_A_TIMER = ". A timer takes two skips: after the first the due timers fire one at"
             + " each entry, and the second puts the one that fails off by a day";
 
-    private final long index;
     private final String problem;
 
     PoisonCommandException(long index, String machine, Throwable cause) {
         super(problem(index, machine, cause) + ". " + nextStep(index), cause);
-        this.index = index;
         this.problem = problem(index, machine, cause);
-    }
-
-    /** The index of the command. */
-    public long index() {
-        return index;
     }
 
     /** Says which machine has failed at which index, and how. */
     public String problem() {
         return problem;
-    }
-
-    /** Says what the operator can do. */
-    public String nextStep() {
-        return nextStep(index);
     }
 
     private static String problem(long index, String machine, Throwable cause) {

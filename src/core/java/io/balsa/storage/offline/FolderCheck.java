@@ -120,13 +120,6 @@ public final class FolderCheck implements AutoCloseable {
         return new StorageOptions("", "", NodeId.of("unknown"), true, PAGE_BYTES, 0, () -> 0);
     }
 
-    /**
-     * Returns whether the folder was never used: its creation was interrupted, and the next server start repeats it.
-     */
-    public boolean fresh() {
-        return storage.fresh();
-    }
-
     public StorageIdentity identity() {
         return storage.identity();
     }

@@ -86,7 +86,7 @@ final class SimDiskTest {
         disk.link("file", "store/files/link");
         disk.flip("file", 0, 1);
 
-        assertThat(disk.usedBytes()).isEqualTo(1);
+        assertThat(disk.isSameFile("file", "store/files/link")).isTrue();
         assertThatThrownBy(() -> disk.link("file", "store/files/link")).isInstanceOf(IOException.class);
         disk.delete("file");
         assertThat(disk.bytes("store/files/link")).containsExactly(3);

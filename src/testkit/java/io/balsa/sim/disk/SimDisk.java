@@ -221,11 +221,6 @@ public final class SimDisk implements Disk {
         return List.copyOf(names.keySet());
     }
 
-    /** The size of all files together, in bytes. A file with several names counts once. */
-    public long usedBytes() {
-        return names.values().stream().distinct().mapToLong(SimFile::size).sum();
-    }
-
     /** Whether two names are hard links to one file. */
     public boolean isSameFile(String name, String other) {
         return existing(name).equals(existing(other));

@@ -163,10 +163,6 @@ public final class SimRuntime {
         return traceHash;
     }
 
-    public SplittableRandom random() {
-        return random;
-    }
-
     /** Makes a task ready to run. All executors call this. */
     public void execute(Runnable task) {
         checkThread();
