@@ -82,6 +82,7 @@ has_failed() { (($(field "pod/$1" '.status.containerStatuses[0].restartCount') >
 is() { [ "$(field "$1" "$2")" = "$3" ]; }
 is_ready() { is "pod/$1" '.status.conditions[?(@.type=="Ready")].status' True; }
 is_unready() { ! is_ready "$1"; }
+is_waiting() { [ -n "$(field "pod/$1" '.status.containerStatuses[0].state.waiting.reason')" ]; }
 
 # has_settled COUNT: that many pods are ready, of the newest revision, and not about to stop.
 has_settled() {
@@ -107,7 +108,7 @@ settle() {
 # break_pod POD: a pod with an image that does not exist stays down until it is deleted.
 break_pod() {
     k set image "pod/$1" balsa=localhost/balsa:missing >/dev/null
-    await "$1 is down" is "pod/$1" '.status.containerStatuses[0].state.waiting.reason' ImagePullBackOff
+    await "$1 is down" is_waiting "$1"
 }
 
 # restart_node POD: ends the node, and waits until the same pod serves again.
