@@ -123,10 +123,13 @@ step_rollback() {
     check_service
 }
 
-# The first pod of the rollout is not ready without the other two.
+# The first pod of the rollout is not ready without the other two. The second one does not stop by itself.
 step_no_majority() {
     break_pod balsa-0
-    break_pod balsa-1
+    k set image pod/balsa-1 balsa=localhost/balsa:missing >/dev/null
+    await "balsa-1 waits" logged balsa-1 'the majority needs it'
+    k exec balsa-1 -- sh -c 'kill 1'
+    await "balsa-1 is down" is_waiting balsa-1
     change "$(new_setting)"
     settle 3
     check_after_outage
