@@ -36,7 +36,7 @@ final class AwaitVoteVerb extends Verb {
     @Parameters(index = "0", paramLabel = "ID", description = "The name of the pod.")
     private String id;
 
-    @Parameters(index = "1", paramLabel = "REF", description = "The address of its node.")
+    @Parameters(index = "1", paramLabel = "REF", description = "The address of its node, as HOST:PORT.")
     private String address;
 
     private long committedBefore = Long.MAX_VALUE;

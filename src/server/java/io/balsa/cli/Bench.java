@@ -28,7 +28,10 @@ final class Bench extends Verb {
             description = "Number of clients, each with its own key; default: 10.")
     private int clients = 10;
 
-    @Option(names = "--in-flight", paramLabel = "K", description = "Puts in flight per client; default: 1.")
+    @Option(
+            names = "--in-flight",
+            paramLabel = "K",
+            description = "Puts in flight per client, up to 65000 for all together; default: 1.")
     private int inFlight = 1;
 
     @Option(names = "--size", paramLabel = "B", description = "Size of each value, in bytes; default: 100.")

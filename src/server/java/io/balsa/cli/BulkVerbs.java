@@ -44,7 +44,7 @@ final class BulkVerbs {
                 "It leaves out keys that end with a session. While clients write, it is not one moment of the store."
             })
     static final class ExportVerb extends Verb {
-        @Parameters(paramLabel = "PREFIX", arity = "0..1", description = "Default: all keys.")
+        @Parameters(paramLabel = "PREFIX", arity = "0..1", description = "How the keys begin; default: all keys.")
         private Optional<String> prefix = Optional.empty();
 
         @Option(names = "--prefix", paramLabel = "PREFIX", description = "The same as PREFIX.")
@@ -91,7 +91,10 @@ final class BulkVerbs {
                 "It writes nothing if the input has a mistake, or if a key has another value. It can be repeated."
             })
     static final class ImportVerb extends Verb {
-        @Parameters(paramLabel = "FILE", arity = "0..1", description = "Default, or -: standard input.")
+        @Parameters(
+                paramLabel = "FILE",
+                arity = "0..1",
+                description = "The file to read; default, or -: standard input.")
         private Path file = STANDARD;
 
         @Option(names = "--dry-run", description = "Lists the keys that have another value, and writes nothing.")

@@ -125,6 +125,7 @@ final class ClusterVerbs {
                 names = "--except",
                 paramLabel = "KIND,…",
                 split = ",",
+                hideParamSyntax = true,
                 description = "Leaves these findings out: ${COMPLETION-CANDIDATES}.")
         private List<Finding.Kind> except = List.of();
 

@@ -13,7 +13,7 @@ import picocli.CommandLine.Parameters;
 /** The verb {@code help}, which prints the same as {@code --help}. */
 @Command(name = "help", description = "Lists the verbs, or shows how one is used: help log show.")
 final class Help extends Verb {
-    @Parameters(paramLabel = "VERB", arity = "0..*")
+    @Parameters(paramLabel = "VERB", arity = "0..*", description = "The verb to explain; default: lists all.")
     private List<String> words = List.of();
 
     @Override

@@ -41,10 +41,14 @@ final class KeyValueVerbs {
             aliases = "set",
             description = "Sets the value of a key, for ever unless an option says otherwise.")
     static final class Put extends Verb {
-        @Parameters(index = "0", paramLabel = "KEY")
+        @Parameters(index = "0", paramLabel = "KEY", description = "The key, 1 to 4096 bytes in UTF-8.")
         private String key;
 
-        @Parameters(index = "1", arity = "0..1", paramLabel = "VALUE")
+        @Parameters(
+                index = "1",
+                arity = "0..1",
+                paramLabel = "VALUE",
+                description = "The value, unless --stdin has it.")
         private String value;
 
         @Mixin
@@ -86,7 +90,7 @@ final class KeyValueVerbs {
 
     @Command(name = "get", description = "Prints the value of a key; exit code 1 when there is none.")
     static final class Get extends Verb {
-        @Parameters(paramLabel = "KEY")
+        @Parameters(paramLabel = "KEY", description = "The key, 1 to 4096 bytes in UTF-8.")
         private String key;
 
         @Mixin
@@ -112,7 +116,7 @@ final class KeyValueVerbs {
             aliases = {"delete", "rm"},
             description = "Removes a key; exit code 1 when it is not there. With --prefix: all that begin with KEY.")
     static final class Del extends Verb {
-        @Parameters(paramLabel = "KEY")
+        @Parameters(paramLabel = "KEY", description = "The key, 1 to 4096 bytes in UTF-8.")
         private String key;
 
         @Mixin
@@ -157,13 +161,13 @@ final class KeyValueVerbs {
 
     @Command(name = "cas", description = "Sets a key to NEW if its value is OLD; otherwise exit code 1.")
     static final class Cas extends Verb {
-        @Parameters(index = "0", paramLabel = "KEY")
+        @Parameters(index = "0", paramLabel = "KEY", description = "The key, 1 to 4096 bytes in UTF-8.")
         private String key;
 
-        @Parameters(index = "1", paramLabel = "OLD")
+        @Parameters(index = "1", paramLabel = "OLD", description = "The value that the key must have.")
         private String expected;
 
-        @Parameters(index = "2", paramLabel = "NEW")
+        @Parameters(index = "2", paramLabel = "NEW", description = "The value to set.")
         private String value;
 
         @Option(names = "--keep-ttl", description = KEEP_TTL + " Without this, it stays for ever.")
@@ -187,10 +191,10 @@ final class KeyValueVerbs {
             name = "incr",
             description = "Adds N to the number under a key, or to 0 if there is no such key, and prints the sum.")
     static final class Incr extends Verb {
-        @Parameters(index = "0", paramLabel = "KEY")
+        @Parameters(index = "0", paramLabel = "KEY", description = "The key, 1 to 4096 bytes in UTF-8.")
         private String key;
 
-        @Parameters(index = "1", arity = "0..1", paramLabel = "N", description = "Default: 1.")
+        @Parameters(index = "1", arity = "0..1", paramLabel = "N", description = "May be negative; default: 1.")
         private long by = 1;
 
         @Mixin
@@ -211,7 +215,7 @@ final class KeyValueVerbs {
             aliases = {"ls", "keys"},
             description = "Lists the keys that begin with PREFIX, and their values.")
     static final class Scan extends Verb {
-        @Parameters(paramLabel = "PREFIX", arity = "0..1", description = "Default: all keys.")
+        @Parameters(paramLabel = "PREFIX", arity = "0..1", description = "How the keys begin; default: all keys.")
         private String prefix = "";
 
         @Option(names = "--limit", paramLabel = "N", description = "The most keys to list; default: all.")
@@ -277,7 +281,7 @@ final class KeyValueVerbs {
         @Option(
                 names = "--read-from",
                 paramLabel = "WHO",
-                description = "leader, or any: any node, which asks the leader how far to read; default:"
+                description = "Who answers: leader, or any node, which asks the leader how far to read; default:"
                         + " raft.client.read-from.")
         private ReadFrom readFrom;
 

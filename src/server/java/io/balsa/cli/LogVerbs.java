@@ -49,7 +49,7 @@ final class LogVerbs {
 
     @Command(name = "append", description = "Appends a text, and waits until a majority has it on disk.")
     static final class Append extends Verb {
-        @Parameters(paramLabel = "TEXT", arity = "0..1")
+        @Parameters(paramLabel = "TEXT", arity = "0..1", description = "The text, unless --stdin has it.")
         private String text;
 
         @Mixin
@@ -71,16 +71,16 @@ final class LogVerbs {
 
     @Command(name = "show", description = "Shows the log of the leader; without a leader, the most complete log.")
     static final class Show extends Verb {
-        @Option(names = "--from", paramLabel = "I", description = "The first index to show.")
+        @Option(names = "--from", paramLabel = "I", description = "The first index to show; default: the oldest.")
         private Optional<Long> from = Optional.empty();
 
-        @Option(names = "--to", paramLabel = "J", description = "The last index to show.")
+        @Option(names = "--to", paramLabel = "J", description = "The last index to show; default: the newest.")
         private Optional<Long> to = Optional.empty();
 
-        @Option(names = "--first", paramLabel = "N", description = "Shows only the first N of these entries.")
+        @Option(names = "--first", paramLabel = "N", description = "Shows only the first N of the chosen entries.")
         private Optional<Long> first = Optional.empty();
 
-        @Option(names = "--last", paramLabel = "N", description = "Shows only the last N of these entries.")
+        @Option(names = "--last", paramLabel = "N", description = "Shows only the last N of the chosen entries.")
         private Optional<Long> last = Optional.empty();
 
         @Option(names = "--node", paramLabel = "ID", description = "Shows the log of this member.")

@@ -176,7 +176,7 @@ final class MemberVerbs {
         @Parameters(index = "1", arity = "0..1", paramLabel = "NEW", description = "The name of the new node.")
         private String id;
 
-        @Parameters(index = "2", arity = "0..1", paramLabel = "REF", description = "Its address.")
+        @Parameters(index = "2", arity = "0..1", paramLabel = "REF", description = "The address of NEW, as HOST:PORT.")
         private String address;
 
         @Override

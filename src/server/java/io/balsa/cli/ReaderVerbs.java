@@ -54,7 +54,7 @@ final class ReaderVerbs extends Verb {
         @ParentCommand
         private ReaderVerbs parent;
 
-        @Parameters(index = "0", paramLabel = "READER")
+        @Parameters(index = "0", paramLabel = "READER", description = "The name of the reader.")
         private String name;
 
         abstract void run(ClientMain client, JsonClient machine, String reader);
@@ -90,7 +90,10 @@ final class ReaderVerbs extends Verb {
 
     @Command(name = "read", description = "Prints the next events of a reader, up to 1000, and confirms none.")
     static final class Read extends OfReader {
-        @Option(names = "--after", paramLabel = "POSITION", description = "Default: the one that it has confirmed.")
+        @Option(
+                names = "--after",
+                paramLabel = "POSITION",
+                description = "Prints the events after POSITION; default: the one that the reader has confirmed.")
         private Optional<Long> after = Optional.empty();
 
         @Option(
@@ -110,7 +113,7 @@ final class ReaderVerbs extends Verb {
 
     @Command(name = "confirm", description = "Says that a reader has handled all events up to POSITION.")
     static final class Confirm extends OfReader {
-        @Parameters(index = "1", paramLabel = "POSITION")
+        @Parameters(index = "1", paramLabel = "POSITION", description = "The position of the last handled event.")
         private long position;
 
         @Override

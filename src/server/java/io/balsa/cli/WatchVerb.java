@@ -34,7 +34,7 @@ final class WatchVerb extends Verb {
     /** Gets the present pairs instead of changes. */
     private static final long PRESENT = -1;
 
-    @Parameters(paramLabel = "KEY", arity = "0..1", description = "Default: all keys.")
+    @Parameters(paramLabel = "KEY", arity = "0..1", description = "The key to watch; default: all keys.")
     private String key;
 
     @Option(names = "--prefix", description = "Watches all keys that begin with KEY.")

@@ -2,19 +2,24 @@ package io.balsa.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.cli.local.Demo;
 import io.balsa.show.Output;
 import io.balsa.site.ApiList;
+import io.balsa.site.PlainText;
 import io.balsa.site.SitePages;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.util.List;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
-/** The page about the command line has the shared options, and the usage and description of every verb. */
+/** The page about the command line explains every verb and shipped script, with all its options. */
 final class CliPageTest {
     private static final String HEAD = """
             # Command line
@@ -22,11 +27,17 @@ final class CliPageTest {
             *This page is generated from the help of the verbs. The build fails when it is out of date.*
 
             `bin/client.sh VERB` finds the leader, sends the request, and exits with an
-            [exit code](exit-codes.md#client). **`bin/client.sh help VERB` explains each option of a verb.**
+            [exit code](exit-codes.md#client). This page explains each verb (subcommand) of this CLI, as
+            `bin/client.sh help VERB` does, and then [the other programs](#other-programs) in `bin/`.
 
             Without a verb it opens a prompt, with history and completion. If its input is no terminal, it runs one verb
             from each line until one fails, all in one JVM. `source <(bin/client.sh completion bash)` lets a shell
             complete verbs too.
+
+            ## Options of every verb
+
+            Write an option as `--timeout 5s` or `--timeout=5s`. A `TIME` is a number with `ms`, `s`, `m`, `h` or `d`;
+            without a unit it is in seconds. An option without a value is off unless you give it.
 
             """;
 
@@ -97,45 +108,37 @@ final class CliPageTest {
     }
 
     @Test
-    void thePageIsTheHelpOfAllVerbs() throws IOException {
-        StringBuilder page = new StringBuilder(HEAD);
-        page.append("## Options of every verb\n\n```text\n");
-        page.append(help(verbs).optionList()).append("```\n\n## Verbs\n\n```text\n");
-        describeVerbsOf(page, verbs);
-        String text = page.toString().replaceAll(" +\n", "\n").stripTrailing() + "\n```\n" + TAIL;
+    void thePageIsTheHelpOfAllVerbs() throws Exception {
+        String text = HEAD
+                + HelpSections.arguments(verbs.getCommandSpec())
+                + "\n## Verbs\n"
+                + HelpSections.verbsOf(verbs)
+                + aliases()
+                + TAIL
+                + "\n## Other programs\n\nOn Windows, `bin\\node.cmd` and `bin\\client.cmd` take the same arguments.\n"
+                + HelpSections.program(Class.forName("io.balsa.launcher.NodeCommand"))
+                + HelpSections.program(Demo.class)
+                + usageOf("bin/certs.sh")
+                + usageOf("bin/cds.sh");
 
-        assertThat(SitePages.read("cli.md"))
-                .as(SitePages.writeExpected("cli.md", text))
-                .isEqualTo(text);
-    }
-
-    private static void describeVerbsOf(StringBuilder page, CommandLine group) {
-        group.getSubcommands().forEach((name, verb) -> {
-            if (UsageErrors.isShown(name, verb.getCommandSpec())) {
-                describe(page, verb);
-            }
-        });
-    }
-
-    private static void describe(StringBuilder page, CommandLine verb) {
-        removeSharedOptions(verb.getCommandSpec());
-        if (verb.getSubcommands().isEmpty()) {
-            CommandLine.Help help = help(verb);
-            page.append(help.synopsis(0).replaceAll("(?m)^ +client", "client"));
-            page.append(help.description().indent(4)).append('\n');
+        if (!SitePages.read("cli.md").equals(text)) {
+            SitePages.replace("cli.md", text, "The help has changed.");
         }
-        describeVerbsOf(page, verb);
     }
 
-    private static CommandLine.Help help(CommandLine verb) {
-        return new CommandLine.Help(
-                verb.getCommandSpec(), CommandLine.Help.defaultColorScheme(CommandLine.Help.Ansi.OFF));
+    private String aliases() {
+        String footer = String.join(" ", verbs.getCommandSpec().usageMessage().footer());
+        String aliases =
+                footer.substring(footer.indexOf("Aliases:") + "Aliases:".length(), footer.indexOf("Exit codes"));
+        return "\n### Aliases\n\nThese names work too: " + PlainText.toMarkdown(aliases) + "\n";
     }
 
-    /** The page lists the options that every verb inherits only once. */
-    private static void removeSharedOptions(CommandLine.Model.CommandSpec verb) {
-        List.copyOf(verb.options()).stream()
-                .filter(CommandLine.Model.OptionSpec::inherited)
-                .forEach(verb::remove);
+    /** Returns the first comment of a shell script, and the text that it prints for {@code --help}. */
+    private static String usageOf(String script) throws IOException {
+        Matcher parts =
+                Pattern.compile("(?s)\n# (.*?)\n.*?<<'END'\n(.*?\n)END\n").matcher(Files.readString(Path.of(script)));
+        assertThat(parts.find()).as(script + " has a usage").isTrue();
+        return "\n### `%s`\n\n%s\n\n```text\n%s```\n"
+                .formatted(script, PlainText.toMarkdown(parts.group(1)), parts.group(2));
     }
 }

@@ -32,10 +32,10 @@ public final class LogTools {
         @Mixin
         private DataOption data;
 
-        @Option(names = "--from", paramLabel = "I", description = "The first index to print.")
+        @Option(names = "--from", paramLabel = "I", description = "The first index to print; default: the oldest.")
         private long from = 1;
 
-        @Option(names = "--to", paramLabel = "J", description = "The last index to print.")
+        @Option(names = "--to", paramLabel = "J", description = "The last index to print; default: the newest.")
         private long to = Long.MAX_VALUE;
 
         @Override

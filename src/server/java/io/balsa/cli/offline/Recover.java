@@ -42,7 +42,7 @@ public final class Recover extends OfflineVerb {
     @Mixin
     private DataOption data;
 
-    @Option(names = "--i-accept-data-loss", description = "Changes the log.")
+    @Option(names = "--i-accept-data-loss", description = "Changes the log, although acknowledged writes may be lost.")
     private boolean accepted;
 
     @Option(names = "--dry-run", description = "Only shows what would be lost and kept.")
