@@ -149,7 +149,7 @@ final class OpenApiTest {
                 .isFalse());
     }
 
-    private static List<Route> routes() {
+    static List<Route> routes() {
         NodeConfig config = NodeConfig.of(ConfigFactory.parseMap(Map.of(
                 "raft.cluster-id", "c",
                 "raft.node-id", "n",
@@ -165,7 +165,7 @@ final class OpenApiTest {
                 new CredentialFiles(config.actorSystemConfig()));
     }
 
-    private static JsonNode description() {
+    static JsonNode description() {
         try {
             return new ObjectMapper().readTree(OpenApiTest.class.getResourceAsStream("openapi.json"));
         } catch (IOException e) {

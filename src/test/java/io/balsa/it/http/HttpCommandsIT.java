@@ -4,56 +4,49 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.example.WorkQueue;
 import io.balsa.it.fixture.HttpNodes;
-import io.balsa.it.fixture.Waiting;
-import java.nio.file.Files;
+import io.balsa.site.ShownOutput;
+import io.balsa.site.SitePages;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The commands for sessions, locks, changes and transactions work as {@code http-api.md} prints them. */
+/** Every block of commands in {@code http-api.md} prints what the page shows after it. */
 @Tag("long") // needs bash and curl
 final class HttpCommandsIT {
+    private static final String PAGE = "http-api.md";
     private static final Pattern BLOCK = Pattern.compile("```sh\n(.*?)```", Pattern.DOTALL);
-    private static final Pattern ABOUT = Pattern.compile("\\?ttl=|/locks|after=|txn");
 
     @TempDir
     private Path folder;
 
     @Test
     void workAsTheyArePrinted() throws Exception {
-        List<String> blocks = BLOCK.matcher(Files.readString(Path.of("src/site/markdown/http-api.md")))
+        List<String> blocks = BLOCK.matcher(SitePages.read(PAGE))
                 .results()
                 .map(found -> found.group(1))
-                .filter(ABOUT.asPredicate())
                 .toList();
-        assertThat(blocks).hasSizeGreaterThan(4);
-        try (HttpNodes nodes =
-                new HttpNodes(folder.resolve("data"), 1, Map.of("raft.machines.queue", WorkQueue.class.getName()))) {
-            nodes.start(1);
-            nodes.awaitReady(1);
-            nodes.awaitNewestFormats();
+        assertThat(blocks).hasSizeGreaterThan(10);
+        try (HttpNodes nodes = new HttpNodes(folder.resolve("data"), 1, Map.of())) {
+            start(nodes);
             for (String block : blocks) {
-                run(block.replace("127.0.0.1:8051", "127.0.0.1:" + nodes.port(1)));
+                String printed = new CurlShell(nodes, folder).run(block);
+                ShownOutput.check(
+                        PAGE, block, printed.replaceAll("(?m)^\n", ""), text -> text.replaceAll("id: \\w+-", "id: "));
             }
         }
     }
 
-    /** Runs a block, in which every request must succeed. */
-    private void run(String block) throws Exception {
-        Path output = folder.resolve("output");
-        Process shell = new ProcessBuilder("bash", "-e", "-c", "curl() { command curl -sSf \"$@\"; }\n" + block)
-                .redirectErrorStream(true)
-                .redirectOutput(output.toFile())
-                .start();
-        boolean ended = shell.waitFor(Waiting.LIMIT.toSeconds(), TimeUnit.SECONDS);
-        shell.destroyForcibly();
-        assertThat(ended).as("has ended: " + block).isTrue();
-        assertThat(shell.exitValue()).as(block + Files.readString(output)).isZero();
-        assertThat(output).as(block).isNotEmptyFile();
+    /** Starts the node that the pages about HTTP talk to. */
+    static void start(HttpNodes nodes) throws Exception {
+        nodes.set("raft.cluster-id", "shop");
+        nodes.set("raft.machines.queue", WorkQueue.class.getName());
+        nodes.set("raft.http.courtesy", "on");
+        nodes.start(1);
+        nodes.awaitReady(1);
+        nodes.awaitNewestFormats();
     }
 }
