@@ -11,9 +11,11 @@ import io.balsa.client.Verification;
 import io.balsa.it.fixture.Ports;
 import io.balsa.it.fixture.Shell;
 import io.balsa.it.fixture.Waiting;
+import io.balsa.it.manual.Reports;
 import io.balsa.kv.KeyValueMachine;
 import io.balsa.machine.Digestible;
 import io.balsa.machine.StateMachine;
+import io.balsa.site.ShownOutput;
 import io.balsa.site.SitePages;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -78,8 +80,9 @@ final class RunbooksIT {
         Waiting.await("a refusal", () -> put("tmp%2F" + keys.incrementAndGet()) == 507);
         assertReadyButNotWell("quota-exceeded");
 
-        run("The state is full", Map.of());
+        List<String> said = run("The state is full", Map.of());
 
+        showsFindings("the state is full", said.get(0), "quota-exceeded");
         assertThat(put("kept")).isEqualTo(200);
         assertThat(put("new")).isEqualTo(201);
         awaitHealth();
@@ -97,6 +100,12 @@ final class RunbooksIT {
         List<String> said = run("A client holds too many sessions", Map.of());
 
         assertThat(said.get(0)).contains("backup", "job-1");
+        ShownOutput.check(
+                "monitoring.md",
+                "session list",
+                said.get(0),
+                table -> Reports.kindsOfRows(table, "SESSION .*|.* lock .*"));
+        shows("break-lock", said.get(2));
         assertThat(acquire("job-1")).isEqualTo(200);
         assertThat(acquire("backup")).isEqualTo(200);
         awaitHealth();
@@ -142,6 +151,8 @@ final class RunbooksIT {
         assertThat(said.get(0)).containsPattern("replica-suspended +node-3").contains("replicas-differ", "(main)");
         assertThat(said.get(1)).containsPattern("\\(main\\) +differs|not compared: node-3 \\(suspended\\)");
         assertThat(said.get(said.size() - 1)).startsWith("3 of 3 replicas compared");
+        showsFindings("a replica differs", said.get(0), "replica-suspended");
+        shows("refill node-3", said.get(2) + said.get(3));
         assertThat(count("node-3")).isEqualTo("1");
         awaitHealth();
     }
@@ -158,10 +169,12 @@ final class RunbooksIT {
         assertThat(send("node-1", "POST", "/api/v1/log/1/skip").statusCode()).isEqualTo(409);
         assertThat(client("status")).contains("poison-command");
 
-        List<String> said = run("A poison command", Map.of("1234", failedAt.toString()));
+        List<String> said = run("A poison command", Map.of("INDEX", failedAt.toString()));
 
         assertThat(said.get(0)).contains("poison-command", "index " + failedAt, "a secret");
         assertThat(said.get(1)).contains("00000000  ff 70 ");
+        showsFindings("names the index", said.get(0), "poison-command");
+        shows("log skip", said.get(1) + said.get(2));
         assertThat(client("log", "show")).contains("skips " + failedAt);
         Waiting.join(nodes.get("node-2").submit(new byte[] {1}));
         Waiting.await("two commands, and nothing of the skipped one", () -> count("node-2")
@@ -208,9 +221,18 @@ final class RunbooksIT {
         return said;
     }
 
+    private static void shows(String commands, String printed) throws IOException {
+        ShownOutput.check("monitoring.md", commands, printed, Reports::steady);
+    }
+
+    private static void showsFindings(String commands, String printed, String kind) throws IOException {
+        ShownOutput.check("monitoring.md", commands, printed, report -> Reports.findings(report, kind));
+    }
+
+    /** Starts real clients. They use HTTP, with which they start faster, and have time for a busy machine. */
     private InProcessClient.Ended pipeline(String line) throws Exception {
         Shell.Result result = Shell.run(
-                Map.of("RAFT_ENDPOINTS", endpoints()),
+                Map.of("RAFT_ENDPOINTS", "http://127.0.0.1:" + httpPort("node-1"), "RAFT_CLIENT_TIMEOUT", "60s"),
                 "bash",
                 "-o",
                 "pipefail",

@@ -3,10 +3,12 @@ package io.balsa.it.distribution;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.it.fixture.NodeProcesses;
-import io.balsa.it.fixture.Ports;
 import io.balsa.it.fixture.RawHttp;
 import io.balsa.it.fixture.Shell;
 import io.balsa.it.fixture.Waiting;
+import io.balsa.it.manual.ExampleFolder;
+import io.balsa.it.manual.PageCommands;
+import io.balsa.it.manual.Reports;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,11 +16,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -36,15 +36,14 @@ final class PrintedCommandsIT {
      */
     private static final Set<String> ELSEWHERE = Set.of("bin/demo.sh\n", "bin/node.sh --dev\n");
 
-    private static final String DIAGNOSE = "bin/client.sh diagnose\n";
-
-    private static final List<String> PRINTED_PORTS = List.of("7051", "7052", "7053", "8051", "8052", "8053");
+    private static final String DIAGNOSE = "bin/client.sh diagnose";
+    private static final String STATUS = "bin/client.sh status";
 
     @TempDir
     private Path folder;
 
     private final List<Process> nodes = new ArrayList<>();
-    private final List<Integer> ports = Ports.free(6);
+    private ExampleFolder example;
 
     @AfterEach
     void kill() {
@@ -54,7 +53,7 @@ final class PrintedCommandsIT {
 
     @Test
     void runAsTheyArePrinted() throws Exception {
-        unpack();
+        example = new ExampleFolder(folder);
         StringBuilder pages = new StringBuilder();
         for (String page : List.of("README.md", "src/site/markdown/quickstart.md")) {
             pages.append(Files.readString(Path.of(page)));
@@ -73,43 +72,24 @@ final class PrintedCommandsIT {
         for (String block : byStart.get(true)) {
             start(block.lines().toList());
         }
-        assertThat(byStart.get(false)).endsWith(DIAGNOSE);
-        for (String block : byStart.get(false).subList(0, byStart.get(false).size() - 1)) {
-            run(block, 0);
+        follow(example.page("quickstart.md"), byStart.get(false));
+    }
+
+    private void follow(PageCommands quickstart, List<String> blocks) throws Exception {
+        assertThat(blocks).last().asString().startsWith(DIAGNOSE);
+        for (String block : blocks.subList(0, blocks.size() - 1)) {
+            if (block.startsWith(STATUS)) {
+                quickstart.showWhen(STATUS, Reports::isCalm);
+            } else {
+                quickstart.show(block);
+            }
         }
         assertThat(nodes).hasSize(3).allMatch(Process::isAlive);
 
         Waiting.awaitEnd(List.of(nodes.get(2).destroyForcibly())); // as the page says before its last command
-        assertThat(run(DIAGNOSE, 9)).containsPattern("node-down +node-3");
-    }
-
-    private void unpack() throws IOException {
-        Files.createSymbolicLink(folder.resolve("lib"), Shell.HOME.resolve("lib"));
-        for (String part : List.of("bin", "conf")) {
-            Files.createDirectory(folder.resolve(part));
-            for (Path file : files(Shell.HOME.resolve(part))) {
-                Files.copy(file, folder.resolve(part).resolve(file.getFileName().toString()));
-            }
-        }
-        Path cluster = folder.resolve("conf/cluster.conf");
-        Files.writeString(cluster, elsewhere(Files.readString(cluster)));
-        for (int number = 1; number <= 3; number++) {
-            Path own = folder.resolve("conf/node-" + number + ".conf");
-            Files.writeString(own, Files.readString(own) + "\nraft.http.port = " + ports.get(2 + number) + "\n");
-        }
-    }
-
-    private static List<Path> files(Path of) throws IOException {
-        try (Stream<Path> files = Files.list(of)) {
-            return files.filter(Files::isRegularFile).toList();
-        }
-    }
-
-    /** Replaces the ports with free ones. It needs one pass, because a free port such as 17052 contains another one. */
-    private String elsewhere(String text) {
-        return Pattern.compile(String.join("|", PRINTED_PORTS)).matcher(text).replaceAll(found -> ports.get(
-                        PRINTED_PORTS.indexOf(found.group()))
-                .toString());
+        String report = quickstart.showWhen(DIAGNOSE, Reports.finds("node-down"));
+        assertThat(report).containsPattern("node-down +node-3");
+        example.page("monitoring.md").check("node-3 is down", report);
     }
 
     private void start(List<String> lines) throws Exception {
@@ -119,7 +99,8 @@ final class PrintedCommandsIT {
                     .redirectErrorStream(true)
                     .redirectOutput(
                             folder.resolve("node-" + nodes.size() + ".log").toFile());
-            builder.environment().put("JAVA_OPTS", NodeProcesses.JAVA_OPTS + " -Draft.warmup=off");
+            builder.environment()
+                    .put("JAVA_OPTS", NodeProcesses.JAVA_OPTS + " -Draft.warmup=off -Draft.client.timeout=60s");
             nodes.add(builder.start());
         }
         awaitQuorum();
@@ -127,7 +108,7 @@ final class PrintedCommandsIT {
 
     private void awaitQuorum() throws Exception {
         try {
-            for (int port : ports.subList(3, 6)) {
+            for (int port : example.httpPorts()) {
                 Waiting.await("the node at " + port + " is ready", () -> isReady(port));
             }
         } catch (AssertionError none) {
@@ -135,7 +116,7 @@ final class PrintedCommandsIT {
             for (int node = 0; node < nodes.size(); node++) {
                 said.append(Files.readString(folder.resolve("node-" + node + ".log")));
             }
-            throw new AssertionError("no quorum at the ports " + ports + ": " + said, none);
+            throw new AssertionError("no quorum at the ports " + example.httpPorts() + ": " + said, none);
         }
     }
 
@@ -145,21 +126,5 @@ final class PrintedCommandsIT {
         } catch (IOException notListening) {
             return false;
         }
-    }
-
-    /** Runs a block that must end with this code, and returns its output. */
-    private String run(String block, int code) throws Exception {
-        Path output = folder.resolve("output");
-        Process shell = Shell.builder(Shell.archiveOf("client"), "bash", "-e", "-c", elsewhere(block))
-                .directory(folder.toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(output.toFile())
-                .start();
-        long limit = Waiting.LIMIT.toSeconds() * block.lines().count();
-        boolean ended = shell.waitFor(limit, TimeUnit.SECONDS);
-        shell.destroyForcibly();
-        assertThat(ended).as("has ended: " + block + Files.readString(output)).isTrue();
-        assertThat(shell.exitValue()).as(block + Files.readString(output)).isEqualTo(code);
-        return Files.readString(output);
     }
 }

@@ -1,0 +1,105 @@
+package io.balsa.it.manual;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.Raft;
+import io.balsa.it.fixture.NodesInTestJvm;
+import io.balsa.it.fixture.Ports;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The pages on members, import and backup show what their commands print for the three nodes in {@code conf}. */
+@Tag("long")
+final class OperatorPagesIT {
+    /** An answer of etcd 3.4, in place of the page's call of etcdctl. */
+    private static final String ETCD = """
+            {"header":{"cluster_id":18313758221820662318,"member_id":11474789679860133653,"revision":5,"raft_term":2},\
+            "kvs":[{"key":"L2FwcC9iaW4=","create_revision":4,"mod_revision":4,"version":1,"value":"/wAKMg=="},\
+            {"key":"L2FwcC9lbXB0eQ==","create_revision":3,"mod_revision":3,"version":1},\
+            {"key":"L2FwcC9ub2Rl","create_revision":5,"mod_revision":5,"version":1,"value":"dXA=",\
+            "lease":3392796885021878793}],"count":3}
+            """;
+
+    @TempDir
+    private Path folder;
+
+    private ExampleFolder example;
+    private final NavigableMap<Integer, Raft> nodes = new TreeMap<>();
+
+    @BeforeEach
+    void unpack() throws Exception {
+        example = new ExampleFolder(folder);
+    }
+
+    /** Stops node 1 last, so that it finds no successor to vote for. */
+    @AfterEach
+    void stop() {
+        nodes.descendingMap().values().forEach(Raft::close);
+        nodes.clear();
+    }
+
+    @Test
+    void members() throws Exception {
+        startThree("", "");
+        PageCommands page = example.page("members.md");
+        page.names().put("127.0.0.1:7054", "127.0.0.1:" + Ports.free());
+        page.show("member list");
+
+        nodes.remove(2).close();
+        Files.move(folder.resolve("data/node-2"), folder.resolve("lost"));
+        start(2, "raft.join = on");
+        page.show("member replace");
+        page.run("bin/client.sh member promote node-2");
+        page.show("leader transfer");
+
+        page.show("member add");
+        start(4, "");
+        assertThat(page.show("member promote")).containsPattern("node-4 .* yes");
+        assertThat(page.show("member remove")).doesNotContain("node-1");
+    }
+
+    /** Only node 1 stands for election, so its folder has the vote that the page shows. */
+    @Test
+    void importBackupAndRecovery() throws Exception {
+        startThree("raft.http.embedded = on", "raft.priority = 0");
+        example.page("monitoring.md").showWhen("8051/ready", answer -> answer.contains("\"reasons\":[]"));
+        exportAndImport(example.page("import.md"));
+
+        PageCommands page = example.page("backup.md");
+        page.names().files(folder, "shop.backup", "download.tmp", "restored", "survivor.conf", "data/node-1/main");
+        page.show("save shop.backup\n");
+        page.show("backup inspect");
+        stop();
+        page.show("backup restore");
+        page.show("log verify");
+        page.save("survivor.conf");
+        page.show("--dry-run");
+        assertThat(page.run(page.block("--i-accept-data-loss"))).contains("the new members are entry");
+    }
+
+    private void exportAndImport(PageCommands page) throws Exception {
+        page.run(page.block("put app/name"));
+        page.show("export app/");
+        page.names().put("etcd.json", Files.writeString(folder.resolve("etcd.json"), ETCD));
+        page.check("etcdctl", page.run(page.block("etcdctl").replaceFirst("etcdctl .*\n", "")));
+    }
+
+    private void startThree(String ofFirst, String ofOthers) throws Exception {
+        for (int number = 1; number <= 3; number++) {
+            start(number, number == 1 ? ofFirst : ofOthers);
+        }
+        example.page("monitoring.md").showWhen("client.sh status", Reports::isCalm);
+    }
+
+    private void start(int number, String settings) {
+        String common = "raft { data-dir = \"../data\", warmup = off, client.timeout = 60s }\n";
+        nodes.put(number, NodesInTestJvm.start(folder.resolve("conf"), "node-" + number, common + settings));
+    }
+}
