@@ -1,12 +1,16 @@
 package io.balsa.cost;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** This process and all that it starts, directly or through scripts. */
@@ -20,6 +24,7 @@ final class ProcessTree {
     private static final int MILLIS_IN_A_TICK = 10;
 
     private final Set<ProcessHandle> jvms = ConcurrentHashMap.newKeySet();
+    private Set<String> settled = Set.of();
 
     /** Looks for new JVMs from now on. */
     void watch() {
@@ -35,11 +40,27 @@ final class ProcessTree {
         }
     }
 
-    private void look() {
-        ProcessHandle.current()
-                .descendants()
-                .filter(process -> !jvms.contains(process) && isJvm(process))
-                .forEach(jvms::add);
+    /** Reads only new processes, whereas {@link ProcessHandle#descendants} reads all of the machine. */
+    private synchronized void look() {
+        settled = Stream.ofNullable(new File("/proc").list())
+                .flatMap(Arrays::stream)
+                .filter(name -> Character.isDigit(name.charAt(0)))
+                .filter(pid -> settled.contains(pid) || settle(pid))
+                .collect(Collectors.toSet());
+    }
+
+    /** Counts a JVM of this tree. Returns false for its other processes, because a script may yet become a JVM. */
+    private boolean settle(String pid) {
+        Optional<ProcessHandle> own = ProcessHandle.of(Long.parseLong(pid)).filter(ProcessTree::isDescendant);
+        Optional<ProcessHandle> jvm = own.filter(ProcessTree::isJvm);
+        jvm.ifPresent(jvms::add);
+        return own.isEmpty() || jvm.isPresent();
+    }
+
+    private static boolean isDescendant(ProcessHandle process) {
+        return process.parent()
+                .filter(parent -> parent.equals(ProcessHandle.current()) || isDescendant(parent))
+                .isPresent();
     }
 
     private static boolean isJvm(ProcessHandle process) {
@@ -49,7 +70,7 @@ final class ProcessTree {
                 .isPresent();
     }
 
-    /** Returns how many JVMs have been seen. */
+    /** Returns how many JVMs have been seen. They are seen only on Linux. */
     int jvms() {
         look();
         return jvms.size();
