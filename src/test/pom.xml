@@ -22,6 +22,8 @@
     <!-- Seconds for each JVM of tests: then one that hangs is killed. -->
     <surefire.timeout>1800</surefire.timeout>
     <failsafe.timeout>3000</failsafe.timeout>
+    <!-- One more than cores, because many tests only wait. -->
+    <surefire.forks>3</surefire.forks>
     <failsafe.forks>2</failsafe.forks>
     <!-- Of single tests; the limits stand in junit-platform.properties. -->
     <test.timeouts>disabled_on_debug</test.timeouts>
@@ -36,7 +38,12 @@
     <balsa.costs/>
     <failIfNoTests>true</failIfNoTests>
     <coverage.minimum>0.945</coverage.minimum>
-    <test.jvm>-Xmx1g -XX:+UseSerialGC -XX:-OmitStackTraceInFastThrow -Djava.net.preferIPv4Stack=true</test.jvm>
+    <coverage.phase>verify</coverage.phase>
+    <!-- With the quick compiler alone, a JVM would have only 48 MB for compiled code. -->
+    <test.jvm>-Xmx1g -XX:+UseSerialGC -XX:MetaspaceSize=256m -XX:ReservedCodeCacheSize=240m
+      -XX:-OmitStackTraceInFastThrow -Djava.net.preferIPv4Stack=true</test.jvm>
+    <!-- The tests that run many seeds and depend on no clock. See the profiles ci and seeds. -->
+    <seeds.tests>io/balsa/sim/*SeedsTest,io/balsa/sim/DivergenceTest,io/balsa/sim/PoisonCommandTest</seeds.tests>
     <!-- Without the better compiler, on which short tests would spend half of their time. -->
     <surefire.compiler>-XX:TieredStopAtLevel=1</surefire.compiler>
     <maven.install.skip>true</maven.install.skip>
@@ -237,8 +244,7 @@
           <workingDirectory>${maven.multiModuleProjectDirectory}</workingDirectory>
           <argLine>@{argLine} ${test.jvm} ${surefire.compiler}</argLine>
           <failIfNoTests>${failIfNoTests}</failIfNoTests>
-          <!-- One more than cores, because many tests only wait. -->
-          <forkCount>3</forkCount>
+          <forkCount>${surefire.forks}</forkCount>
           <runOrder>reversealphabetical</runOrder>
           <systemPropertyVariables>
             <sim.many>${sim.many}</sim.many>
@@ -382,7 +388,7 @@
             <executions>
               <execution>
                 <id>coverage</id>
-                <phase>verify</phase>
+                <phase>${coverage.phase}</phase>
                 <goals>
                   <goal>run</goal>
                 </goals>
@@ -422,6 +428,66 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+    <!-- With -Pall, for .ci/run: leaves the seeds to .ci/beside. So the script checks the coverage, when both have ended. -->
+    <profile>
+      <id>ci</id>
+      <properties>
+        <coverage.phase>none</coverage.phase>
+        <surefire.compiler>-XX:TieredStopAtLevel=1</surefire.compiler>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <excludes combine.children="append">
+                <exclude>${seeds.tests}</exclude>
+              </excludes>
+            </configuration>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>processes</id>
+                <configuration>
+                  <excludedGroups>${excludedGroups},light</excludedGroups>
+                </configuration>
+              </execution>
+              <!-- These start no JVM. Three of them take no more from a fourth than one test with three nodes does. -->
+              <execution>
+                <id>light</id>
+                <goals>
+                  <goal>integration-test</goal>
+                  <goal>verify</goal>
+                </goals>
+                <configuration>
+                  <groups>light</groups>
+                  <forkCount>4</forkCount>
+                  <summaryFile>${project.build.directory}/failsafe-reports/light-summary.xml</summaryFile>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!--
+      With -Pall, for .ci/beside: runs the seeds in one JVM, because each further one would compile the same code again.
+      No other JVM of tests has the better compiler there, so the test of the cipher that goes with it runs here too.
+    -->
+    <profile>
+      <id>seeds</id>
+      <properties>
+        <test>${seeds.tests},CredentialsTest#withOnlyTheQuickCompiler*</test>
+        <surefire.forks>1</surefire.forks>
+        <!-- These tests get only the processor time that the others leave. -->
+        <surefire.timeout>3600</surefire.timeout>
+        <test.timeouts>disabled</test.timeouts>
+      </properties>
     </profile>
     <!-- Many other tests use the permissions, links or programs of Linux. -->
     <profile>

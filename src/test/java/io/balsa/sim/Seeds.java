@@ -30,7 +30,7 @@ final class Seeds {
 
     private Seeds() {}
 
-    /** Every other seed from {@code first} on: the other half runs in another JVM beside this one. */
+    /** Every other seed from {@code first} on: the other half may run in another JVM beside this one. */
     static void runHalf(long first) {
         run(FaultProfile.ALL, first, 2, AT_LEAST);
     }
