@@ -42,6 +42,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Three servers in one JVM over loopback, each embedded through the plain-Java entry point. */
 @Tag("long")
+@Tag("light")
 final class EmbeddedClusterIT {
     private static final TestCluster.Builder THREE =
             TestCluster.of(CountingMachine::new).setting("raft.verify.interval", 0);

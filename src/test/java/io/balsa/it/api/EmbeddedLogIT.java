@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
 /** The log lines of embedded nodes in a program that has no rules for Balsa or Pekko. */
+@Tag("light")
 final class EmbeddedLogIT {
     private static final int REQUESTS = 100;
 

@@ -39,6 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A failed start leaves no thread or port behind that would keep the process from ending or from starting again. */
 @Tag("long")
+@Tag("light")
 final class FailedStartIT {
     private static final Target TARGET = new Target("lonely", "main");
 

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /** One voter is started without a machine that the others have. */
 @Tag("long")
+@Tag("light")
 final class MissingMachineIT {
 
     @Test

@@ -42,6 +42,7 @@ import org.junit.jupiter.api.Test;
 
 /** The clients of waiters and readers, on three nodes. Each test has a machine of its own. */
 @Tag("long")
+@Tag("light")
 final class TypedEffectsIT {
     private static final Duration LONG = Duration.ofMinutes(5);
     private static final String TAKE = "emit waits; take q 600000";

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The verb that a pod runs before it stops, with real nodes. {@code StopRuleTest} has its decisions. */
 @Tag("long")
+@Tag("light")
 final class AwaitStopIT {
     @Test
     void aMemberWaitsForOneThatIsDownAndItsAnnouncementOutlastsTheVerb(@TempDir Path folder) throws Exception {

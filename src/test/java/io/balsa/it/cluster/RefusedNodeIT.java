@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A known node that comes back with an empty data folder. */
 @Tag("long")
+@Tag("light")
 final class RefusedNodeIT {
     private static final String NODE = "node-3";
     private static final String REFUSAL = "node-3 is refused by node-1, node-2";

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Test;
 
 /** What ShedLock asks of a lock provider, with two programs. */
 @Tag("long")
+@Tag("light")
 final class ShedLockIT {
     private static final Duration LONG = Duration.ofMinutes(5);
     private static final Duration SHORT = Duration.ofMillis(300);

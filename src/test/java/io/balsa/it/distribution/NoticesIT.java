@@ -8,9 +8,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The notices in the distribution name exactly its libraries. A trial release compares their whole text. */
+@Tag("light")
 final class NoticesIT {
     @Test
     void eachLibraryHasItsNotice() throws IOException {

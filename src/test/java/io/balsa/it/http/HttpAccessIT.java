@@ -38,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A node with access control, as curl sees it: by token, and by certificate. */
 @Tag("long")
+@Tag("light")
 final class HttpAccessIT {
     private static final String ADMIN = "admin-token-0123456789";
     private static final String WRITER = "writer-token-0123456789";

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A download of a backup over HTTP that ends early, or goes on while the cluster changes. */
+@Tag("light")
 final class HttpBackupIT {
     @TempDir
     private Path folder;

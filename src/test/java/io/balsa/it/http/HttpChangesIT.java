@@ -20,6 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Reads that wait for a change, values that expire, and transactions, each request to another node. */
+@Tag("light")
 final class HttpChangesIT {
     private static final String KV = "/api/v1/kv/";
     private static final String COMMANDS = "/api/v1/commands";

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Every block of commands in {@code http-api.md} prints what the page shows after it. */
 @Tag("long") // needs bash and curl
+@Tag("light")
 final class HttpCommandsIT {
     private static final String PAGE = "http-api.md";
     private static final Pattern BLOCK = Pattern.compile("```sh\n(.*?)```", Pattern.DOTALL);

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Clients that keep connections open, and others that must still be able to connect. */
 @Tag("long")
+@Tag("light")
 final class HttpConnectionsIT {
     private static final int LIMIT = 12;
     private static final int MANY = 60;

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What a write over HTTP costs a node, in figures that do not depend on the speed of the machine. */
 @Tag("long")
+@Tag("light")
 final class HttpCostIT {
     private static final int WRITES = 500;
 

@@ -11,10 +11,12 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Requests that people type into the address line of a browser, with {@code raft.http.courtesy} on. */
+@Tag("light")
 final class HttpCourtesyIT {
     @TempDir
     private static Path folder;

@@ -19,10 +19,12 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The event stream of a node: it is complete, and a reader can resume where it stopped. */
+@Tag("light")
 final class HttpEventsIT {
     private static final ObjectMapper JSON = new ObjectMapper();
 

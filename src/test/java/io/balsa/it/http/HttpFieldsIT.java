@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The JSON fields of all answers, which programs depend on. The fields of events are the components of
  * {@code RaftEvent}.
  */
+@Tag("light")
 final class HttpFieldsIT {
     private static final String COMMAND = "{\"op\":\"incr\",\"key\":\"n\"}";
 

@@ -22,12 +22,14 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Walks the OpenAPI document of a node: each route takes what the document allows, and refuses everything else. */
+@Tag("light")
 final class HttpInputsIT {
     private static final String COMMANDS = "/api/v1/commands";
     private static final String KV = "/api/v1/kv/";

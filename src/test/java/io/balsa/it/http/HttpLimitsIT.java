@@ -17,10 +17,12 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Requests that are too slow or too large for a node. */
+@Tag("light")
 final class HttpLimitsIT {
     private static final int FAR = 1_000_000;
     private static final int TIMEOUT_MILLIS = 60_000;

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Changes of members as curl sees them: done, refused, or with an unknown outcome. */
+@Tag("light")
 final class HttpMembersIT {
     private static final String MEMBERS = "/api/v1/members";
 

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * failed.
  */
 @Tag("long")
+@Tag("light")
 final class HttpOutageIT {
     private static final int CROWD = 100;
 

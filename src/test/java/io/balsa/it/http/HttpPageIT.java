@@ -17,10 +17,12 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What browsers get with the dashboard: its answers, and the headers that decide which pages may read them. */
+@Tag("light")
 final class HttpPageIT {
     private static final String MEMBER = "http://127.0.0.1:18052";
     private static final String ALLOWED = "access-control-allow-origin";

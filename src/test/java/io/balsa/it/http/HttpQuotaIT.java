@@ -11,10 +11,12 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A full state and a full table of sessions, as HTTP clients and administrators see them. */
+@Tag("light")
 final class HttpQuotaIT {
     private static final String KEY = "Idempotency-Key";
     private static final String AUTH = "Authorization";

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The connections of requests that wait: how many there may be, and what ends them. */
 @Tag("long")
+@Tag("light")
 final class HttpWaitingIT {
     private static final String HOST = "Host: localhost";
 

@@ -61,6 +61,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The tunnels of a real node: who may use them for what, and their limits. */
 @Tag("long")
+@Tag("light")
 final class TunnelIT {
     private static final String ADMIN = "admin-token-0123456789";
     private static final String WRITER = "writer-token-0123456789";

@@ -20,12 +20,14 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Typed machines over HTTP and on the command line, at a node whose main machine is not the key-value store. */
+@Tag("light")
 final class TypedJsonIT {
     private static final String API = "/api/v1/";
     private static final String KEY = "Idempotency-Key";

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code raft.discovery} in programs, and with TLS. */
 @Tag("long")
+@Tag("light")
 final class EmbeddedDiscoveryIT {
     private final CertificateAuthority authority = new CertificateAuthority("cluster");
     private final List<Raft> nodes = new ArrayList<>();

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * own members at their addresses.
  */
 @Tag("long")
+@Tag("light")
 final class ForeignClusterIT {
     private static final String STRANGER = "node-3";
     private static final List<String> MEMBERS = List.of("node-1", "node-2");

@@ -28,6 +28,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * does not match letter by letter.
  */
 @Tag("long")
+@Tag("light")
 final class HostSpellingIT {
     @TempDir
     Path folder;

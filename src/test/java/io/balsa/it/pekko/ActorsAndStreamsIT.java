@@ -44,6 +44,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The actors of the extension, and the source and sink for streams. */
+@Tag("light")
 final class ActorsAndStreamsIT {
     private static final String SETTINGS = """
             raft {

@@ -49,10 +49,12 @@ import org.apache.pekko.actor.typed.javadsl.BehaviorBuilder;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A Pekko application with a node in it, and another with a subscriber, as the page low-level.md shows them. */
+@Tag("light")
 final class ApplicationIT {
     private static final Path PAGE = Path.of("src/site/markdown/low-level.md");
     private static final Pattern CONF = Pattern.compile("```hocon\\n(# application.conf.*?)```", Pattern.DOTALL);

@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** How the extension starts and ends with its application. */
 @Tag("long")
+@Tag("light")
 final class ExtensionIT {
     private static final byte[] COMMAND = {1};
     private static final String COUNTER = "raft.extension.state-machine = \"io.balsa.it.fixture.CountingMachine\"\n";

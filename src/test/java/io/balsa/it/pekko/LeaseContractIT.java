@@ -15,10 +15,12 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.coordination.lease.javadsl.Lease;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The contract of Pekko's Lease, between an application with a node and one that is only a client. */
+@Tag("light")
 final class LeaseContractIT {
     @TempDir
     private static Path folder;

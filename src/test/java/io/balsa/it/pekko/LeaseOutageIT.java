@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Leases on the side of a split that has no majority of the nodes. */
 @Tag("long")
+@Tag("light")
 final class LeaseOutageIT {
     private static final String SETTINGS = """
             raft.lease { heartbeat-timeout = 10 s, heartbeat-interval = 500 ms, lease-operation-timeout = 1 s }

@@ -48,6 +48,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * one after the other, while the next still runs. {@code -Dbalsa.cluster.rounds=50} is the long run.
  */
 @Tag("long")
+@Tag("light")
 final class PekkoClusterIT {
     private static final EntityTypeKey<Question> KEY = EntityTypeKey.create(Question.class, "place");
     private static final int MEMBERS = 2;

@@ -40,6 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The code and the configuration that the manual shows for Pekko applications. */
 @Tag("long")
+@Tag("light")
 final class PekkoPageIT {
     @TempDir
     private Path folder;

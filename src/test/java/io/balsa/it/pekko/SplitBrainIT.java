@@ -33,6 +33,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("long")
 @EnabledOnOs(value = OS.LINUX, disabledReason = "needs several loopback addresses")
+@Tag("light")
 final class SplitBrainIT {
     private static final int ROUNDS = Integer.getInteger("balsa.splits.rounds", 2);
     private static final int NODES = 3;

@@ -45,6 +45,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("long")
 @EnabledOnOs(value = OS.LINUX, disabledReason = "needs several loopback addresses")
+@Tag("light")
 final class SplitHistoryIT {
     private static final int ROUNDS = Integer.getInteger("balsa.histories.rounds", 1);
     private static final int MEMBERS = 4;

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Data folders are removed under running nodes, whose state is on disk. */
 @Tag("long")
+@Tag("light")
 final class LostFolderIT {
     private static final String KEYS = "/api/v1/kv/";
 

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * snapshot, and a restart of all finds the same state.
  */
 @Tag("long")
+@Tag("light")
 final class SnapshotIT {
     private static final int KEYS = 100;
     private static final int WRITES = 4000;
