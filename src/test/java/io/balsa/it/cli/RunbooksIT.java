@@ -195,6 +195,15 @@ final class RunbooksIT {
         });
     }
 
+    /** A node may bind its HTTP port after its start has returned. */
+    private boolean listens(String id) {
+        try {
+            return send(id, "GET", "/alive").statusCode() == 200;
+        } catch (IOException | InterruptedException notYet) {
+            return false;
+        }
+    }
+
     private boolean isHeld(String id) {
         try {
             return send(id, "GET", "/ready").body().contains("poison-command");
@@ -259,6 +268,7 @@ final class RunbooksIT {
 
     private void start(Function<String, StateMachine> machines) throws Exception {
         IDS.forEach(id -> start(id, machines.apply(id)));
+        Waiting.await("all nodes serve HTTP", () -> IDS.stream().allMatch(this::listens));
         awaitHealth();
         Waiting.await(
                 "format level 4", () -> send("node-1", "POST", "/api/v1/verify").statusCode() == 200);
