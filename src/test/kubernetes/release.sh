@@ -126,8 +126,8 @@ lose_volume() {
     await "$1 runs without its data" is "pod/$1" .status.phase Running
 }
 
-# With a large state the leader gives up waiting, and promotes the node later.
-replace_member() { client member replace "$1" >/dev/null || [ $? = 7 ]; }
+# With a large state, or a pod that is being replaced, the leader gives up waiting. The node gets its vote later.
+replace_member() { client member replace "$1" >/dev/null || [ $? = 4 ]; }
 
 # stay POD...: these pods outlast any wait of await-stop that ends by itself.
 stay() {
