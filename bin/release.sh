@@ -70,7 +70,7 @@ repository=${folder:+folder::file://$folder}
 umask 022 # a jar has the modes of its files
 git -C "$home" -c tar.umask=022 archive --prefix=copy/ HEAD | tar -x -C "$work"
 "$work/copy/src/build/version.sh" "$version"
-"$work/copy/bin/site.sh"
+"$work/copy/bin/site.sh" "$@"
 
 # Nothing is uploaded until everything is built and signed.
 (cd "$work/copy" && mvn -ntp -b singlethreaded -Prelease,distribution -Dmaven.test.skip -Dmaven.install.skip \

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Builds the manual and the Javadoc as a site in target/site, and fails if a link in it is dead: bin/site.sh.
+# Builds the manual and the Javadoc as a site in target/site, and fails if a link in it is dead: bin/site.sh [OPTION OF MAVEN]...
 # The site needs no server and no network. A distribution that is built after it has it in its folder site.
 # This needs Python 3, mdBook 0.5 and lychee. If one of the last two is missing, micromamba installs both below target.
 set -eu
@@ -7,10 +7,10 @@ set -eu
 home=$(readlink -f "$0")
 home=${home%/bin/*}
 cd "$home"
-case $#:${1:-} in
-    0:) ;;
-    1:--help | 1:-h) sed -n '2,4s/^# //p' bin/site.sh && exit 0 ;;
-    *) echo "usage: bin/site.sh" >&2 && exit 2 ;;
+case ${1:--} in
+    --help | -h) sed -n '2,4s/^# //p' bin/site.sh && exit 0 ;;
+    -*) ;;
+    *) echo "usage: bin/site.sh [OPTION OF MAVEN]..." >&2 && exit 2 ;;
 esac
 # shellcheck source=SCRIPTDIR/java.sh
 . bin/java.sh
@@ -28,7 +28,7 @@ mkdir -p $work
 
 # Each module with promised classes writes the list of its libraries into its own folder.
 # shellcheck disable=SC2016
-src/build/maven.sh -Dmaven.test.skip -pl src/pekko,src/spring,src/testkit -am compile dependency:build-classpath \
+src/build/maven.sh "$@" -Dmaven.test.skip -pl src/pekko,src/spring,src/testkit -am compile dependency:build-classpath \
     '-Dmdep.outputFile=${project.build.directory}/libraries' || fail "the build has failed" "run it by itself: mvn compile"
 classes=
 for module in core pekko spring testkit; do

@@ -21,7 +21,7 @@ trap 'rm -f "$changed"' EXIT
 # The number changes only beside the name of Balsa, because a library or a page about a release may have the same one.
 find pom.xml README.md conf src -type f \( -name pom.xml -o -name '*.md' -o -path 'conf/*' \) | while read -r file; do
     sed -e "/<artifactId>balsa[^<]*</{n;s|<version>$old<|<version>$new<|;}" \
-        -e "s|target/balsa-$old|target/balsa-$new|g" \
+        -e "s|balsa-$old|balsa-$new|g" \
         -e "/\"io.balsa\" %/s|\"$old\"|\"$new\"|" \
         -e "s|balsa:${old%-SNAPSHOT}|balsa:$image|g" \
         -e "s|^version: ${old%-SNAPSHOT}\$|version: $image|" \
